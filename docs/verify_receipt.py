@@ -151,8 +151,8 @@ def verify(content, trusted=None):
         paid = digest("ReceiveWithAuthorization", allowed, chain, at["token"], (at["tokenName"], at["tokenVersion"]))
         need("payment", signer(paid, raw(pay["signature"])) == order["consumer"])
     else:
-        need("payment", pay["signature"] == f"0x{27:0130x}" or signer(order_hash, raw(pay["signature"])) == order["consumer"])
-        need("payment", order["lane"] in ("0", "4") and pay["validAfter"] == pay["validBefore"] == "0")
+        need("payment", (order["lane"] != "3" and pay["signature"] == f"0x{27:0130x}") or signer(order_hash, raw(pay["signature"])) == order["consumer"])
+        need("payment", order["lane"] in ("0", "3", "4") and pay["validAfter"] == pay["validBefore"] == "0")
         need("payment", at["tokenName"] + at["tokenVersion"] + at["token"] + at["vault"] == ("0x" + "00" * 20) * 2)
     for name, part, market, want in (("Offer", r["offer"], terms, offer_hash), ("Accept", r["accept"], terms, None),
                                      ("WorkCommit", work, at["market"], data[158:190])):

@@ -5,11 +5,11 @@ import { all, forget, keep, type Kept } from "./kept";
 import { make, one, say } from "./dom";
 import { baseUnits, money } from "./money";
 import { readNetwork } from "./network";
-import { LANE, compose, payment, requireAsAsked, submission, type Quote, type Wish } from "./order";
+import { LANE, authorisation, compose, permit, requireAsAsked, submission, validBefore, type Quote, type ToSign, type Wish } from "./order";
 import { contentRoot, utf8, type Hex } from "./protocol/bytes";
 import { packFiles, plainName, type Files } from "./protocol/files";
 import { containerText, specText, type Command } from "./protocol/spec";
-import { signerOf } from "./protocol/structs";
+import { signerOf, type Text } from "./protocol/structs";
 import { recall, store } from "./storage";
 import { NO_SIGNATURE, WalletProblem, accountOf, findWallets, isDeclined, isUnsupported, look, requireChain, send, signTyped, walletButtons, type Wallet } from "./wallets";
 
@@ -162,7 +162,7 @@ async function pay(wallet: Wallet): Promise<void> {
   paying = true;
   button!.disabled = true;
   try {
-    say(told, "wait", "Look at your wallet.", "It asks for one payment.");
+    say(told, "wait", "Look at your wallet.", "It asks which account pays.");
     location.assign(`/jobs/${await purchase(wallet, quote, wish())}`);
   } catch (e) {
     const title = e instanceof WalletProblem ? e.title : "Nothing is paid.";
@@ -179,11 +179,14 @@ async function purchase(wallet: Wallet, quote: Quote, wanted: Wish): Promise<Hex
   const account = await accountOf(wallet);
   await requireChain(wallet, Number(network.chainId));
   const price = BigInt(quote.order["amount"]!);
-  const { balance, paysBySignature } = await look(account);
+  const { balance, paysBySignature, permitNonce } = await look(account);
   if (balance < price) {
     throw new WalletProblem("Not enough money in this account.", `It holds ${money(balance)} ${network.token.name}, the job costs ${money(price)}. Choose another account in the wallet, or fill this one.`);
   }
-  const order = paysBySignature && (await bySignature(wallet, quote, wanted, account));
+  const signed = async (lane: string, toSign: (kept: Kept) => ToSign[]) => bySignature(wallet, quote, wanted, await prepare(quote, account, lane), toSign);
+  const order = paysBySignature
+    ? await signed(LANE.signature, (kept) => authorisation(kept, network))
+    : permitNonce !== undefined && (await signed(LANE.permit, (kept) => permit(kept, network, permitNonce)));
   if (!order && wanted.grade === "ACCEPTED") {
     throw new WalletProblem("This account cannot buy a container.", "It signs nothing, and a container is paid when its buyer has signed that he takes the result. Choose an ordinary account. Nothing is paid.");
   }
@@ -196,16 +199,13 @@ async function prepare(quote: Quote, account: Hex, lane: string): Promise<Kept &
   return { ...(await compose(quote, network, account, lane)), title, price, atMs: Date.now(), state: "unsigned", body: null };
 }
 
-/** Null where wallet or account cannot sign such a payment. */
-async function bySignature(wallet: Wallet, quote: Quote, wanted: Wish, account: Hex): Promise<Hex | null> {
-  const kept = await prepare(quote, account, LANE.signature);
+/** Null where wallet or account cannot sign such a payment. No signature is kept or sent before all are there. */
+async function bySignature(wallet: Wallet, quote: Quote, wanted: Wish, kept: Kept, toSign: (kept: Kept) => ToSign[]): Promise<Hex | null> {
   keep(kept);
-  const { message, digest, typedData } = payment(kept.order, kept.orderHash, network);
   try {
-    const declined = "Nothing is signed and nothing is paid. Your text is still here.";
-    const signature = await signTyped(wallet, account, typedData, declined);
-    if ((await signerOf(digest, signature)) === account) {
-      keep({ ...kept, state: "signed", body: submission(quote, kept, wanted.input, message.validBefore, signature) });
+    const signatures = await signAll(wallet, kept.order["consumer"] as Hex, toSign(kept));
+    if (signatures) {
+      keep({ ...kept, state: "signed", body: submission(quote, kept, wanted.input, { validBefore: validBefore(kept.order), ...signatures }) });
       return kept.orderHash;
     }
   } catch (e) {
@@ -216,6 +216,18 @@ async function bySignature(wallet: Wallet, quote: Quote, wanted: Wish, account: 
   return null;
 }
 
+/** Null where the wallet answers with what is not the account's own signature. */
+async function signAll(wallet: Wallet, account: Hex, wanted: ToSign[]): Promise<Text | null> {
+  const signatures: Text = {};
+  for (const { member, struct, message, domain, words } of wanted) {
+    say(told, "wait", "Look at your wallet.", words);
+    const signature = await signTyped(wallet, account, struct.typedData(message, domain), "Nothing is ordered and nothing is paid. Your text is still here.");
+    if ((await signerOf(struct.digest(message, domain), signature)) !== account) return null;
+    signatures[member] = signature;
+  }
+  return signatures;
+}
+
 /** A wallet may send without our hearing of it: so the order is kept unless its owner declines. */
 async function byTransfer(wallet: Wallet, quote: Quote, wanted: Wish, account: Hex): Promise<Hex> {
   if (!network.deposits) {
@@ -224,7 +236,7 @@ async function byTransfer(wallet: Wallet, quote: Quote, wanted: Wish, account: H
   const kept = await prepare(quote, account, LANE.transfer);
   const { order, orderHash } = kept;
   const deposit = depositOf(network, { orderHash, payer: account, refundableAt: order["orderDeadline"]!, amount: order["amount"]! });
-  keep({ ...kept, deposit, state: "signed", body: submission(quote, kept, wanted.input, order["orderDeadline"]!, NO_SIGNATURE) });
+  keep({ ...kept, deposit, state: "signed", body: submission(quote, kept, wanted.input, { validBefore: order["orderDeadline"]!, signature: NO_SIGNATURE }) });
   say(told, "wait", "Look at your wallet.", `This account pays by a transfer to ${deposit.address}, an address of this order alone: from there the money goes into its escrow or back to you. The chain's fee is yours.`);
   try {
     await send(wallet, account, transfer(network.token.verifyingContract, deposit), "Nothing is sent and nothing is paid. Your text is still here.");

@@ -1,6 +1,6 @@
 // From a quote to a signed order: the browser's side of what ./assay does (coordinator/client: PriceDesk, Purchases).
 import { hashText, toHex, uint, ZERO_ADDRESS, type Hex } from "./protocol/bytes";
-import { ORDER, PAYMENT, QUOTE, assayDomain, signerOf, type Text } from "./protocol/structs";
+import { ORDER, PAYMENT, PERMIT, QUOTE, assayDomain, signerOf, type Domain, type Struct, type Text } from "./protocol/structs";
 import type { Kept } from "./kept";
 import type { Network } from "./network";
 
@@ -55,7 +55,7 @@ async function oneTimeKey(): Promise<{ secret: JsonWebKey; publicKey: Hex }> {
 }
 
 /** Ways to pay, as the Order numbers them. */
-export const LANE = { signature: "1", transfer: "4" };
+export const LANE = { signature: "1", permit: "3", transfer: "4" };
 
 /** The order with everything that is its consumer's to set. */
 export async function compose(quote: Quote, network: Network, consumer: Hex, lane: string): Promise<{ order: Text; orderHash: Hex; secret: JsonWebKey; spec: string }> {
@@ -65,15 +65,36 @@ export async function compose(quote: Quote, network: Network, consumer: Hex, lan
   return { order, orderHash: ORDER.digest(order, assayDomain(network.chainId, network.market)), secret, spec: quote.spec };
 }
 
-/** The one thing that the wallet signs: a payment whose nonce is the order, so that it can pay nothing else. */
-export function payment(order: Text, orderHash: Hex, network: Network) {
-  const validBefore = String(BigInt(order["orderDeadline"]!) + SLACK_S);
-  const message = { from: order["consumer"]!, to: network.vault, value: order["amount"]!, validAfter: "0", validBefore, nonce: orderHash };
-  return { message, digest: PAYMENT.digest(message, network.token), typedData: PAYMENT.typedData(message, network.token) };
+/** One thing for the wallet to sign, and the member of the payment that its signature is. */
+export interface ToSign {
+  member: "signature" | "permit";
+  struct: Struct;
+  message: Text;
+  domain: Domain;
+  /** For the person, while the wallet asks. */
+  words: string;
+}
+
+/** Until when the signatures of an order pay. */
+export const validBefore = (order: Text): string => String(BigInt(order["orderDeadline"]!) + SLACK_S);
+
+/** EIP-3009: one payment whose nonce is the order, so that it can pay nothing else. */
+export function authorisation({ order, orderHash }: Kept, network: Network): ToSign[] {
+  const message = { from: order["consumer"]!, to: network.vault, value: order["amount"]!, validAfter: "0", validBefore: validBefore(order), nonce: orderHash };
+  return [{ member: "signature", struct: PAYMENT, message, domain: network.token, words: "It asks for one payment." }];
+}
+
+/** EIP-2612: a permit names no order, so the order is signed, too. */
+export function permit({ order }: Kept, network: Network, nonce: string): ToSign[] {
+  const message = { owner: order["consumer"]!, spender: network.vault, value: order["amount"]!, nonce, deadline: validBefore(order) };
+  return [
+    { member: "signature", struct: ORDER, message: order, domain: assayDomain(network.chainId, network.market), words: "This token takes two signatures, and no fee. The first is your order." },
+    { member: "permit", struct: PERMIT, message, domain: network.token, words: "The second lets the network's vault take just the price." },
+  ];
 }
 
 /** What is posted to `/v1/jobs`; posting it again changes nothing. */
-export function submission(quote: Quote, kept: Kept, input: Uint8Array, validBefore: string, signature: string) {
+export function submission(quote: Quote, kept: Kept, input: Uint8Array, payment: Text) {
   let binary = "";
   for (const byte of input) binary += String.fromCharCode(byte);
   return {
@@ -82,6 +103,6 @@ export function submission(quote: Quote, kept: Kept, input: Uint8Array, validBef
     inputBase64: btoa(binary),
     order: kept.order,
     quote: quote.quote,
-    payment: { validAfter: "0", validBefore, signature },
+    payment: { validAfter: "0", ...payment },
   };
 }

@@ -114,11 +114,13 @@ export interface Account {
   /** In the network's vault. */
   credit: bigint;
   paysBySignature: boolean;
+  /** Of its next permit (EIP-2612), where the token takes one of it. */
+  permitNonce?: string;
 }
 
 export async function look(account: Hex): Promise<Account> {
   const answer = await fetch(`/v1/accounts/${account}`).catch(() => null);
   if (!answer?.ok) throw new WalletProblem("The server does not see your account.", "Try again in a moment.");
-  const { balance, credit, paysBySignature } = (await answer.json()) as { balance: string; credit: string; paysBySignature: boolean };
-  return { balance: BigInt(balance), credit: BigInt(credit), paysBySignature };
+  const { balance, credit, ...ways } = (await answer.json()) as { balance: string; credit: string; paysBySignature: boolean; permitNonce?: string };
+  return { balance: BigInt(balance), credit: BigInt(credit), ...ways };
 }

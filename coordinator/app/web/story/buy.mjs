@@ -9,7 +9,7 @@ import { setTimeout } from "node:timers/promises";
 import { chromium } from "playwright-core";
 import { decodeAbiParameters, encodeFunctionData, erc20Abi, parseAbi } from "viem";
 import { newSafe } from "./safe.mjs";
-import { putCredit, putWallet } from "./wallet.mjs";
+import { putCredit, putWallet, withoutAuthorisations } from "./wallet.mjs";
 
 const [url, rpc, keyFile, executablePath, folder, containers, book, ...assay] = process.argv.slice(2);
 const CHAIN = 31337;
@@ -183,6 +183,30 @@ async function troubles(browser) {
   await page.reload();
   await page.waitForSelector("#result a[download='embeddings.json']");
   await look(page, "9-result-small");
+  await context.close();
+}
+
+/** A token that knows permits alone: two signatures and no transaction of the buyer's; who declines the second has ordered nothing. */
+async function permitPays(browser) {
+  const { context, page, wallet } = await stranger(browser);
+  const before = await accountOf(wallet.account);
+  assert.equal(before.paysBySignature, false);
+  await page.goto(url);
+  wallet.declines = "Permit";
+  await page.click("#pay");
+  await page.click(".wallet");
+  await said(page, "Nothing is ordered and nothing is paid.");
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage).filter((name) => name.startsWith("assay:order:"))), []);
+  Object.assign(wallet, { declines: false, asked: [] });
+  await page.click("#pay:enabled");
+  await page.click(".wallet");
+  await page.waitForURL("**/jobs/0x*");
+  await page.waitForSelector("#result a[download='embeddings.json']");
+  assert.deepEqual(wallet.asked.filter((method) => /sign|send/.test(method)), ["eth_signTypedData_v4", "eth_signTypedData_v4"]);
+  const { order } = JSON.parse(await fileOf(page, "a[download='receipt.json']", "receipt-of-permit.json")).authenticated;
+  assert.equal(BigInt(before.balance) - BigInt((await accountOf(wallet.account)).balance), BigInt(order.amount));
+  await page.click("text=See each check");
+  await said(page, "Good: OK");
   await context.close();
 }
 
@@ -428,6 +452,7 @@ try {
   await takeCredit(browser, done.order, kept);
   await moneyBack(browser, { signs: false });
   const { token } = await (await fetch(`${url}/v1/network`)).json();
+  await withoutAuthorisations({ rpc, token: token.address }, () => permitPays(browser));
   const safe = await newSafe({ key, rpc, token: token.address, money: 4_000_000n });
   await safePays(browser, safe);
   await moneyBack(browser, safe);

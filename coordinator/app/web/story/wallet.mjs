@@ -1,11 +1,11 @@
 // A wallet for stories: it announces itself by EIP-6963, signs and sends for real, with a viem account that lives in this process.
-import { createPublicClient, createWalletClient, encodeFunctionData, http, parseAbi } from "viem";
+import { createPublicClient, createWalletClient, encodeFunctionData, http, parseAbi, toFunctionSelector } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 
 /**
  * Puts a wallet into every page of a browser context.
  *
- * `state` can be changed while the story goes on: `declines` (every signature), `signs` (whether it can at all), `chainId`,
+ * `state` can be changed while the story goes on: `declines` (everything, or the one type of data that it names), `signs` (whether it can at all), `chainId`,
  * `switches` (whether it changes the chain when asked), `account` and `execute` (another one's: see safe.mjs). `asked` lists
  * what pages called, `sent` is the hash of the newest transaction.
  */
@@ -34,7 +34,7 @@ export async function putWallet(context, { key, chainId, rpc }) {
     },
     eth_signTypedData_v4: async ([address, text]) => {
       if (!state.signs) return refuse(4200, "no signatures here");
-      if (state.declines) return refuse(4001, "User rejected the request.");
+      if ([true, JSON.parse(text).primaryType].includes(state.declines)) return refuse(4001, "User rejected the request.");
       if (address.toLowerCase() !== account.address.toLowerCase()) return refuse(4100, "another account");
       return account.signTypedData(JSON.parse(text));
     },
@@ -62,6 +62,18 @@ export async function putCredit({ key, rpc, token, vault, money }) {
   const abi = parseAbi(["function approve(address spender, uint256 value)", "function deposit(uint256 amount)"]);
   await mined({ to: token, data: encodeFunctionData({ abi, functionName: "approve", args: [vault, money] }) });
   await mined({ to: vault, data: encodeFunctionData({ abi, functionName: "deposit", args: [money] }) });
+}
+
+/** Runs `story` while the token on this Anvil has no functions of EIP-3009 for the vault: its code knows their selectors no more. */
+export async function withoutAuthorisations({ rpc, token }, story) {
+  const chain = createPublicClient({ transport: http(rpc) });
+  const code = await chain.getCode({ address: token });
+  const gone = ["authorizationState(address,bytes32)", "receiveWithAuthorization(address,address,uint256,uint256,uint256,bytes32,uint8,bytes32,bytes32)"];
+  const push4 = (selector) => `63${selector.toString(16).padStart(8, "0")}`;
+  const lesser = gone.map((each) => Number(toFunctionSelector(each))).reduce((rest, each) => rest.replaceAll(push4(each), push4(each + 1)), code);
+  await chain.request({ method: "anvil_setCode", params: [token, lesser] });
+  await story();
+  await chain.request({ method: "anvil_setCode", params: [token, code] });
 }
 
 /** Runs in the page. */

@@ -130,13 +130,13 @@ class Verifier {
 
   async payment() {
     const { order, payment, deployment: d } = this.r;
-    if (["0", "4"].includes(order["lane"]!)) {
-      if (payment.signature !== NO_SIGNATURE) {
+    if (["0", "3", "4"].includes(order["lane"]!)) {
+      if (order["lane"] === "3" || payment.signature !== NO_SIGNATURE) {
         await signedBy("order", this.leafOf.orderHash, payment.signature, order["consumer"]!);
       }
-      same("times of a prior balance or deposit", payment.validAfter + payment.validBefore, "00");
+      same("times of a prior balance, permit or deposit", payment.validAfter + payment.validBefore, "00");
       const bound = d["tokenName"]! + d["tokenVersion"]! + d["token"]! + d["vault"]!;
-      return same("token and vault, which a prior balance or deposit does not bind,", bound, ZERO_ADDRESS + ZERO_ADDRESS);
+      return same("token and vault, which a prior balance, permit or deposit does not bind,", bound, ZERO_ADDRESS + ZERO_ADDRESS);
     }
     same("payment lane", order["lane"], "1");
     await signedBy("authorisation", paymentDigest(this.r), payment.signature, order["consumer"]!);

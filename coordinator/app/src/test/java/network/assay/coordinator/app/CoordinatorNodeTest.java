@@ -137,6 +137,11 @@ class CoordinatorNodeTest {
     assertThat(chainWithToken(d.token()).paysBySignature(person)).isTrue();
     assertThat(chainWithToken(d.token()).paysBySignature(d.vault())).as("a contract").isFalse();
     assertThat(chainWithToken(d.vault()).paysBySignature(person)).as("no EIP-3009").isFalse();
+    assertThatThrownBy(() -> chainWithToken(d.vault()).authorizationUsed(person, Bytes32.ZERO))
+        .hasMessageContaining("knows no EIP-3009");
+    assertThat(chainWithToken(d.token()).permitNonce(person)).contains(BigInteger.ZERO);
+    assertThat(chainWithToken(d.token()).permitNonce(d.vault())).as("a contract").isEmpty();
+    assertThat(chainWithToken(d.vault()).permitNonce(person)).as("no EIP-2612").isEmpty();
   }
 
   private ContractsChain chainWithToken(Address token) {

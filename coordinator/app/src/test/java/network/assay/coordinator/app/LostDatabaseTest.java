@@ -36,13 +36,7 @@ class LostDatabaseTest {
   @TempDir Path folder;
 
   private CoordinatorNode start(TestNetwork network, String name) {
-    CoordinatorConfig config =
-        CoordinatorConfig.loopback(
-            List.of(network.anvil.url()),
-            folder.resolve("unused.json"),
-            folder.resolve(name),
-            List.of());
-    return CoordinatorNode.start(config, network.at, TestNetwork.COORDINATOR);
+    return network.coordinator(folder.resolve(name));
   }
 
   private static TestAgent agent(TestNetwork network, CoordinatorNode node) {

@@ -38,6 +38,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Outcome;
 import network.assay.contracts.protocol.PaymentAuthorization;
+import network.assay.contracts.protocol.Permit;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.Secp256k1;
@@ -261,6 +262,21 @@ final class TestNetwork implements AutoCloseable {
     send(TxIntent.call(id(), at.token(), network.assay.contracts.protocol.Hex.encode(data)));
   }
 
+  /** Somebody else hands a permit to the token. */
+  void handIn(Permit permit, Signature signature) throws Exception {
+    Bytes32 function =
+        Keccak.hashUtf8("permit(address,address,uint256,uint256,uint8,bytes32,bytes32)");
+    Bytes data =
+        Bytes.start()
+            .raw(java.util.Arrays.copyOf(function.toArray(), 4))
+            .raw(java.util.Arrays.copyOf(permit.words(), 3 * Bytes32.SIZE));
+    List.of(permit.deadline(), BigInteger.valueOf(signature.v()), signature.r(), signature.s())
+        .forEach(data::u256);
+    send(
+        TxIntent.call(
+            id(), at.token(), network.assay.contracts.protocol.Hex.encode(data.toArray())));
+  }
+
   /** The device's Accept on chain. */
   Signature accept(Order order, int attempt, Accept accept, Secp256k1.PrivateKey device)
       throws Exception {
@@ -268,6 +284,15 @@ final class TestNetwork implements AutoCloseable {
     JobCard card = card(accept.jobId());
     send(contracts.market().accept(id(), order, attempt, card, accept, signature));
     return signature;
+  }
+
+  /** A coordinator that knows no oracle, with its database in this folder. */
+  CoordinatorNode coordinator(Path data) {
+    return CoordinatorNode.start(
+        CoordinatorConfig.loopback(
+            List.of(anvil.url()), data.resolveSibling("unused.json"), data, List.of()),
+        at,
+        COORDINATOR);
   }
 
   Committee committee() {

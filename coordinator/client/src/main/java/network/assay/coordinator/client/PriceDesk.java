@@ -11,6 +11,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
@@ -106,7 +107,7 @@ final class PriceDesk {
     require("regions", order.regions() == request.regions());
     require("amount", order.amount().compareTo(request.amountMax()) <= 0);
     require("priceMax", order.priceMax().compareTo(request.priceMax()) <= 0);
-    require("lane", order.lane() == 1);
+    require("lane", order.lane() == Lanes.EIP3009);
     require("callback", order.callback().isZero() && order.callbackGas() == 0);
   }
 

@@ -31,11 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Given a browser with a wallet and nothing else, when a stranger visits the coordinator's pages,
- * then he has a verified, decrypted result after one signature, or one transfer where his wallet is
- * a Safe; what goes wrong on the way says what to do, and money that no order takes comes back. The
- * Safe's owners sign an Order, too, which is paid from its credit. Likewise of a command in a
- * container, for which he signs once more: that he takes its result. The steps are in {@code
- * coordinator/app/web/story/buy.mjs}.
+ * then he has a verified, decrypted result after one signature, two where the token knows only
+ * permits, or one transfer where his wallet is a Safe; what goes wrong on the way says what to do,
+ * and money that no order takes comes back. The Safe's owners sign an Order, too, which is paid
+ * from its credit. Likewise of a command in a container, for which he signs once more: that he
+ * takes its result. The steps are in {@code coordinator/app/web/story/buy.mjs}.
  */
 class BrowserStoryTest {
   private static final BigInteger PRICE = BigInteger.valueOf(800_000);
@@ -90,6 +90,8 @@ class BrowserStoryTest {
       byte[] transfer = Files.readAllBytes(KEPT.resolve("receipt-of-transfer.json"));
       var _ = CheckedReceipt.accepted(devnet, "signed", Receipt.parse(signed));
       var _ = CheckedReceipt.accepted(devnet, "transfer", Receipt.parse(transfer));
+      byte[] permit = Files.readAllBytes(KEPT.resolve("receipt-of-permit.json"));
+      var _ = CheckedReceipt.accepted(devnet, "permit", Receipt.parse(permit));
       byte[] credit = Files.readAllBytes(KEPT.resolve("receipt-of-credit.json"));
       var _ = CheckedReceipt.accepted(devnet, "credit", Receipt.parse(credit));
     } finally {

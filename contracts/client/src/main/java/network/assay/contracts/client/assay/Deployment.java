@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Receipt;
@@ -163,7 +164,7 @@ public record Deployment(
    * @param lane of the payment; only a signed payment, lane 1, binds token and vault
    */
   public Receipt.Deployment inReceipt(int lane, boolean isMetered) {
-    boolean isSigned = lane == 1;
+    boolean isSigned = lane == Lanes.EIP3009;
     return new Receipt.Deployment(
         Long.toString(chainId),
         market.hex(),

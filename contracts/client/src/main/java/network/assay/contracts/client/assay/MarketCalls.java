@@ -1,10 +1,13 @@
 package network.assay.contracts.client.assay;
 
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Fail;
 import network.assay.contracts.protocol.JobCard;
@@ -12,6 +15,7 @@ import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.WorkCommit;
 import org.web3j.abi.datatypes.DynamicArray;
@@ -35,13 +39,44 @@ public final class MarketCalls {
   }
 
   /**
-   * A payment: the token's authorisation, or for a prior balance times 0 and the Order's signature.
+   * What pays an order; docs/PROTOCOL.md §11 says what each lane puts here.
    *
    * @param validAfter exclusive, Unix seconds; validBefore likewise
+   * @param signature of the token's authorisation; with a prior balance or a permit, of the Order
+   * @param permit signature of the token's permit, in lane EIP2612 alone
    */
-  public record Payment(long validAfter, long validBefore, Signature signature) {
+  public record Payment(
+      long validAfter, long validBefore, Signature signature, Optional<Signature> permit) {
+    /** One without a permit. */
+    public Payment(long validAfter, long validBefore, Signature signature) {
+      this(validAfter, validBefore, signature, Optional.empty());
+    }
+
+    /**
+     * Reads what {@link #signatures} wrote.
+     *
+     * @throws ProtocolException MALFORMED_SIGNATURE where it is not one signature or two
+     */
+    public static Payment of(long validAfter, long validBefore, byte[] signatures) {
+      if (signatures.length != 2 * Signature.SIZE) {
+        return new Payment(validAfter, validBefore, Signature.of(signatures));
+      }
+      return new Payment(
+          validAfter,
+          validBefore,
+          Signature.of(Arrays.copyOfRange(signatures, Signature.SIZE, signatures.length)),
+          Optional.of(Signature.of(Arrays.copyOf(signatures, Signature.SIZE))));
+    }
+
+    /** As the contracts take them: 65 bytes each, a permit's first. */
+    public byte[] signatures() {
+      Bytes out = Bytes.start();
+      permit.ifPresent(first -> out.raw(first.toArray()));
+      return out.raw(signature.toArray()).toArray();
+    }
+
     Type<?> abi() {
-      return Abi.tuple(Abi.u40(validAfter), Abi.u40(validBefore), Abi.bytes(signature.toArray()));
+      return Abi.tuple(Abi.u40(validAfter), Abi.u40(validBefore), Abi.bytes(signatures()));
     }
   }
 

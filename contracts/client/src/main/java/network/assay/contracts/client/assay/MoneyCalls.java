@@ -57,6 +57,13 @@ public final class MoneyCalls {
         .bool();
   }
 
+  /** EIP-2612: the nonce of the owner's next permit. */
+  public BigInteger permitNonce(Address owner) {
+    return reader
+        .read("permit nonce", at.token(), Abi.call("nonces", Abi.address(owner)))
+        .unsigned(256);
+  }
+
   public BigInteger credit(Address account) {
     return reader
         .read("credit", at.vault(), Abi.call("creditOf", Abi.address(account)))

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Signature;
@@ -124,24 +126,27 @@ public class JobController {
         Order.fromWords(
             Order.TYPE.wordsFromText(body.object("order").texts(Order.TYPE.fields().size())));
     int unit = unit(body);
-    if (unit == Offer.FIXED && order.lane() == 0 && !body.has("payment")) {
+    if (unit == Offer.FIXED && order.lane() == Lanes.PRIOR_BALANCE && !body.has("payment")) {
       return Submission.funded(spec, input, order, HardwareJson.ask(body));
     }
-    RequestJson payment = payment(body);
+    RequestJson payment =
+        body.object("payment").allow("validAfter", "validBefore", "signature", "permit");
     return new Submission(
         spec,
         input,
         order,
-        time(payment, "validAfter"),
-        time(payment, "validBefore"),
-        Signature.fromHex(payment.text("signature")),
+        payment(payment),
         body.optionalText("quote").map(Bytes32::fromHex).orElse(Bytes32.ZERO),
         HardwareJson.ask(body),
         unit);
   }
 
-  private static RequestJson payment(RequestJson body) {
-    return body.object("payment").allow("validAfter", "validBefore", "signature");
+  private static Payment payment(RequestJson payment) {
+    return new Payment(
+        time(payment, "validAfter"),
+        time(payment, "validBefore"),
+        Signature.fromHex(payment.text("signature")),
+        payment.optionalText("permit").map(Signature::fromHex));
   }
 
   /** What the price of the order is for: its signature is over another market's order then. */
@@ -190,12 +195,12 @@ public class JobController {
     }
   }
 
-  private static java.math.BigInteger time(RequestJson payment, String name) {
+  private static long time(RequestJson payment, String name) {
     String text =
         payment
             .optionalNumber(name)
             .orElseThrow(() -> Refused.malformed("MISSING_FIELD", "want payment." + name));
-    return number("payment." + name, text, 40);
+    return number("payment." + name, text, 40).longValueExact();
   }
 
   private static byte[] base64(String text) {
@@ -299,14 +304,9 @@ public class JobController {
     topUps.requireMetered(job);
     RequestJson body =
         RequestJson.read(request, SMALL_BODY_BYTES_MAX).allow("funded", "amount", "payment");
-    RequestJson payment = payment(body);
+    RequestJson payment = body.object("payment").allow("validAfter", "validBefore", "signature");
     TopUps.Asked asked =
-        new TopUps.Asked(
-            amount(body, "funded"),
-            amount(body, "amount"),
-            time(payment, "validAfter"),
-            time(payment, "validBefore"),
-            Signature.fromHex(payment.text("signature")));
+        new TopUps.Asked(amount(body, "funded"), amount(body, "amount"), payment(payment));
     topUps.take(job, asked);
     return ResponseEntity.accepted()
         .body(

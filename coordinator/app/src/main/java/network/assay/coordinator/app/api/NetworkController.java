@@ -91,6 +91,7 @@ public class NetworkController {
     out.put("balance", chain.tokenBalance(account).toString());
     out.put("credit", chain.credit(account).toString());
     out.put("paysBySignature", chain.paysBySignature(account));
+    chain.permitNonce(account).ifPresent(nonce -> out.put("permitNonce", nonce.toString()));
     return out;
   }
 

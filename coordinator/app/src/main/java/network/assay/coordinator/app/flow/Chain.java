@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.client.assay.CallbackCalls;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -85,7 +86,11 @@ public interface Chain extends DeviceUse {
 
   Device device(Address device);
 
-  /** EIP-3009's {@code authorizationState}: used or cancelled. */
+  /**
+   * EIP-3009's {@code authorizationState}: used or cancelled.
+   *
+   * @throws Refused UNSUPPORTED_LANE where the token knows no such thing
+   */
   boolean authorizationUsed(Address payer, Bytes32 nonce);
 
   BigInteger tokenBalance(Address account);
@@ -103,6 +108,15 @@ public interface Chain extends DeviceUse {
   default boolean paysBySignature(Address account) {
     return true;
   }
+
+  /**
+   * The nonce of the account's next permit (EIP-2612). Empty of contracts, and where the token
+   * knows no such thing.
+   */
+  Optional<BigInteger> permitNonce(Address account);
+
+  /** What the account allows the vault to take of its token. */
+  BigInteger vaultAllowance(Address account);
 
   /** What {@code claim(account)} would move to its credit now. */
   BigInteger claimable(Address account);
@@ -136,26 +150,14 @@ public interface Chain extends DeviceUse {
    * Pays and joins. Of a metered job the device's Accept is missing, without which its market
    * refuses it (WrongSigner): whoever sends this learns all else that is wrong, and no more.
    */
-  Call open(
-      Order order,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
-      Offer offer,
-      Signature offerSignature);
+  Call open(Order order, Payment payment, Offer offer, Signature offerSignature);
 
   /** As {@link #open}, and accepts: with the device's Accept instead of the offer's signature. */
   Call openAccepted(
-      Order order,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
-      Offer offer,
-      Bytes32 inputRoot,
-      Signature acceptSignature);
+      Order order, Payment payment, Offer offer, Bytes32 inputRoot, Signature acceptSignature);
 
   /** Pays, and joins nothing yet. */
-  Call fund(Order order, BigInteger validAfter, BigInteger validBefore, Signature payment);
+  Call fund(Order order, Payment payment);
 
   /** Hash of a block; empty where it is not there yet. */
   Optional<Bytes32> blockHash(long block);

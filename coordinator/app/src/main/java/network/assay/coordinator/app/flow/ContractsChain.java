@@ -14,7 +14,7 @@ import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.CallbackCalls;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeviceCalls;
-import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.SettlementCalls;
@@ -150,7 +150,11 @@ public final class ContractsChain implements Chain, PayCalls {
 
   @Override
   public boolean authorizationUsed(Address payer, Bytes32 nonce) {
-    return ask(() -> contracts.money().authorizationUsed(payer, nonce));
+    return ifKnown(() -> contracts.money().authorizationUsed(payer, nonce))
+        .orElseThrow(() ->
+            Refused.malformed(
+                "UNSUPPORTED_LANE",
+                "this network's token knows no EIP-3009: pay by a permit or a transfer, as the Buy page does"));
   }
 
   @Override
@@ -174,22 +178,39 @@ public final class ContractsChain implements Chain, PayCalls {
 
   @Override
   public boolean paysBySignature(Address account) {
-    String code = code(account);
-    return (code.equals("0x") || code.startsWith(DELEGATED)) && takesAuthorisations(account);
+    return hasKey(account)
+        && ifKnown(() -> contracts.money().authorizationUsed(account, Bytes32.ZERO)).isPresent();
   }
 
-  private boolean takesAuthorisations(Address account) {
+  @Override
+  public Optional<BigInteger> permitNonce(Address account) {
+    return hasKey(account)
+        ? ifKnown(() -> contracts.money().permitNonce(account))
+        : Optional.empty();
+  }
+
+  @Override
+  public BigInteger vaultAllowance(Address account) {
+    return ask(() -> contracts.money().allowance(account, deployment().vault()));
+  }
+
+  private boolean hasKey(Address account) {
+    String code = code(account);
+    return code.equals("0x") || code.startsWith(DELEGATED);
+  }
+
+  /** The token's answer; empty where it has no such function. */
+  private static <T> Optional<T> ifKnown(Supplier<T> question) {
     return ask(() -> {
       try {
-        boolean _ = contracts.money().authorizationUsed(account, Bytes32.ZERO);
-        return true;
+        return Optional.of(question.get());
       } catch (RpcException.ErrorAnswer answer) {
         if (answer.isRevert()) {
-          return false;
+          return Optional.empty();
         }
         throw answer;
       } catch (ProtocolException e) {
-        return false; // a fallback function that answers everything with nothing
+        return Optional.empty(); // a fallback function that answers everything with nothing
       }
     });
   }
@@ -282,53 +303,33 @@ public final class ContractsChain implements Chain, PayCalls {
     return Optional.of(new Block(Bytes32.fromHex(first.hash()), first.timestampS()));
   }
 
-  static MarketCalls.Payment paid(
-      BigInteger validAfter, BigInteger validBefore, Signature payment) {
-    return new MarketCalls.Payment(
-        validAfter.longValueExact(), validBefore.longValueExact(), payment);
-  }
-
   static Call call(TxIntent intent) {
     return new Call(intent.to().orElseThrow(), Hex.decode(intent.data(), TX_INPUT_BYTES_MAX));
   }
 
   @Override
-  public Call open(
-      Order order,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
-      Offer offer,
-      Signature offerSignature) {
+  public Call open(Order order, Payment payment, Offer offer, Signature offerSignature) {
     if (offer.unit() != Offer.FIXED) {
-      return openAccepted(
-          order, validAfter, validBefore, payment, offer, Bytes32.ZERO, offerSignature);
+      return openAccepted(order, payment, offer, Bytes32.ZERO, offerSignature);
     }
-    return call(
-        contracts
-            .market()
-            .open("-", order, paid(validAfter, validBefore, payment), offer, offerSignature));
+    return call(contracts.market().open("-", order, payment, offer, offerSignature));
   }
 
   @Override
   public Call openAccepted(
-      Order order,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
-      Offer offer,
-      Bytes32 inputRoot,
-      Signature acceptSignature) {
-    MarketCalls.Payment paid = paid(validAfter, validBefore, payment);
+      Order order, Payment payment, Offer offer, Bytes32 inputRoot, Signature acceptSignature) {
+
     return call(
         offer.unit() == Offer.FIXED
-            ? contracts.market().openAccepted("-", order, paid, offer, inputRoot, acceptSignature)
-            : contracts.metered().open("-", order, paid, offer, inputRoot, acceptSignature));
+            ? contracts
+                .market()
+                .openAccepted("-", order, payment, offer, inputRoot, acceptSignature)
+            : contracts.metered().open("-", order, payment, offer, inputRoot, acceptSignature));
   }
 
   @Override
-  public Call fund(Order order, BigInteger validAfter, BigInteger validBefore, Signature payment) {
-    return call(contracts.market().fund("-", order, paid(validAfter, validBefore, payment)));
+  public Call fund(Order order, Payment payment) {
+    return call(contracts.market().fund("-", order, payment));
   }
 
   @Override

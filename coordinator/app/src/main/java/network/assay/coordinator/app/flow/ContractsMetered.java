@@ -2,22 +2,21 @@ package network.assay.coordinator.app.flow;
 
 import static network.assay.coordinator.app.flow.ContractsChain.ask;
 import static network.assay.coordinator.app.flow.ContractsChain.call;
-import static network.assay.coordinator.app.flow.ContractsChain.paid;
 
 import java.math.BigInteger;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.RateFacts;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobCard;
-import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
 
 /** The market of metered jobs through the typed contracts. */
 final class ContractsMetered implements MeteredMarket {
-  private static final int EIP3009 = 1;
 
   private final RateCalls market;
   private final LongSupplier nowS;
@@ -53,8 +52,7 @@ final class ContractsMetered implements MeteredMarket {
   }
 
   @Override
-  public Call topUp(
-      TopUp topUp, JobCard card, BigInteger validAfter, BigInteger validBefore, Signature payment) {
-    return call(market.topUp("-", topUp, card, EIP3009, paid(validAfter, validBefore, payment)));
+  public Call topUp(TopUp topUp, JobCard card, Payment payment) {
+    return call(market.topUp("-", topUp, card, Lanes.EIP3009, payment));
   }
 }

@@ -5,14 +5,13 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Order;
 import network.assay.coordinator.app.store.Jobs.Job;
 import network.assay.coordinator.pay.DepositAddresses;
 
 /** Orders that are paid by any transfer to an address of their own; docs/PROTOCOL.md §11. */
 public final class Deposits {
-  /** The payment lane. */
-  public static final int LANE = 4;
 
   private Deposits() {}
 
@@ -42,10 +41,10 @@ public final class Deposits {
    */
   static BigInteger payable(Chain chain, Job job) {
     Order order = job.order();
-    if (order.lane() != LANE) {
+    if (order.lane() != Lanes.DEPOSIT) {
       return order.amount();
     }
-    Address at = of(chain.deployment(), order, job.orderHash(), job.validBefore().longValueExact());
+    Address at = of(chain.deployment(), order, job.orderHash(), job.payment().validBefore());
     return chain.tokenBalance(at).min(order.amount());
   }
 }

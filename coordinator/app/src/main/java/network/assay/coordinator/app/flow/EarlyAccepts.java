@@ -61,15 +61,7 @@ public final class EarlyAccepts {
             .transaction(tx -> Offers.joined(tx, accept.offerHash()))
             .orElseThrow(() ->
                 new ProtocolException("UNKNOWN_OFFER", "an offer of ours", accept.offerHash()));
-    Call call =
-        chain.openAccepted(
-            job.order(),
-            job.validAfter(),
-            job.validBefore(),
-            job.payment(),
-            offer.offer(),
-            inputRoot,
-            signature);
+    Call call = chain.openAccepted(job.order(), job.payment(), offer.offer(), inputRoot, signature);
     Optional<String> why = chain.wouldRevert(call);
     if (why.isPresent()) {
       note(accept.jobId(), "REFUSED", "the market would refuse the device's Accept: " + why.get());

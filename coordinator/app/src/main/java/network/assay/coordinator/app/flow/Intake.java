@@ -128,9 +128,7 @@ public final class Intake {
     JobSpec _ = OrderRules.content(s);
     OrderRules.funded(s.order(), chain.self());
     long nowMs = clockMs.getAsLong();
-    Job job =
-        new Job(
-            orderHash, s.order(), s.spec(), s.validAfter(), s.validBefore(), s.payment(), 1, nowMs);
+    Job job = new Job(orderHash, s.order(), s.spec(), s.payment(), 1, nowMs);
     JobState state = chain.state(job.jobId());
     if (state == JobState.NONE) {
       throw conflict(
@@ -166,15 +164,13 @@ public final class Intake {
           "want owners listed by %s until now (%d) or later, got a list until %d; ask /v1/replicas"
               .formatted(chain.self(), nowS, replicas.listedUntilS()));
     }
-    Call call = chain.fund(s.order(), s.validAfter(), s.validBefore(), s.payment());
+    Call call = chain.fund(s.order(), s.payment());
     Optional<String> why = chain.wouldRevert(call);
     if (why.isPresent()) {
       throw conflict("OPEN_WOULD_REVERT", "the market would refuse this order: " + why.get());
     }
     long nowMs = clockMs.getAsLong();
-    Job job =
-        new Job(
-            orderHash, s.order(), s.spec(), s.validAfter(), s.validBefore(), s.payment(), 1, nowMs);
+    Job job = new Job(orderHash, s.order(), s.spec(), s.payment(), 1, nowMs);
     String id = JobIds.text(job.jobId());
     boolean fresh =
         database.transaction(tx -> {
@@ -214,12 +210,10 @@ public final class Intake {
     if (chain.state(JobIds.of(unit, orderHash, 1)) != JobState.NONE) {
       throw conflict("ORDER_CONSUMED", "the order " + orderHash + " was opened before");
     }
-    if (!s.isDeposit() && chain.authorizationUsed(order.consumer(), orderHash)) {
-      throw conflict("NONCE_USED", "the payment's nonce " + orderHash + " is used or cancelled");
-    }
+    PaymentRules.checkUnspent(order, orderHash, s.payment(), chain);
     Address payer =
         s.isDeposit()
-            ? Deposits.of(chain.deployment(), order, orderHash, s.validBefore().longValueExact())
+            ? Deposits.of(chain.deployment(), order, orderHash, s.payment().validBefore())
             : order.consumer();
     BigInteger balance = chain.tokenBalance(payer);
     boolean pricedNow = unit == Offer.FIXED && order.grade() != Grade.REPLICATED.code();
@@ -279,16 +273,7 @@ public final class Intake {
             .with(s.hardware(), 0)
             .only(desk.readerOf(spec));
     Job job =
-        new Job(
-            orderHash,
-            s.order(),
-            s.spec(),
-            s.validAfter(),
-            s.validBefore(),
-            s.payment(),
-            1,
-            clockMs.getAsLong(),
-            s.unit());
+        new Job(orderHash, s.order(), s.spec(), s.payment(), 1, clockMs.getAsLong(), s.unit());
     boolean[] fresh = {false};
     Placement placement =
         desk.matchAndTake(
@@ -309,14 +294,7 @@ public final class Intake {
 
   /** The contract has the last word on everything; better to hear it before than after. */
   private Call openCall(Submission s, Standing offer) {
-    Call call =
-        chain.open(
-            s.order(),
-            s.validAfter(),
-            s.validBefore(),
-            s.payment(),
-            offer.offer(),
-            offer.signature());
+    Call call = chain.open(s.order(), s.payment(), offer.offer(), offer.signature());
     Optional<String> why = chain.wouldRevert(call);
     // Of a metered job the Accept is still to come; all that the market asks before it is good.
     boolean onlyUnaccepted =

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
-import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.ChainEvents;
@@ -131,7 +131,7 @@ public final class Keeper {
 
   private void unpaid(Attempt attempt, long nowS) {
     Job job = job(attempt);
-    boolean isFunded = job.payment().equals(Signature.NONE); // its event is on the way
+    boolean isFunded = job.order().lane() == Lanes.PRIOR_BALANCE; // its event is on the way
     if (nowS > job.order().orderDeadline() + GIVE_UP_AFTER_S
         && chain.state(attempt.jobId()) == JobState.NONE) {
       database.transaction(tx -> {

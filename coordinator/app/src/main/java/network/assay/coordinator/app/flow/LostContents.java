@@ -48,10 +48,7 @@ public final class LostContents {
           "WRONG_OFFER", "the signed offer " + attempt.offerHash(), offer.digest(market));
     }
     try {
-      var _ =
-          OrderRules.content(
-              new Submission(
-                  spec, in, job.order(), job.validAfter(), job.validBefore(), job.payment()));
+      var _ = OrderRules.content(new Submission(spec, in, job.order(), job.payment()));
     } catch (Refused e) {
       throw new ProtocolException(e.reason(), "what the order is for", e.detail());
     }

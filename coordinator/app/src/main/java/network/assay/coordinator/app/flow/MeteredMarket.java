@@ -1,9 +1,8 @@
 package network.assay.coordinator.app.flow;
 
-import java.math.BigInteger;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.RateFacts;
 import network.assay.contracts.protocol.JobCard;
-import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
 
@@ -23,6 +22,5 @@ public interface MeteredMarket extends DeviceUse {
    *
    * @param payment the consumer's EIP-3009 signature, with the TopUp's digest as nonce
    */
-  Call topUp(
-      TopUp topUp, JobCard card, BigInteger validAfter, BigInteger validBefore, Signature payment);
+  Call topUp(TopUp topUp, JobCard card, Payment payment);
 }

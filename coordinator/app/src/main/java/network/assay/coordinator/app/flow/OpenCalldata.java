@@ -3,6 +3,7 @@ package network.assay.coordinator.app.flow;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Optional;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Offer;
@@ -19,15 +20,9 @@ import network.assay.contracts.protocol.Signature;
  * @param offerSignature where the calldata holds it: {@code open} does
  */
 public record OpenCalldata(
-    Order order,
-    BigInteger validAfter,
-    BigInteger validBefore,
-    Signature payment,
-    Optional<Offer> offer,
-    Optional<Signature> offerSignature) {
+    Order order, Payment payment, Optional<Offer> offer, Optional<Signature> offerSignature) {
   private static final int WORD = 32;
   private static final int SELECTOR = 4;
-  private static final int SIGNATURE_BYTES = 65;
 
   /**
    * Reads a transaction's input.
@@ -48,9 +43,10 @@ public record OpenCalldata(
       return Optional.of(
           new OpenCalldata(
               found,
-              new BigInteger(1, words(input, payment / WORD, 1)),
-              new BigInteger(1, words(input, payment / WORD + 1, 1)),
-              signature(input, payment + offset(input, payment / WORD + 2)),
+              Payment.of(
+                  number(input, payment / WORD),
+                  number(input, payment / WORD + 1),
+                  signatures(input, payment + offset(input, payment / WORD + 2))),
               joined,
               joined.flatMap(o -> offerSignature(input, order + 1 + offer, o, market))));
     } catch (ProtocolException | IllegalArgumentException | IndexOutOfBoundsException e) {
@@ -76,12 +72,22 @@ public record OpenCalldata(
     return value.intValue();
   }
 
-  private static Signature signature(byte[] input, int at) {
-    BigInteger length = new BigInteger(1, words(input, at / WORD, 1));
-    if (!length.equals(BigInteger.valueOf(SIGNATURE_BYTES))) {
-      throw new IndexOutOfBoundsException("no signature of 65 bytes");
+  /** A time or a length. */
+  private static long number(byte[] input, int word) {
+    BigInteger value = new BigInteger(1, words(input, word, 1));
+    if (value.bitLength() > 40) {
+      throw new IndexOutOfBoundsException("no number of 40 bits");
     }
-    return Signature.of(Arrays.copyOf(words(input, at / WORD + 1, 3), SIGNATURE_BYTES));
+    return value.longValue();
+  }
+
+  private static byte[] signatures(byte[] input, int at) {
+    long length = number(input, at / WORD);
+    if (length > 2 * Signature.SIZE) {
+      throw new IndexOutOfBoundsException("more than two signatures");
+    }
+    return Arrays.copyOf(
+        words(input, at / WORD + 1, Math.ceilDiv((int) length, WORD)), (int) length);
   }
 
   private static Optional<Offer> offer(
@@ -97,7 +103,7 @@ public record OpenCalldata(
   private static Optional<Signature> offerSignature(
       byte[] input, int word, Offer offer, Eip712Domain market) {
     try {
-      Signature found = signature(input, offset(input, word));
+      Signature found = Signature.of(signatures(input, offset(input, word)));
       boolean signed =
           network.assay.contracts.protocol.Secp256k1.recover(offer.digest(market), found)
               .equals(Optional.of(offer.device()));

@@ -3,8 +3,7 @@ package network.assay.coordinator.app.flow;
 import static network.assay.coordinator.app.flow.Refused.conflict;
 import static network.assay.coordinator.app.flow.Refused.malformed;
 
-import java.math.BigInteger;
-import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -13,17 +12,15 @@ import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
-import network.assay.contracts.protocol.PaymentAuthorization;
-import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.protocol.Signature;
 import network.assay.coordinator.app.flow.Chain.Bounds;
 
 /** What a submission must meet by itself, before anything is asked or stored. Pure. */
 public final class OrderRules {
   /** The transaction must still be mined within the payment's and the order's time. */
-  private static final long MARGIN_S = 5;
+  static final long MARGIN_S = 5;
 
   private OrderRules() {}
 
@@ -38,7 +35,7 @@ public final class OrderRules {
     JobSpec spec = content(s);
     sold(spec, s.unit());
     terms(s.order(), bounds, self, nowS);
-    payment(s, orderHash, at, nowS);
+    PaymentRules.check(s.order(), orderHash, s.payment(), at, nowS);
     return spec;
   }
 
@@ -112,7 +109,7 @@ public final class OrderRules {
    */
   static void funded(Order order, Address self) {
     ours(order, self);
-    if (order.lane() != 0) {
+    if (order.lane() != Lanes.PRIOR_BALANCE) {
       throw malformed(
           "UNSUPPORTED_LANE",
           "want lane 0 (PRIOR_BALANCE) of an order that its consumer funded, got " + order.lane());
@@ -141,9 +138,10 @@ public final class OrderRules {
 
   private static void terms(Order order, Bounds bounds, Address self, long nowS) {
     ours(order, self);
-    if (order.lane() != 1 && order.lane() != Deposits.LANE) {
+    if (!Set.of(Lanes.EIP3009, Lanes.EIP2612, Lanes.DEPOSIT).contains(order.lane())) {
       throw malformed(
-          "UNSUPPORTED_LANE", "want lane 1 (EIP3009) or 4 (DEPOSIT), got " + order.lane());
+          "UNSUPPORTED_LANE",
+          "want lane 1 (EIP3009), 3 (EIP2612) or 4 (DEPOSIT), got " + order.lane());
     }
     if (!order.callback().isZero() || order.callbackGas() != 0) {
       throw malformed(
@@ -195,55 +193,6 @@ public final class OrderRules {
           "ORDER_DEADLINE_TOO_FAR",
           "want an orderDeadline of at most %d, got %d"
               .formatted(nowS + bounds.orderWindowMaxS(), order.orderDeadline()));
-    }
-  }
-
-  /** Else somebody could send the money back before the market takes it. */
-  private static void deposit(Submission s) {
-    BigInteger least = BigInteger.valueOf(s.order().orderDeadline());
-    boolean refundable = s.validBefore().compareTo(least) >= 0 && s.validBefore().bitLength() <= 40;
-    if (s.validAfter().signum() != 0 || !refundable || !s.payment().equals(Signature.NONE)) {
-      throw malformed(
-          "DEPOSIT_TERMS",
-          "want validAfter 0, validBefore (refundableAt) from %s on and no signature, got %s and %s"
-              .formatted(least, s.validAfter(), s.validBefore()));
-    }
-  }
-
-  private static void payment(Submission s, Bytes32 orderHash, Deployment at, long nowS) {
-    if (s.isDeposit()) {
-      deposit(s);
-      return;
-    }
-    BigInteger now = BigInteger.valueOf(nowS);
-    if (s.validAfter().bitLength() > 40 || s.validBefore().bitLength() > 40) {
-      throw malformed("PAYMENT_TIMES", "want validAfter and validBefore in 40 bits");
-    }
-    if (s.validAfter().compareTo(now) >= 0) {
-      throw conflict(
-          "PAYMENT_NOT_YET_VALID", "valid after " + s.validAfter() + ", chain time is " + now);
-    }
-    if (s.validBefore().compareTo(now.add(BigInteger.valueOf(MARGIN_S))) <= 0) {
-      throw conflict(
-          "PAYMENT_EXPIRED", "valid before " + s.validBefore() + ", chain time is " + now);
-    }
-    PaymentAuthorization authorization =
-        PaymentAuthorization.forOrder(
-            s.order(), orderHash, at.vault(), s.validAfter(), s.validBefore());
-    Optional<Address> signer =
-        Secp256k1.recover(authorization.digest(at.tokenDomain()), s.payment());
-    if (!signer.equals(Optional.of(s.order().consumer()))) {
-      throw malformed(
-          "WRONG_PAYMENT_SIGNATURE",
-          "want the signature of %s over ReceiveWithAuthorization(to %s, value %s, nonce %s) of token %s on chain %d; got one of %s"
-              .formatted(
-                  s.order().consumer(),
-                  at.vault(),
-                  s.order().amount(),
-                  orderHash,
-                  at.token(),
-                  at.chainId(),
-                  signer.map(Address::hex).orElse("nobody")));
     }
   }
 }

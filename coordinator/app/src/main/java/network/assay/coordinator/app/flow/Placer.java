@@ -228,13 +228,7 @@ public final class Placer {
   }
 
   private Call open(Job job, Standing offer) {
-    return chain.open(
-        job.order(),
-        job.validAfter(),
-        job.validBefore(),
-        job.payment(),
-        offer.offer(),
-        offer.signature());
+    return chain.open(job.order(), job.payment(), offer.offer(), offer.signature());
   }
 
   private void owe(Job job, Attempt attempt, Kind kind, Standing offer, Call call) {

@@ -71,17 +71,7 @@ public final class Rebuilder {
       Connection tx)
       throws SQLException {
     Lost.adopt(
-        tx,
-        new Job(
-            orderHash,
-            open.order(),
-            new byte[0],
-            open.validAfter(),
-            open.validBefore(),
-            open.payment(),
-            1,
-            atS * 1_000,
-            unit));
+        tx, new Job(orderHash, open.order(), new byte[0], open.payment(), 1, atS * 1_000, unit));
     if (offerHash.isPresent() && open.offer().isPresent() && open.offerSignature().isPresent()) {
       Offers.keepJoined(tx, offerHash.get(), open.offer().get(), open.offerSignature().get());
     }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Bytes32;
@@ -20,6 +21,7 @@ import network.assay.contracts.protocol.EvidenceLeaf;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.Signature;
@@ -180,12 +182,15 @@ public final class ReceiptCollector {
     return new Receipt(Receipt.FORMAT, authenticated, hints);
   }
 
-  /** Of a deposit `validBefore` is when it may be sent back, which is nobody's signature. */
+  /** Times are in a receipt only where the signature that it shows is over them. */
   private static Receipt.Payment payment(Job job) {
-    return job.order().lane() == Deposits.LANE
-        ? new Receipt.Payment("0", "0", Signature.NONE.hex())
-        : new Receipt.Payment(
-            job.validAfter().toString(), job.validBefore().toString(), job.payment().hex());
+    Payment paid = job.payment();
+    return job.order().lane() == Lanes.EIP3009
+        ? new Receipt.Payment(
+            Long.toString(paid.validAfter()),
+            Long.toString(paid.validBefore()),
+            paid.signature().hex())
+        : new Receipt.Payment("0", "0", paid.signature().hex());
   }
 
   private static byte[] words(byte[] wordsAndSignature) {

@@ -7,13 +7,13 @@ import java.math.BigInteger;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.PaymentAuthorization;
 import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.ChainEvents;
@@ -47,12 +47,7 @@ public final class TopUps {
    * @param funded what the job shows now, token base units
    * @param payment his EIP-3009 signature with the TopUp's digest as nonce
    */
-  public record Asked(
-      BigInteger funded,
-      BigInteger amount,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment) {}
+  public record Asked(BigInteger funded, BigInteger amount, Payment payment) {}
 
   /** Refuses what has nothing to add to. */
   public void requireMetered(Job job) {
@@ -79,7 +74,10 @@ public final class TopUps {
     requirePaid(job, topUp, asked);
     Entry entry =
         new Entry(
-            "top-up/" + JobIds.text(jobId) + "/" + asked.payment().hex().substring(2, 34),
+            "top-up/"
+                + JobIds.text(jobId)
+                + "/"
+                + asked.payment().signature().hex().substring(2, 34),
             Kind.TOP_UP,
             jobId,
             call(topUp, asked));
@@ -95,8 +93,6 @@ public final class TopUps {
             .topUp(
                 topUp,
                 database.transaction(tx -> ChainEvents.shown(tx, topUp.jobId())).card(),
-                asked.validAfter(),
-                asked.validBefore(),
                 asked.payment());
     Optional<String> why = chain.wouldRevert(call);
     if (why.isPresent()) {
@@ -106,18 +102,22 @@ public final class TopUps {
   }
 
   private void requirePaid(Job job, TopUp topUp, Asked asked) {
-    if (asked.amount().signum() == 0
-        || asked.validAfter().bitLength() > 40
-        || asked.validBefore().bitLength() > 40) {
-      throw malformed("PAYMENT_TIMES", "want an amount above 0, and times in 40 bits");
+    if (asked.amount().signum() == 0) {
+      throw malformed("ZERO_AMOUNT", "want an amount above 0");
     }
+    Payment payment = asked.payment();
     Deployment at = chain.deployment();
     Address consumer = job.order().consumer();
     Bytes32 nonce = topUp.digest(at.markets().ofJob(topUp.jobId()));
     PaymentAuthorization authorization =
         PaymentAuthorization.forTopUp(
-            topUp, nonce, consumer, at.vault(), asked.validAfter(), asked.validBefore());
-    if (!Secp256k1.recover(authorization.digest(at.tokenDomain()), asked.payment())
+            topUp,
+            nonce,
+            consumer,
+            at.vault(),
+            BigInteger.valueOf(payment.validAfter()),
+            BigInteger.valueOf(payment.validBefore()));
+    if (!Secp256k1.recover(authorization.digest(at.tokenDomain()), payment.signature())
         .equals(Optional.of(consumer))) {
       throw malformed(
           "WRONG_PAYMENT_SIGNATURE",

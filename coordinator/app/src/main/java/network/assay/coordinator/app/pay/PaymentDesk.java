@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.coordinator.app.flow.Chain;
@@ -156,7 +157,7 @@ public final class PaymentDesk {
         q.deviceClass(),
         q.regions(),
         q.grade(),
-        Deposits.LANE,
+        Lanes.DEPOSIT,
         amount,
         amount,
         q.feeBpsMax(),
@@ -327,7 +328,7 @@ public final class PaymentDesk {
             Hex.decode(paid.accepted().extra("order"), 32 * Order.TYPE.fields().size()));
     boolean ours =
         order.matcher().equals(chain.self())
-            && order.lane() == Deposits.LANE
+            && order.lane() == Lanes.DEPOSIT
             && mac(order).hex().equals(paid.accepted().extra("mac"));
     if (!ours) {
       throw malformed("FOREIGN_PRICE", "this price is not from here: ask again without a payment");

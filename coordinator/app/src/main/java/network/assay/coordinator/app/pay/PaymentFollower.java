@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
@@ -147,9 +148,7 @@ public final class PaymentFollower {
                   payment.spec(),
                   payment.input(),
                   payment.order(),
-                  BigInteger.ZERO,
-                  BigInteger.valueOf(payment.refundableAt()),
-                  Signature.NONE,
+                  new MarketCalls.Payment(0, payment.refundableAt(), Signature.NONE),
                   payment.quote(),
                   HardwareAsk.ANY,
                   0));

@@ -13,12 +13,14 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.PaymentAuthorization;
@@ -214,7 +216,7 @@ public final class SessionDesk {
 
   private Call call(SessionPayment.Opening opening, Bytes32 orderHash, Standing standing) {
     Order order = opening.order();
-    if (order.lane() == Deposits.LANE) {
+    if (order.lane() == Lanes.DEPOSIT) {
       deposits.accept(opening, orderHash);
     } else {
       requireSigned(opening, orderHash);
@@ -223,9 +225,7 @@ public final class SessionDesk {
       Call call =
           chain.openAccepted(
               order,
-              BigInteger.ZERO,
-              opening.validBefore(),
-              opening.payment(),
+              new Payment(0, opening.validBefore().longValueExact(), opening.payment()),
               standing.offer(),
               Bytes32.ZERO,
               devices.open(standing.offer().device(), order).join());

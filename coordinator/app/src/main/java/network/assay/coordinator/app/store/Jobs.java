@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
-import network.assay.contracts.protocol.Signature;
 import network.assay.coordinator.match.HardwareAsk;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +38,7 @@ public final class Jobs {
       Bytes32 orderHash,
       Order order,
       byte[] spec,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
+      Payment payment,
       int attempt,
       long createdAtMs,
       int unit) {
@@ -49,21 +47,10 @@ public final class Jobs {
         Bytes32 orderHash,
         Order order,
         byte[] spec,
-        BigInteger validAfter,
-        BigInteger validBefore,
-        Signature payment,
+        Payment payment,
         int attempt,
         long createdAtMs) {
-      this(
-          orderHash,
-          order,
-          spec,
-          validAfter,
-          validBefore,
-          payment,
-          attempt,
-          createdAtMs,
-          Offer.FIXED);
+      this(orderHash, order, spec, payment, attempt, createdAtMs, Offer.FIXED);
     }
 
     public long jobId() {
@@ -115,9 +102,7 @@ public final class Jobs {
         Bytes32.of(row.getBytes(1)),
         Order.fromWords(row.getBytes(2)),
         row.getBytes(3),
-        BigInteger.valueOf(row.getLong(4)),
-        BigInteger.valueOf(row.getLong(5)),
-        Signature.of(row.getBytes(6)),
+        Payment.of(row.getLong(4), row.getLong(5), row.getBytes(6)),
         row.getInt(7),
         row.getLong(8),
         row.getInt(9));
@@ -161,9 +146,9 @@ public final class Jobs {
             job.order().consumer(),
             job.order().words(),
             job.spec(),
-            job.validAfter().longValueExact(),
-            job.validBefore().longValueExact(),
-            job.payment().toArray(),
+            job.payment().validAfter(),
+            job.payment().validBefore(),
+            job.payment().signatures(),
             job.attempt(),
             job.createdAtMs(),
             job.unit());

@@ -43,9 +43,9 @@ public final class Lost {
         job.order().consumer(),
         job.order().words(),
         new byte[0],
-        job.validAfter().longValueExact(),
-        job.validBefore().longValueExact(),
-        job.payment().toArray(),
+        job.payment().validAfter(),
+        job.payment().validBefore(),
+        job.payment().signatures(),
         job.attempt(),
         job.createdAtMs(),
         job.unit());

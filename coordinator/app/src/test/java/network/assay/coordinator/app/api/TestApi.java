@@ -113,9 +113,9 @@ public final class TestApi implements AutoCloseable {
     ObjectNode order = out.putObject("order");
     s.order().toText().forEach(order::put);
     out.putObject("payment")
-        .put("validAfter", s.validAfter().toString())
-        .put("validBefore", s.validBefore().toString())
-        .put("signature", s.payment().hex());
+        .put("validAfter", Long.toString(s.payment().validAfter()))
+        .put("validBefore", Long.toString(s.payment().validBefore()))
+        .put("signature", s.payment().signature().hex());
     return out;
   }
 

@@ -12,11 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
+import network.assay.contracts.protocol.Lanes;
+import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.Signature;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.JobEvent;
 import network.assay.coordinator.app.store.Jobs;
@@ -28,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** From a taken order to its end, with crashes at every point where one could lose or double it. */
 class CoordinatorFlowTest {
-  private final FakeChain chain = new FakeChain();
+  private final FakeChain chain = new PayingChain();
   private Database database;
   private OfferDesk desk;
   private Intake intake;
@@ -279,7 +283,22 @@ class CoordinatorFlowTest {
 
   @Test
   void aCrashBetweenTheRefusalAndTheNextChoiceLosesNothing() throws Exception {
-    Intake.Taken taken = submit(20);
+    isRefusedBeforeACrashAndPlacedAfterIt(submit(20));
+  }
+
+  @Test
+  void norDoesItLoseAnOrderThatATransferPays() throws Exception {
+    Order order = TestParties.inLane(TestParties.order(chain, 20, 5), Lanes.DEPOSIT);
+    Bytes32 hash = order.digest(chain.deployment().marketDomain());
+    chain.balances.put(
+        Deposits.of(chain.deployment(), order, hash, order.orderDeadline()), order.amount());
+    Payment transfer = new Payment(0, order.orderDeadline(), Signature.NONE);
+    isRefusedBeforeACrashAndPlacedAfterIt(
+        intake.submit(
+            new Submission(TestParties.spec().toBytes(), TestParties.INPUT, order, transfer)));
+  }
+
+  private void isRefusedBeforeACrashAndPlacedAfterIt(Intake.Taken taken) throws Exception {
     boolean refused =
         database.transaction(tx -> {
           Outbox.Claimed claimed = Outbox.claim(tx, "dead", Duration.ofSeconds(5), 10).getFirst();

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.SettlementCalls.Settled;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -238,30 +239,28 @@ public class FakeChain implements Chain, Sender {
   }
 
   @Override
-  public Call open(
-      Order order,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
-      Offer offer,
-      Signature offerSignature) {
+  public Call open(Order order, Payment payment, Offer offer, Signature offerSignature) {
     return call("open/" + job(order, offer, 1));
   }
 
   @Override
   public Call openAccepted(
-      Order order,
-      BigInteger validAfter,
-      BigInteger validBefore,
-      Signature payment,
-      Offer offer,
-      Bytes32 inputRoot,
-      Signature acceptSignature) {
+      Order order, Payment payment, Offer offer, Bytes32 inputRoot, Signature acceptSignature) {
     return call("openAccepted/" + job(order, offer, 1));
   }
 
   @Override
-  public Call fund(Order order, BigInteger validAfter, BigInteger validBefore, Signature payment) {
+  public Optional<BigInteger> permitNonce(Address account) {
+    return Optional.empty();
+  }
+
+  @Override
+  public BigInteger vaultAllowance(Address account) {
+    return BigInteger.ZERO;
+  }
+
+  @Override
+  public Call fund(Order order, Payment payment) {
     Bytes32 hash = order.digest(DEPLOYMENT.marketDomain());
     return call("fund/" + JobIds.text(JobIds.of(hash, 1)));
   }

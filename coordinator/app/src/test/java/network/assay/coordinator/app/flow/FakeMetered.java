@@ -2,12 +2,12 @@ package network.assay.coordinator.app.flow;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.RateFacts;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
-import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
 
@@ -54,8 +54,7 @@ public final class FakeMetered implements MeteredMarket {
   }
 
   @Override
-  public Call topUp(
-      TopUp topUp, JobCard card, BigInteger validAfter, BigInteger validBefore, Signature payment) {
+  public Call topUp(TopUp topUp, JobCard card, Payment payment) {
     String text = "topUp/" + JobIds.text(topUp.jobId()) + "/" + topUp.amount();
     return new Call(AT, text.getBytes(StandardCharsets.UTF_8));
   }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -154,9 +155,10 @@ class MeteredFlowTest {
         spec.toBytes(),
         TestParties.INPUT,
         order,
-        BigInteger.ZERO,
-        before,
-        TestParties.CONSUMER.sign(pay.digest(chain.deployment().tokenDomain())),
+        new Payment(
+            0,
+            before.longValueExact(),
+            TestParties.CONSUMER.sign(pay.digest(chain.deployment().tokenDomain()))),
         Bytes32.ZERO,
         HardwareAsk.ANY,
         Offer.RATE);
@@ -284,9 +286,8 @@ class MeteredFlowTest {
     return new TopUps.Asked(
         topUp.funded(),
         topUp.amount(),
-        BigInteger.ZERO,
-        before,
-        by.sign(pay.digest(chain.deployment().tokenDomain())));
+        new Payment(
+            0, before.longValueExact(), by.sign(pay.digest(chain.deployment().tokenDomain()))));
   }
 
   private Jobs.Job job(long jobId) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
@@ -153,9 +154,10 @@ class ReplicaSeatsTest {
             spec,
             TestParties.INPUT,
             order,
-            BigInteger.ZERO,
-            before,
-            TestParties.CONSUMER.sign(pay.digest(chain.deployment().tokenDomain()))));
+            new Payment(
+                0,
+                before.longValueExact(),
+                TestParties.CONSUMER.sign(pay.digest(chain.deployment().tokenDomain())))));
   }
 
   private void funded(Order order, long block) {

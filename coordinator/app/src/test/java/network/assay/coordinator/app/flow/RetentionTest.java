@@ -2,7 +2,6 @@ package network.assay.coordinator.app.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import network.assay.contracts.protocol.Bytes32;
@@ -46,9 +45,7 @@ class RetentionTest {
     Order order = Order.fromWords(Order.TYPE.wordsFromText(text));
     Bytes32 hash = order.digest(chain.deployment().marketDomain());
     Submission s = TestParties.submission(chain, order);
-    Jobs.Job job =
-        new Jobs.Job(
-            hash, order, spec.toBytes(), BigInteger.ZERO, s.validBefore(), s.payment(), 1, 7);
+    Jobs.Job job = new Jobs.Job(hash, order, spec.toBytes(), s.payment(), 1, 7);
     byte[] sealed = "sealed".getBytes(StandardCharsets.UTF_8);
     Bytes32 any = Keccak.hashUtf8("any");
     WorkCommit commit =

@@ -2,8 +2,11 @@ package network.assay.coordinator.app.flow;
 
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
@@ -108,6 +111,14 @@ public final class TestParties {
     PaymentAuthorization pay =
         PaymentAuthorization.forOrder(order, hash, at.vault(), BigInteger.ZERO, before);
     Signature signature = key.sign(pay.digest(at.tokenDomain()));
-    return new Submission(spec().toBytes(), INPUT, order, BigInteger.ZERO, before, signature);
+    return new Submission(
+        spec().toBytes(), INPUT, order, new Payment(0, before.longValueExact(), signature));
+  }
+
+  /** The same order, paid in another way. */
+  public static Order inLane(Order order, int lane) {
+    Map<String, String> members = new HashMap<>(order.toText());
+    members.put("lane", Integer.toString(lane));
+    return Order.fromWords(Order.TYPE.wordsFromText(members));
   }
 }

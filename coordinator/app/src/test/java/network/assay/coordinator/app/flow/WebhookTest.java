@@ -68,9 +68,7 @@ class WebhookTest {
     FakeChain chain = new FakeChain();
     Submission s = TestParties.submission(chain, TestParties.order(chain, 20, 5));
     order = s.order().digest(chain.deployment().marketDomain());
-    Jobs.Job job =
-        new Jobs.Job(
-            order, s.order(), s.spec(), s.validAfter(), s.validBefore(), s.payment(), 1, 7);
+    Jobs.Job job = new Jobs.Job(order, s.order(), s.spec(), s.payment(), 1, 7);
     database.transaction(tx -> {
       Jobs.insert(tx, job, s.input());
       Webhooks.put(tx, order, url(), SECRET);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.protocol.Signature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -127,6 +128,13 @@ record ReceiptCase(String name, byte[] file, boolean isGood) {
         }) {
       out.add(replaced(json, each[0], each[1], false));
     }
+    out.add(
+        edited(
+            "a permit without the order's signature",
+            read(VECTORS.resolve("permit.json")),
+            false,
+            root ->
+                root.withObject("/authenticated/payment").put("signature", Signature.NONE.hex())));
     out.add(new ReceiptCase("UTF-16", json.getBytes(UTF_16LE), false));
     String accent = json.replace(hints, hints + "\"x\" : \"é\", ");
     out.add(new ReceiptCase("Latin-1", accent.getBytes(ISO_8859_1), false));

@@ -19,6 +19,7 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.OpenedRow;
@@ -44,7 +45,7 @@ final class CanaryJob {
 
   private static final Bytes32 ANY_CLASS = Bytes32.ZERO;
   private static final int RESULT_BYTES_MAX = 64 * 1024;
-  private static final int LANE_EIP3009 = 1;
+
   private static final int WORDS = 40;
   private static final List<String> SYLLABLES =
       List.of("ba", "den", "fi", "gor", "lu", "mas", "ne", "pil", "ro", "sun", "ta", "ver");
@@ -169,7 +170,7 @@ final class CanaryJob {
         ANY_CLASS,
         0,
         Grade.SAMPLED.code(),
-        LANE_EIP3009,
+        Lanes.EIP3009,
         terms.price(),
         terms.price(),
         terms.feeBpsMax(),

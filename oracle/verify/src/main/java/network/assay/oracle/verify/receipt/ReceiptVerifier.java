@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -17,6 +18,7 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.Offer;
@@ -185,25 +187,25 @@ public final class ReceiptVerifier {
 
   private Void payment(Domains domains, Order order, EvidenceLeaf leaf) {
     Receipt.Payment payment = receipt.payment();
-    if (order.lane() == 0 || order.lane() == 4) {
+    if (Set.of(Lanes.PRIOR_BALANCE, Lanes.EIP2612, Lanes.DEPOSIT).contains(order.lane())) {
       // Who funded his order by a call of his own, or by its deposit address, signed nothing that
       // names it: that it was paid for the committee says, which reports only what the market
-      // holds.
-      if (!payment.signature().equals(Signature.NONE.hex())) {
+      // holds. A permit names no order, so the Order's own signature is wanted with it.
+      if (order.lane() == Lanes.EIP2612 || !payment.signature().equals(Signature.NONE.hex())) {
         signedBy("order", leaf.orderHash(), payment.signature(), order.consumer());
       }
       same(
-          "validAfter and validBefore of a prior balance or deposit",
+          "validAfter and validBefore of a prior balance, permit or deposit",
           payment.validAfter() + payment.validBefore(),
           "00");
       Receipt.Deployment d = receipt.deployment();
       same(
-          "token and vault, which a prior balance or deposit does not bind",
+          "token and vault, which a prior balance, permit or deposit does not bind",
           d.tokenName() + d.tokenVersion() + d.token() + d.vault(),
           Address.ZERO.hex() + Address.ZERO.hex());
       return done();
     }
-    same("payment lane", order.lane(), 1);
+    same("payment lane", order.lane(), Lanes.EIP3009);
     PaymentAuthorization authorization =
         PaymentAuthorization.forOrder(
             order,

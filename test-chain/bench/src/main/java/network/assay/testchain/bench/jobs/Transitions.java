@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
@@ -146,9 +147,7 @@ final class Transitions {
             hash,
             order,
             "{}".getBytes(StandardCharsets.UTF_8),
-            BigInteger.ZERO,
-            BigInteger.TEN,
-            signature(),
+            new Payment(0, 10, signature()),
             1,
             salt);
     Call call = new Call(Address.ZERO, new byte[900]);
