@@ -22,18 +22,21 @@ import network.assay.testchain.devnet.DevnetException;
 
 /**
  * Gives every node every job: each checks the provider's signature and stands by its verdict. What
- * is measured lies between the first third of the verdicts on chain, which warms everything up, and
- * the last.
+ * is measured begins with an idle committee and ends with the last verdict on chain: a later
+ * beginning would count verdicts whose work was half done.
  */
 final class Load {
   private static final long STUCK_MS = 90_000;
   private static final long FILLED_MS = 4_000;
 
-  /** Little beside a verdict's way; each node's thread that asks more often takes its share. */
-  private static final long POLL_MS = 10;
+  /** Until the nodes have read the last report and its confirmation, which is their work, too. */
+  private static final long FOLLOWED_MS = 1_500;
 
-  /** Four full heights: enough to find out how much the committee takes. */
-  private static final int UNDER_WAY_MIN = 1_024;
+  /** Little beside a verdict's way; each node's thread that asks more often takes its share. */
+  private static final long POLL_MS = 20;
+
+  /** Eight full heights: enough to find out how much the committee takes. */
+  private static final int UNDER_WAY_MIN = 2_048;
 
   /** One full height of 31 nodes, who take seconds for each. */
   private static final int CROWDED_UNDER_WAY_MIN = 160;
@@ -46,6 +49,7 @@ final class Load {
    * @param compilerCpuUs how much of that was Java's compiler, which works less the longer a node
    *     runs
    * @param chainCpuUs the chain's a verdict
+   * @param reportsSent by all nodes together: each beyond one a report is gas for nothing
    * @param latencyMs from the 2f+1st node's observation to the block, sorted
    */
   record Result(
@@ -55,6 +59,7 @@ final class Load {
       long chainCpuUs,
       long verdicts,
       long reports,
+      long reportsSent,
       List<Long> latencyMs) {
     long verdictsAReport() {
       return verdicts / Math.max(1, reports);
@@ -66,7 +71,7 @@ final class Load {
   }
 
   private record Moment(
-      long atNs, long verdicts, long cpuNs, long compilerNs, long chainCpuNs, long reports) {}
+      long atNs, long cpuNs, long compilerNs, long chainCpuNs, long reportsSent) {}
 
   private final BenchedCommittee committee;
   private final List<OpenedJobs.Job> jobs;
@@ -116,17 +121,16 @@ final class Load {
   }
 
   private Result run(ReportWatch watch, IntSupplier allowed) {
+    Moment first = moment();
     List<Thread> feeders = new ArrayList<>();
     for (int i = 0; i < committee.engines().size(); i++) {
       int node = i;
       feeders.add(Thread.ofPlatform().name("bench-node-" + i).start(() -> feed(node, allowed)));
     }
-    long warm = jobs.size() / 3;
-    await(watch, warm);
-    Moment first = moment(watch);
-    feeders.forEach(Load::join);
     await(watch, jobs.size());
-    return result(watch, first, moment(watch));
+    feeders.forEach(Load::join);
+    pause(FOLLOWED_MS);
+    return result(watch, first, moment());
   }
 
   private void feed(int node, IntSupplier allowed) {
@@ -180,28 +184,22 @@ final class Load {
     }
   }
 
-  /** Now, with the verdicts of the newest block that had any. */
-  private Moment moment(ReportWatch watch) {
-    List<ReportWatch.Seen> seen = watch.seen();
+  private Moment moment() {
     OperatingSystemMXBean system =
         (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     return new Moment(
-        seen.getLast().atNs(),
-        seen.stream().mapToLong(ReportWatch.Seen::verdicts).sum(),
+        System.nanoTime(),
         system.getProcessCpuTime(),
         compilerNs(),
         committee.chainCpuNs(),
-        seen.size());
+        committee.engines().stream()
+            .mapToLong(node -> node.metrics().counted("reports_sent"))
+            .sum());
   }
 
   private Result result(ReportWatch watch, Moment first, Moment last) {
-    long verdicts = last.verdicts() - first.verdicts();
-    long ns = last.atNs() - first.atNs();
-    if (verdicts <= 0 || ns <= 0) {
-      throw new DevnetException(
-          "all %d verdicts came in too few blocks for a rate: want a higher --percent"
-              .formatted(jobs.size()));
-    }
+    long verdicts = jobs.size();
+    long ns = watch.seen().getLast().atNs() - first.atNs();
     int nodes = committee.engines().size();
     return new Result(
         verdicts * 1_000_000_000 / ns,
@@ -209,8 +207,9 @@ final class Load {
         (last.compilerNs() - first.compilerNs()) / 1_000 / verdicts / nodes,
         (last.chainCpuNs() - first.chainCpuNs()) / 1_000 / verdicts,
         verdicts,
-        last.reports() - first.reports(),
-        latencies(watch, first.verdicts()));
+        watch.seen().size(),
+        last.reportsSent() - first.reportsSent(),
+        latencies(watch));
   }
 
   /** Processor time of Java's compiler so far; 0 where the system does not list its threads. */
@@ -233,21 +232,19 @@ final class Load {
     }
   }
 
-  private List<Long> latencies(ReportWatch watch, long warm) {
+  private List<Long> latencies(ReportWatch watch) {
     Map<Long, Integer> indexOf = new HashMap<>();
     for (int i = 0; i < jobs.size(); i++) {
       indexOf.put(jobs.get(i).id(), i);
     }
     List<Long> latencies = new ArrayList<>();
-    long before = 0;
+
     for (ReportWatch.Seen report : watch.seen()) {
-      before += report.verdicts();
-      if (before > warm) {
-        for (Outcome.Entry entry : outcome(report.seq()).entries()) {
-          int job = indexOf.getOrDefault(entry.verdict().jobId(), -1);
-          if (job >= 0) {
-            latencies.add((report.atNs() - lastNeededNs.get(job)) / 1_000_000);
-          }
+
+      for (Outcome.Entry entry : outcome(report.seq()).entries()) {
+        int job = indexOf.getOrDefault(entry.verdict().jobId(), -1);
+        if (job >= 0) {
+          latencies.add((report.atNs() - lastNeededNs.get(job)) / 1_000_000);
         }
       }
     }

@@ -24,6 +24,7 @@ final class OracleBench {
   private static final int PACED_PER_S = 200;
 
   private static final int COMPILE_S_MAX = 60;
+  private static final int WARM_PARTS = 2;
 
   /** A compiler that works less than so long in a second has caught up. */
   private static final long COMPILES_MS = 100;
@@ -68,8 +69,9 @@ final class OracleBench {
             "whole nodes in one process, each with TLS to all others, a durable file, the chain"
                 + " followed and written by itself; evidence is replaced by one signature of the"
                 + " provider a verdict, which every node checks; Anvil on the same machine with a"
-                + " block a second; processor times include all of the process, after half as many"
-                + " verdicts that warm it up and a pause in which Java compiles; 31 nodes share the cores, and wait several times as"
+                + " block a second; processor times include all of the process, from an idle committee"
+                + " to the last verdict, after as many that warm it up and pauses in which Java"
+                + " compiles; 31 nodes share the cores, and wait several times as"
                 + " long for each other as elsewhere");
     return new BenchReport("oracle", BenchReport.machine(how), versions, figures, Map.of(), goals);
   }
@@ -88,7 +90,7 @@ final class OracleBench {
     int full = verdicts * percent / 100;
     int paced = n == 4 ? PACED_PER_S * 10 : 0;
     int faulty = withFaults ? full / 2 : 0;
-    int warm = full / 2;
+    int warm = full;
     try (BenchedCommittee committee = new BenchedCommittee(folder.resolve("n" + n), n)) {
       int count = warm + full + paced + 2 * faulty;
       progress.accept("%d nodes: opening %d jobs".formatted(n, count));
@@ -98,8 +100,12 @@ final class OracleBench {
       committee.start(n);
       versions.put("chain", committee.chainVersion());
       progress.accept("%d nodes: deciding %d verdicts to warm up".formatted(n, warm));
-      new Load(committee, all.subList(0, warm), 0).full();
-      letCompile();
+      for (int part = 0; part < WARM_PARTS; part++) {
+        new Load(
+                committee, all.subList(part * warm / WARM_PARTS, (part + 1) * warm / WARM_PARTS), 0)
+            .full();
+        letCompile();
+      }
       progress.accept("%d nodes: deciding %d verdicts".formatted(n, full));
       Load.Result whole = new Load(committee, jobs.subList(0, full), 0).full();
       String name = n + "_nodes_";
@@ -168,6 +174,8 @@ final class OracleBench {
         name + "verdicts_per_s_and_core_on_machines_of_their_own",
         1_000_000 / Math.max(1, result.nodeCpuUs()));
     figures.put(name + "chain_cpu_us_a_verdict", result.chainCpuUs());
+    figures.put(name + "reports", result.reports());
+    figures.put(name + "reports_sent", result.reportsSent());
     figures.put(name + "verdicts_a_report", result.verdictsAReport());
     figures.put(name + "last_observation_to_block_p50_ms", result.latencyMs(50));
   }
