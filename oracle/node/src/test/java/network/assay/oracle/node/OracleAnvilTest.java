@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.send.SenderConfig;
@@ -198,6 +199,7 @@ class OracleAnvilTest {
             () ->
                 when(nodes.stream().allMatch(n -> n.job(job.id()).getPhase().equals("REPORTED"))));
       }
+      aNodeKnowsOfReportsInBlocksThatItHasNotFollowed();
       allAreUp();
       shows(honest);
       explains(honest);
@@ -673,6 +675,22 @@ class OracleAnvilTest {
             outcome,
             outcome.report(),
             QuorumSignatures.pack(committee, Map.of(0, signature, 1, signature, 2, signature)));
+    withAChainThatIsNotFollowed(chain ->
+        assertThatThrownBy(() -> chain.transmit(report))
+            .isInstanceOf(ChainException.class)
+            .hasMessage("all is spent"));
+  }
+
+  /** So it sends none a second time, however far behind it is. */
+  private void aNodeKnowsOfReportsInBlocksThatItHasNotFollowed() {
+    withAChainThatIsNotFollowed(chain -> {
+      assertThat(chain.reported(1, 1)).isTrue();
+      assertThat(chain.reported(1, 99)).isFalse();
+      assertThat(chain.reported(2, 1)).isFalse();
+    });
+  }
+
+  private void withAChainThatIsNotFollowed(Consumer<FollowedChain> check) {
     try (SqliteStore store = SqliteStore.open(folder.resolve("bound.db"));
         TransactionSender sender =
             new TransactionSender(
@@ -681,12 +699,9 @@ class OracleAnvilTest {
                 store,
                 SenderConfig.standard(),
                 AssayErrors.reasons())) {
-      FollowedChain chain =
+      check.accept(
           new FollowedChain(
-              jobs.contracts(), store, anvil.rpc(), sender, 1, () -> Optional.of("all is spent"));
-      assertThatThrownBy(() -> chain.transmit(report))
-          .isInstanceOf(ChainException.class)
-          .hasMessage("all is spent");
+              jobs.contracts(), store, anvil.rpc(), sender, 1, () -> Optional.of("all is spent")));
     }
   }
 

@@ -72,7 +72,10 @@ public interface Chain extends ChainRecord, AutoCloseable {
   /** The class that an active device registered with. Throws {@link ChainException}. */
   Optional<Bytes32> deviceClass(Address device);
 
-  /** Whether the report of this height is on chain already. Throws {@link ChainException}. */
+  /**
+   * Whether the report of this height is on chain already, followed or not; may wait for an
+   * endpoint. Throws {@link ChainException}.
+   */
   boolean reported(long epoch, long seq);
 
   /**

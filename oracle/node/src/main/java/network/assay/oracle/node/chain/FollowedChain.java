@@ -27,6 +27,7 @@ import network.assay.contracts.client.rpc.CallRequest;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.store.Store;
@@ -45,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The chain by its events, followed from the deployment's block into the node's own file. Reads
- * never wait for an endpoint.
+ * The chain by its events, followed from the deployment's block into the node's own file. What the
+ * event loop reads never waits for an endpoint.
  */
 public final class FollowedChain implements Chain, ChainHandler {
   private static final Logger LOG = LoggerFactory.getLogger(FollowedChain.class);
@@ -63,6 +64,9 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   private static final long BEFORE_ALL = -1;
   private static final int TRIES_MAX = 100;
+
+  /** Public endpoints answer for some hundred blocks at once. */
+  private static final long UNFOLLOWED_BLOCKS_MAX = 256;
 
   /** Twice what signatures of 21 oracles and the first verdict take. */
   private static final long GAS_A_REPORT = 400_000;
@@ -371,7 +375,35 @@ public final class FollowedChain implements Chain, ChainHandler {
 
   @Override
   public boolean reported(long epoch, long seq) {
-    return read(tx -> ChainTable.reported(tx, epoch, seq));
+    Head followed = head; // before the table is asked: no block falls between the two
+    return read(tx -> ChainTable.reported(tx, epoch, seq))
+        || reportedAfter(followed == null ? BEFORE_ALL : followed.block(), epoch, seq);
+  }
+
+  /**
+   * Asks the endpoint about the blocks that are not followed yet. A busy node is some behind, and
+   * would send what is there; the events of that would put all further behind, until every oracle
+   * pays for every report.
+   */
+  private boolean reportedAfter(long block, long epoch, long seq) {
+    try {
+      return rpc.read("the newest reports", node -> settlementLogs(node, block + 1)).stream()
+          .flatMap(log -> readable(log).stream())
+          .anyMatch(event ->
+              event instanceof AssayEvent.ReportAccepted report
+                  && report.epoch() == epoch
+                  && report.seq() == seq);
+    } catch (RpcException e) {
+      return false; // one report too many costs gas; one too few may cost its jobs
+    }
+  }
+
+  private List<ChainLog> settlementLogs(RpcNode node, long from) {
+    long to = node.headNumber();
+    return to < from
+        ? List.of()
+        : node.logs(
+            Math.max(from, to - UNFOLLOWED_BLOCKS_MAX), to, List.of(domains.settlement().hex()));
   }
 
   @Override

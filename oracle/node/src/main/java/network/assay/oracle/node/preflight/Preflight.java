@@ -82,6 +82,7 @@ public final class Preflight {
     config.payer().ifPresent(other -> found.add(MachineChecks.signer(other)));
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), at.chainId()))) {
       found.add(MachineChecks.clock(rpc));
+      EndpointChecks.stagger(rpc, config.staggerMs()).ifPresent(found::add);
       Finding code = SeatChecks.code(rpc, at);
       found.add(code);
       if (code.stops()) {
