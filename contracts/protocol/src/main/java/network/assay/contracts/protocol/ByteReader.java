@@ -17,16 +17,21 @@ public final class ByteReader {
   }
 
   public byte[] raw(int length) {
+    int from = take(length);
+    return Arrays.copyOfRange(bytes, from, from + length);
+  }
+
+  /** Passes over so many bytes, and says where they begin. */
+  private int take(int length) {
     if (length < 0 || length > remaining()) {
       throw new ProtocolException("TRUNCATED", length + " bytes at offset " + at, remaining());
     }
-    byte[] out = Arrays.copyOfRange(bytes, at, at + length);
     at += length;
-    return out;
+    return at - length;
   }
 
   public Bytes32 bytes32() {
-    return Bytes32.of(raw(Bytes32.SIZE));
+    return Bytes32.of(bytes, take(Bytes32.SIZE));
   }
 
   public Address address() {

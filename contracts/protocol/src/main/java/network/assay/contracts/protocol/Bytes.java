@@ -1,24 +1,26 @@
 package network.assay.contracts.protocol;
 
-import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Appends fixed-width big-endian fields: the one writer behind every canonical byte string. */
 public final class Bytes {
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private ByteBuffer out = ByteBuffer.allocate(128);
 
   public static Bytes start() {
     return new Bytes();
   }
 
   public Bytes raw(byte[] bytes) {
-    out.write(bytes, 0, bytes.length);
+    room(bytes.length).put(bytes);
     return this;
   }
 
   public Bytes raw(Bytes32 value) {
-    return raw(value.toArray());
+    value.putInto(room(Bytes32.SIZE));
+    return this;
   }
 
   public Bytes raw(Address value) {
@@ -47,9 +49,7 @@ public final class Bytes {
 
   /** All 64 bits, taken as unsigned. */
   public Bytes u64(long value) {
-    for (int shift = 56; shift >= 0; shift -= 8) {
-      out.write((int) (value >>> shift));
-    }
+    room(Long.BYTES).putLong(value);
     return this;
   }
 
@@ -71,7 +71,7 @@ public final class Bytes {
           "OUT_OF_RANGE", "an unsigned number of " + 8 * width + " bits", value);
     }
     for (int shift = 8 * (width - 1); shift >= 0; shift -= 8) {
-      out.write((int) (value >>> shift));
+      room(1).put((byte) (value >>> shift));
     }
     return this;
   }
@@ -83,18 +83,24 @@ public final class Bytes {
     }
     byte[] magnitude = value.toByteArray();
     int skip = Math.max(0, magnitude.length - width);
-    for (int i = magnitude.length - skip; i < width; i++) {
-      out.write(0);
-    }
-    out.write(magnitude, skip, magnitude.length - skip);
+    int length = magnitude.length - skip;
+    room(width).put(new byte[width - length]).put(magnitude, skip, length);
     return this;
   }
 
+  private ByteBuffer room(int length) {
+    if (out.remaining() < length) {
+      int needed = Math.addExact(out.position(), length);
+      out = ByteBuffer.allocate(Math.max(needed, 2 * out.capacity())).put(out.flip());
+    }
+    return out;
+  }
+
   public int size() {
-    return out.size();
+    return out.position();
   }
 
   public byte[] toArray() {
-    return out.toByteArray();
+    return Arrays.copyOf(out.array(), out.position());
   }
 }

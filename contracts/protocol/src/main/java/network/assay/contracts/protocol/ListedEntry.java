@@ -15,6 +15,6 @@ public sealed interface ListedEntry permits ObservationCommit, Observation {
 
   /** Its leaf in the list's tree. */
   default Bytes32 leaf() {
-    return Merkle.leaf(encode());
+    return ListHashes.leaf(encode());
   }
 }

@@ -2,6 +2,7 @@ package network.assay.contracts.protocol;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BinaryOperator;
 
 /**
  * Merkle trees of RFC 9162's shape with keccak: leaf {@code H(0x00 ‖ data)}, node {@code H(0x01 ‖
@@ -85,6 +86,17 @@ public final class Merkle {
    */
   public static boolean verify(
       Bytes32 leafHash, long index, long size, List<Bytes32> path, Bytes32 root) {
+    return verify(Merkle::node, leafHash, index, size, path, root);
+  }
+
+  /** The same in a tree whose nodes are hashed otherwise, such as by {@link ListHashes#node}. */
+  public static boolean verify(
+      BinaryOperator<Bytes32> node,
+      Bytes32 leafHash,
+      long index,
+      long size,
+      List<Bytes32> path,
+      Bytes32 root) {
     if (index < 0 || index >= size) {
       return false;
     }
@@ -96,13 +108,13 @@ public final class Merkle {
         return false;
       }
       if ((fn & 1) == 1 || fn == sn) {
-        hash = node(sibling, hash);
+        hash = node.apply(sibling, hash);
         while ((fn & 1) == 0 && fn != 0) {
           fn >>= 1;
           sn >>= 1;
         }
       } else {
-        hash = node(hash, sibling);
+        hash = node.apply(hash, sibling);
       }
       fn >>= 1;
       sn >>= 1;

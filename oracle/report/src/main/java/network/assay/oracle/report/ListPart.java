@@ -5,12 +5,14 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.ListedEntry;
-import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.ObservationList;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Some entries of one signed list as they travel: together they need few hashes besides, and none
@@ -51,45 +53,45 @@ public record ListPart<E extends ListedEntry>(
 
   /** The entries shown, each with its own way to the root that follows from all of them. */
   public List<Listed<E>> open() {
+    return open(list -> new Signed<>(list, signature));
+  }
+
+  /** The same, under the signature that {@code signer} gives to what follows from them. */
+  List<Listed<E>> open(Function<ObservationList, Signed<ObservationList>> signer) {
     Climb climb = new Climb();
-    Bytes32 root = climb.node(0, count);
+    Bytes32 root = climb.node(0, count, null);
     if (climb.othersUsed != others.size()) {
       throw new ProtocolException(
           "TRAILING_BYTES", climb.othersUsed + " other hashes", others.size());
     }
-    Signed<ObservationList> list = new Signed<>(new ObservationList(epoch, count, root), signature);
+    Signed<ObservationList> list = signer.apply(new ObservationList(epoch, count, root));
     List<Listed<E>> listed = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
-      listed.add(new Listed<>(entries.get(i), indexes.get(i), climb.paths.get(i), list));
+      listed.add(new Listed<>(entries.get(i), indexes.get(i), climb.forks.get(i), list));
     }
     return listed;
   }
 
   /** From the leaves to the root; a subtree of m leaves is split at the largest power of 2 < m. */
   private final class Climb {
-    final List<List<Bytes32>> paths = new ArrayList<>(entries.size());
-    int entriesUsed;
+    /** Right above each entry that was used. */
+    final List<Listed.@Nullable Fork> forks = new ArrayList<>(entries.size());
+
     int othersUsed;
 
-    Climb() {
-      entries.forEach(entry -> paths.add(new ArrayList<>(8)));
-    }
-
-    Bytes32 node(int from, int to) {
-      if (entriesUsed == entries.size() || indexes.get(entriesUsed) >= to) {
+    Bytes32 node(int from, int to, Listed.@Nullable Fork above) {
+      int next = forks.size();
+      if (next == entries.size() || indexes.get(next) >= to) {
         return other();
       }
       if (to - from == 1) {
-        return entries.get(entriesUsed++).leaf();
+        forks.add(above);
+        return entries.get(next).leaf();
       }
-      int middle = middle(from, to);
-      int first = entriesUsed;
-      Bytes32 left = node(from, middle);
-      int second = entriesUsed;
-      Bytes32 right = node(middle, to);
-      paths.subList(first, second).forEach(path -> path.add(right));
-      paths.subList(second, entriesUsed).forEach(path -> path.add(left));
-      return Merkle.node(left, right);
+      Listed.Fork fork = new Listed.Fork(middle(from, to), above);
+      fork.left = node(from, fork.middle, fork);
+      fork.right = node(fork.middle, to, fork);
+      return ListHashes.node(fork.left, fork.right);
     }
 
     private Bytes32 other() {
@@ -123,7 +125,7 @@ public record ListPart<E extends ListedEntry>(
         .forEach(shown::add);
     int count = list.body().count();
     List<Bytes32> others = new ArrayList<>();
-    collect(shown, 0, count, 0, others);
+    collect(shown, 0, count, others);
     return new ListPart<>(
         list.body().epoch(),
         count,
@@ -133,13 +135,10 @@ public record ListPart<E extends ListedEntry>(
         list.signature());
   }
 
-  /**
-   * What {@link Climb} will miss between the leaves {@code from} and {@code to}, whose subtree is
-   * {@code depth} levels below the root.
-   */
+  /** What {@link Climb} will miss between the leaves {@code from} and {@code to}. */
   private static <E extends ListedEntry> void collect(
-      List<Listed<E>> shown, int from, int to, int depth, List<Bytes32> others) {
-    if (to - from == 1) {
+      List<Listed<E>> shown, int from, int to, List<Bytes32> others) {
+    if (shown.size() == to - from) {
       return;
     }
     int middle = middle(from, to);
@@ -148,14 +147,14 @@ public record ListPart<E extends ListedEntry>(
       second++;
     }
     if (second == 0) {
-      others.add(shown.getFirst().sibling(depth));
+      others.add(shown.getFirst().sibling(middle));
     } else {
-      collect(shown.subList(0, second), from, middle, depth + 1, others);
+      collect(shown.subList(0, second), from, middle, others);
     }
     if (second == shown.size()) {
-      others.add(shown.getFirst().sibling(depth));
+      others.add(shown.getFirst().sibling(middle));
     } else {
-      collect(shown.subList(second, shown.size()), middle, to, depth + 1, others);
+      collect(shown.subList(second, shown.size()), middle, to, others);
     }
   }
 }

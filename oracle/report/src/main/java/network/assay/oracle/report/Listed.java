@@ -1,14 +1,15 @@
 package network.assay.oracle.report;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ListedEntry;
-import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.ObservationList;
 import network.assay.contracts.protocol.Signature;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One entry of a signed list, with its way to the list's root: it stands alone, whatever becomes of
@@ -16,15 +17,37 @@ import network.assay.contracts.protocol.Signature;
  * signature is has not been checked.
  */
 public final class Listed<E extends ListedEntry> implements Statement {
+  /**
+   * A node of the list's tree, shared by the entries below it. It knows only the way up: an entry
+   * that is kept keeps nothing but its path.
+   */
+  static final class Fork {
+    /** Index of the first entry on its right. */
+    final int middle;
+
+    final @Nullable Fork above;
+    Bytes32 left = Bytes32.ZERO;
+    Bytes32 right = Bytes32.ZERO;
+
+    Fork(int middle, @Nullable Fork above) {
+      this.middle = middle;
+      this.above = above;
+    }
+
+    Bytes32 siblingOf(int index) {
+      return index < middle ? right : left;
+    }
+  }
+
   private final E entry;
   private final int index;
-  private final List<Bytes32> path;
+  private final @Nullable Fork path;
   private final Signed<ObservationList> list;
 
   /**
-   * @param path siblings, bottom up, with which the entry leads to the list's root
+   * @param path the fork right above it; null in a list of one
    */
-  Listed(E entry, int index, List<Bytes32> path, Signed<ObservationList> list) {
+  Listed(E entry, int index, @Nullable Fork path, Signed<ObservationList> list) {
     this.entry = entry;
     this.index = index;
     this.path = path;
@@ -34,14 +57,9 @@ public final class Listed<E extends ListedEntry> implements Statement {
   /** Signs 1 to 256 entries at once. */
   static <E extends ListedEntry> List<Listed<E>> sign(
       long epoch, List<E> entries, Function<ObservationList, Signed<ObservationList>> signer) {
-    Merkle.Tree tree = Merkle.tree(entries.stream().map(ListedEntry::leaf).toList());
-    Signed<ObservationList> list =
-        signer.apply(new ObservationList(epoch, entries.size(), tree.root()));
-    List<Listed<E>> listed = new ArrayList<>(entries.size());
-    for (int i = 0; i < entries.size(); i++) {
-      listed.add(new Listed<>(entries.get(i), i, tree.path(i), list));
-    }
-    return listed;
+    List<Integer> all = IntStream.range(0, entries.size()).boxed().toList();
+    return new ListPart<>(epoch, entries.size(), all, entries, List.of(), Signature.NONE)
+        .open(signer);
   }
 
   public E entry() {
@@ -52,9 +70,13 @@ public final class Listed<E extends ListedEntry> implements Statement {
     return index;
   }
 
-  /** The sibling that is {@code depth} levels below the root. */
-  Bytes32 sibling(int depth) {
-    return path.get(path.size() - 1 - depth);
+  /** The other side of that fork above it which has this {@link Fork#middle}. */
+  Bytes32 sibling(int middle) {
+    Fork fork = Objects.requireNonNull(path);
+    while (fork.middle != middle) {
+      fork = Objects.requireNonNull(fork.above);
+    }
+    return fork.siblingOf(index);
   }
 
   public Signed<ObservationList> list() {
@@ -79,7 +101,9 @@ public final class Listed<E extends ListedEntry> implements Statement {
   @Override
   public byte[] shown() {
     Bytes out = Bytes.start().u16(index).raw(entry.encode());
-    path.forEach(out::raw);
+    for (Fork fork = path; fork != null; fork = fork.above) {
+      out.raw(fork.siblingOf(index));
+    }
     return out.toArray();
   }
 

@@ -1,15 +1,14 @@
 package network.assay.oracle.report;
 
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.Observation;
 import network.assay.contracts.protocol.ObservationCommit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt of the committee to see the same in one job: salted commitments first, so that
@@ -17,17 +16,24 @@ import network.assay.contracts.protocol.ObservationCommit;
  * Signatures have been checked by the caller.
  */
 public final class ObservationRound {
-  private record Value(Bytes32 verdictHash, Bytes32 leafHash) {}
-
   private final CommitteeView view;
-  private final Map<Integer, Listed<ObservationCommit>> commits = new HashMap<>();
-  private final Map<Integer, Listed<Observation>> reveals = new HashMap<>();
-  private final Map<Value, List<Listed<Observation>>> alike = new HashMap<>();
-  private final Map<Integer, Listed<Observation>> parked = new HashMap<>();
-  private final Map<Integer, Effect.Evidence> liars = new HashMap<>();
+
+  // By member.
+  private final List<@Nullable Listed<ObservationCommit>> commits;
+  private final List<@Nullable Listed<Observation>> reveals;
+
+  /** The reveals that count, those of one value together. */
+  private final List<List<Listed<Observation>>> alike = new ArrayList<>(1);
+
+  // A bit for each member, of whom there are 31 at most.
+  private int committed;
+  private int counted;
+  private int liars;
 
   public ObservationRound(CommitteeView view) {
     this.view = view;
+    this.commits = new ArrayList<>(Collections.nCopies(view.n(), null));
+    this.reveals = new ArrayList<>(Collections.nCopies(view.n(), null));
   }
 
   /** What became of a message. */
@@ -52,12 +58,6 @@ public final class ObservationRound {
     }
   }
 
-  /** {@code H(salt ‖ oracle address ‖ verdictHash ‖ leafHash)}. */
-  public static Bytes32 commitment(
-      Bytes32 salt, Address oracle, Bytes32 verdictHash, Bytes32 leafHash) {
-    return Keccak.hash(salt.toArray(), oracle.toArray(), verdictHash.toArray(), leafHash.toArray());
-  }
-
   public Added addCommit(int member, Listed<ObservationCommit> commit) {
     Listed<ObservationCommit> before = commits.get(member);
     if (before != null) {
@@ -65,69 +65,85 @@ public final class ObservationRound {
           ? new Added.Known()
           : contradiction(member, "two commitments in one attempt", before, commit);
     }
-    commits.put(member, commit);
-    Listed<Observation> waiting = parked.remove(member);
-    return waiting == null ? new Added.Counted() : count(member, waiting);
+    commits.set(member, commit);
+    committed |= 1 << member;
+    Listed<Observation> waiting = reveals.set(member, null);
+    return waiting == null ? new Added.Counted() : count(member, commit, waiting);
   }
 
   public Added addReveal(int member, Listed<Observation> reveal) {
-    Listed<Observation> before = reveals.getOrDefault(member, parked.get(member));
+    Listed<Observation> before = reveals.get(member);
     if (before != null) {
       return before.entry().equals(reveal.entry())
           ? new Added.Known()
           : contradiction(member, "two observations in one attempt", before, reveal);
     }
-    if (!commits.containsKey(member)) {
-      parked.put(member, reveal);
+    Listed<ObservationCommit> commit = commits.get(member);
+    if (commit == null) {
+      reveals.set(member, reveal);
       return new Added.Parked();
     }
-    return count(member, reveal);
+    return count(member, commit, reveal);
   }
 
-  private Added count(int member, Listed<Observation> reveal) {
-    Listed<ObservationCommit> commit = commits.get(member);
+  private Added count(int member, Listed<ObservationCommit> commit, Listed<Observation> reveal) {
     Observation body = reveal.entry();
-    Bytes32 opened = commitment(body.salt(), view.key(member), body.verdictHash(), body.leafHash());
-    if (commit == null || !commit.entry().commitment().equals(opened)) {
+    Bytes32 opened =
+        ListHashes.commitment(body.salt(), view.key(member), body.verdictHash(), body.leafHash());
+    if (!commit.entry().commitment().equals(opened)) {
       return contradiction(
-          member,
-          "an observation that does not open its commitment",
-          commit == null ? reveal : commit,
-          reveal);
+          member, "an observation that does not open its commitment", commit, reveal);
     }
-    reveals.put(member, reveal);
-    alike
-        .computeIfAbsent(new Value(body.verdictHash(), body.leafHash()), _ -> new ArrayList<>())
-        .add(reveal);
+    reveals.set(member, reveal);
+    counted |= 1 << member;
+    like(body).add(reveal);
     return new Added.Counted();
   }
 
+  private List<Listed<Observation>> like(Observation body) {
+    for (List<Listed<Observation>> same : alike) {
+      Observation first = same.getFirst().entry();
+      if (first.verdictHash().equals(body.verdictHash())
+          && first.leafHash().equals(body.leafHash())) {
+        return same;
+      }
+    }
+    alike.add(new ArrayList<>(view.n()));
+    return alike.getLast();
+  }
+
   private Added contradiction(int member, String kind, Statement first, Statement second) {
-    Effect.Evidence evidence = new Effect.Evidence(member, kind, first, second);
-    return liars.putIfAbsent(member, evidence) == null
-        ? new Added.Contradiction(evidence)
-        : new Added.Known();
+    if (has(liars, member)) {
+      return new Added.Known();
+    }
+    liars |= 1 << member;
+    return new Added.Contradiction(new Effect.Evidence(member, kind, first, second));
+  }
+
+  private static boolean has(int members, int member) {
+    return (members & (1 << member)) != 0;
   }
 
   public Optional<Listed<ObservationCommit>> commit(int member) {
     return Optional.ofNullable(commits.get(member));
   }
 
+  /** Empty, too, while it waits for its commitment. */
   public Optional<Listed<Observation>> reveal(int member) {
-    return Optional.ofNullable(reveals.get(member));
+    return has(counted, member) ? Optional.ofNullable(reveals.get(member)) : Optional.empty();
   }
 
   /** Whether 2f+1 have committed, this node among them: only then may it reveal. */
   public boolean mayReveal() {
-    return commits.size() >= view.quorum() && commits.containsKey(view.self());
+    return Integer.bitCount(committed) >= view.quorum() && has(committed, view.self());
   }
 
   /** The value of 2f+1 reveals. */
   public Optional<Agreement> agreed() {
-    for (Map.Entry<Value, List<Listed<Observation>>> same : alike.entrySet()) {
-      if (same.getValue().size() >= view.quorum()) {
-        Value value = same.getKey();
-        return Optional.of(new Agreement(value.verdictHash(), value.leafHash(), same.getValue()));
+    for (List<Listed<Observation>> same : alike) {
+      if (same.size() >= view.quorum()) {
+        Observation value = same.getFirst().entry();
+        return Optional.of(new Agreement(value.verdictHash(), value.leafHash(), same));
       }
     }
     return Optional.empty();
@@ -135,12 +151,9 @@ public final class ObservationRound {
 
   /** Whether no value can reach 2f+1 any more, whatever those say who have not revealed. */
   public boolean hopeless() {
-    int silent = view.n() - reveals.size();
-    for (int liar : liars.keySet()) {
-      silent -= reveals.containsKey(liar) ? 0 : 1;
-    }
+    int silent = view.n() - Integer.bitCount(counted | liars);
     int most = 0;
-    for (List<Listed<Observation>> same : alike.values()) {
+    for (List<Listed<Observation>> same : alike) {
       most = Math.max(most, same.size());
     }
     return silent + most < view.quorum();

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.LongPredicate;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.ListedEntry;
 import network.assay.contracts.protocol.Observation;
 import network.assay.contracts.protocol.ObservationCommit;
@@ -26,7 +27,7 @@ public final class Observations {
   /** With waits that double, seven times the first. */
   private static final int TURNS_MAX = 2;
 
-  private static final int GATHER_TIMES_MAX = 4;
+  private static final int GATHER_TIMES_MAX = 8;
 
   private final CommitteeView view;
   private final Signatures signatures;
@@ -106,8 +107,7 @@ public final class Observations {
 
   private void commit(JobObservations job, Durable.Observed own) {
     Bytes32 commitment =
-        ObservationRound.commitment(
-            own.salt(), view.selfKey(), own.verdict().hash(), own.leafHash());
+        ListHashes.commitment(own.salt(), view.selfKey(), own.verdict().hash(), own.leafHash());
     commits.add(new ObservationCommit(own.jobId(), own.attempt(), commitment));
     job.decisionsSeen = decisions;
     resendLater(job);
@@ -329,7 +329,8 @@ public final class Observations {
       }
       said = true;
     }
-    if (said && commits.beSilent()) {
+    if (said) {
+      commits.beSilent();
       timer(new TimerId.Commitments(), gatherMs());
     }
   }
@@ -348,7 +349,8 @@ public final class Observations {
       }
       said = true;
     }
-    if (said && reveals.beSilent()) {
+    if (said) {
+      reveals.beSilent();
       timer(new TimerId.Reveals(), gatherMs());
     }
   }
@@ -356,9 +358,10 @@ public final class Observations {
   /**
    * With more to do than one height holds, a job waits for its height anyway: then fewer and longer
    * lists cost everybody less. So they do in a committee of 31, where each word is 930 deliveries.
+   * Jobs that only peers speak of do not count: a liar could make them up.
    */
   private long gatherMs() {
-    int times = Math.clamp(jobs.all().size() / PackedVerdict.COUNT_MAX, 1, GATHER_TIMES_MAX);
+    int times = Math.clamp(jobs.own() / PackedVerdict.COUNT_MAX, 1, GATHER_TIMES_MAX);
     return timings.gatherMs() * Math.max(times, view.n() / 7);
   }
 

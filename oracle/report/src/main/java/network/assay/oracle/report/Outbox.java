@@ -68,11 +68,8 @@ final class Outbox<E extends ListedEntry> {
     return taken;
   }
 
-  /** False where it was silent already. */
-  boolean beSilent() {
-    boolean before = silent;
+  void beSilent() {
     silent = true;
-    return !before;
   }
 
   void speakAgain() {

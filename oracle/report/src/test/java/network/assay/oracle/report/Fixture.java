@@ -8,6 +8,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Commit;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.ListedEntry;
 import network.assay.contracts.protocol.Observation;
 import network.assay.contracts.protocol.ObservationCommit;
@@ -137,7 +138,7 @@ final class Fixture {
 
   static Listed<ObservationCommit> committedTo(int by, long attempt, PackedVerdict verdict) {
     Bytes32 commitment =
-        ObservationRound.commitment(
+        ListHashes.commitment(
             salt(by), FakeScheme.address(by), verdict.hash(), leaf(verdict.jobId()));
     return listed(by, EPOCH, new ObservationCommit(verdict.jobId(), attempt, commitment));
   }

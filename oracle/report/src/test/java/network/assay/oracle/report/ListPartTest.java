@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.ListedEntry;
 import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.ObservationCommit;
@@ -52,12 +53,13 @@ class ListPartTest {
   private static boolean provesItself(Listed<ObservationCommit> one) {
     ByteReader shown = new ByteReader(one.shown());
     int index = shown.u16();
-    Bytes32 leaf = Merkle.leaf(shown.raw(ObservationCommit.SIZE));
+    Bytes32 leaf = ObservationCommit.read(shown).leaf();
     List<Bytes32> path = new ArrayList<>();
     while (shown.remaining() > 0) {
       path.add(shown.bytes32());
     }
-    return Merkle.verify(leaf, index, one.body().count(), path, one.body().root());
+    return Merkle.verify(
+        ListHashes::node, leaf, index, one.body().count(), path, one.body().root());
   }
 
   @Test

@@ -137,6 +137,26 @@ class ObservationsTest {
     assertThat(commitsIn(observe(257, 1))).isEqualTo(256);
   }
 
+  @Test
+  void after_a_full_list_the_next_has_its_whole_time_which_grows_with_the_work() {
+    for (long job = 1; job <= 512; job++) {
+      observe(job, 1);
+    }
+    assertThat(observe(513, 1)).contains(silence(2));
+  }
+
+  @Test
+  void jobs_that_a_peer_makes_up_slow_nobody() {
+    for (long job = 2; job <= 1_000; job++) {
+      node.onCommitments(0, commitment(0, 1, verdict(job)));
+    }
+    assertThat(observe(1, 1)).contains(silence(1));
+  }
+
+  private static Effect silence(int times) {
+    return new Effect.SetTimer(new TimerId.Commitments(), times * Fixture.TIMINGS.gatherMs());
+  }
+
   private static int commitsIn(List<Effect> effects) {
     return said(PeerMessage.Commitments.class, effects).stream()
         .mapToInt(message -> message.commits().size())

@@ -25,6 +25,9 @@ public final class SqliteStore implements Store {
   /** Long enough for a backup tool's read lock; a writer of ours never waits for another. */
   private static final int BUSY_TIMEOUT_MS = 5_000;
 
+  /** 32 MiB at most. Job ids are hashes, so that each row of a batch lies on another page. */
+  private static final int CACHE_PAGES = 8_192;
+
   private final Path file;
   private final FileChannel lockFile;
   private final Connection connection;
@@ -52,6 +55,7 @@ public final class SqliteStore implements Store {
       config.setJournalMode(SQLiteConfig.JournalMode.WAL);
       config.setSynchronous(SQLiteConfig.SynchronousMode.FULL);
       config.setBusyTimeout(BUSY_TIMEOUT_MS);
+      config.setCacheSize(CACHE_PAGES);
       config.enforceForeignKeys(true);
       config.setTransactionMode(SQLiteConfig.TransactionMode.IMMEDIATE);
       config.setGetGeneratedKeys(false); // would ask for the row's number after each insert

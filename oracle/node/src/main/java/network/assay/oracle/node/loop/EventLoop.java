@@ -150,8 +150,8 @@ public final class EventLoop implements AutoCloseable {
       Consumer<Turn> event = queue.poll(waitMs, TimeUnit.MILLISECONDS);
       if (event != null) {
         events.add(event);
-        Thread.sleep(Math.max(0, lastBeganMs + APART_MS - monotonicMs()));
       }
+      Thread.sleep(Math.max(0, lastBeganMs + APART_MS - monotonicMs()));
       takeDueTimers(events);
     }
     queue.drainTo(events, Math.max(0, TURN_EVENTS_MAX - events.size()));

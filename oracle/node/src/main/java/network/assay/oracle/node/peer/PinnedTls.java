@@ -24,6 +24,12 @@ public final class PinnedTls implements PeerTransport {
   /** Of agents that come back together; some 30 KiB each. */
   private static final int AGENTS_WAITING_MAX = 1_024;
 
+  /**
+   * As much as a link has under way. Where none is named gRPC finds one by pings, which double the
+   * packets of a vote.
+   */
+  private static final int WINDOW_BYTES = 1024 * 1024;
+
   private final NodeCertificate own;
   private final Executor executor;
 
@@ -39,7 +45,9 @@ public final class PinnedTls implements PeerTransport {
   public ManagedChannelBuilder<?> toPeer(String host, int port, Predicate<Bytes32> serverPins) {
     return NettyChannelBuilder.forAddress(host, port)
         .sslContext(Tls.clientTo(serverPins, own))
-        .executor(executor);
+        .flowControlWindow(WINDOW_BYTES)
+        .disableRetry() // a link sends again by itself
+        .directExecutor(); // and never waits in what it does with an answer
   }
 
   @Override
@@ -60,6 +68,7 @@ public final class PinnedTls implements PeerTransport {
     return NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
         .sslContext(context)
         .executor(executor)
+        .flowControlWindow(WINDOW_BYTES)
         .maxInboundMetadataSize(METADATA_BYTES_MAX)
         .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
         .handshakeTimeout(10, TimeUnit.SECONDS)
