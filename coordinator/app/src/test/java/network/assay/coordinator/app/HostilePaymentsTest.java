@@ -9,7 +9,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,8 +68,8 @@ class HostilePaymentsTest {
     try (TestNetwork network = new TestNetwork(folder);
         PostgresServer database = PostgresServer.start(folder.resolve("database"))) {
       allowPermit2(network);
-      CoordinatorProcess first = coordinator(network, "first", database);
-      CoordinatorProcess second = coordinator(network, "second", database);
+      CoordinatorProcess first = network.coordinatorOn(database, "first");
+      CoordinatorProcess second = network.coordinatorOn(database, "second");
       try (TestAgent agent = offering(network, first)) {
         BigInteger before = balance(network);
         List<Signed> payments = new ArrayList<>();
@@ -82,7 +81,9 @@ class HostilePaymentsTest {
         for (Signed each : payments) {
           assertThat(send(first, each, Duration.ofMillis(500))).isNotEqualTo(402);
         }
-        await(() -> payments.stream().allMatch(each -> state(network, each) != JobState.NONE));
+        TestNetwork.await(
+            "every job is opened",
+            () -> payments.stream().allMatch(each -> state(network, each) != JobState.NONE));
         assertThat(balance(network))
             .as("paid once each")
             .isEqualTo(before.subtract(PRICE.multiply(BigInteger.valueOf(PAYMENTS))));
@@ -249,29 +250,5 @@ class HostilePaymentsTest {
                   "SELECT count(*) FROM outbox WHERE kind='PAY' AND state='DONE'")
               .getFirst());
     }
-  }
-
-  private interface Condition {
-    boolean holds();
-  }
-
-  private static void await(Condition condition) throws InterruptedException {
-    long until = System.nanoTime() + Duration.ofMinutes(3).toNanos();
-    while (!condition.holds()) {
-      assertThat(System.nanoTime()).as("every job opened within 3 minutes").isLessThan(until);
-      Thread.sleep(200);
-    }
-  }
-
-  private CoordinatorProcess coordinator(TestNetwork network, String name, PostgresServer database)
-      throws IOException {
-    Path book = folder.resolve("deployment.json");
-    Files.write(book, network.at.toJson());
-    return CoordinatorProcess.start(
-        network.anvil.url().toString(),
-        folder.resolve(name).toString(),
-        book.toString(),
-        database.jdbcUrl(),
-        folder.resolve("database/password").toString());
   }
 }

@@ -2,26 +2,33 @@ package network.assay.coordinator.app;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.AgentHello;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Offer;
+import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.protocol.WorkCommit;
+import network.assay.contracts.protocol.work.EmbeddingLeaves;
 import network.assay.contracts.service.Tls;
 import network.assay.contracts.wire.AcceptMessage;
 import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.AgentSessionsGrpc;
 import network.assay.contracts.wire.Assignment;
 import network.assay.contracts.wire.CoordinatorAgentsGrpc;
 import network.assay.contracts.wire.DataChunk;
@@ -34,6 +41,11 @@ import network.assay.contracts.wire.LogLine;
 import network.assay.contracts.wire.NodeHardware;
 import network.assay.contracts.wire.OfferMessage;
 import network.assay.contracts.wire.ResultChunk;
+import network.assay.contracts.wire.SessionAnswer;
+import network.assay.contracts.wire.SessionAsk;
+import network.assay.contracts.wire.SessionHello;
+import network.assay.contracts.wire.SessionRequest;
+import network.assay.contracts.wire.SessionResult;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WatchRequest;
 
@@ -133,6 +145,45 @@ final class TestAgent implements AutoCloseable {
                     .setSpec(known.getSpec())
                     .setInput(ByteString.copyFrom(input))
                     .build());
+  }
+
+  /** Agrees to every session, and answers each request with one vector after telling of it. */
+  void serveSessions(Offer offer, Eip712Domain market, Consumer<SessionRequest> served) {
+    var stream = AgentSessionsGrpc.newBlockingV2Stub(channel).serve();
+    SignedStruct offered =
+        signed(offer).toBuilder()
+            .setSignature(ByteString.copyFrom(offer.sign(market, key).toArray()))
+            .build();
+    SessionHello hello =
+        SessionHello.newBuilder()
+            .setHello(hello(0))
+            .setOffer(offered)
+            .addModels(TestNetwork.MODEL.hex())
+            .build();
+    Thread.startVirtualThread(() -> {
+      try {
+        stream.write(SessionAnswer.newBuilder().setHello(hello).build());
+        for (SessionAsk ask = stream.read(); ask != null; ask = stream.read()) {
+          stream.write(answer(ask, market, served));
+        }
+      } catch (StatusException | InterruptedException closed) {
+        // Its coordinator or its test has ended.
+      }
+    });
+  }
+
+  private SessionAnswer answer(
+      SessionAsk ask, Eip712Domain market, Consumer<SessionRequest> served) {
+    SessionAnswer.Builder answer = SessionAnswer.newBuilder().setId(ask.getId());
+    if (ask.hasOpen()) {
+      Order order = Order.fromWords(ask.getOpen().getWords().toByteArray());
+      Bytes32 hash = order.digest(market);
+      Accept accept = new Accept(JobIds.metered(hash, 1), hash, order.offerHash(), Bytes32.ZERO);
+      return answer.setAccept(ByteString.copyFrom(accept.sign(market, key).toArray())).build();
+    }
+    served.accept(ask.getRequest());
+    ByteString vector = ByteString.copyFrom(EmbeddingLeaves.plaintext(List.of(new float[] {1})));
+    return answer.setResult(SessionResult.newBuilder().setPlaintext(vector).setRows(1)).build();
   }
 
   byte[] input(long jobId) {

@@ -1,13 +1,16 @@
 package network.assay.coordinator.app;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -43,6 +46,7 @@ import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
+import network.assay.coordinator.app.store.PostgresServer;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -293,6 +297,28 @@ final class TestNetwork implements AutoCloseable {
             List.of(anvil.url()), data.resolveSibling("unused.json"), data, List.of()),
         at,
         COORDINATOR);
+  }
+
+  /** One in a process of its own, on the database that lies in this network's folder. */
+  CoordinatorProcess coordinatorOn(PostgresServer database, String name) throws IOException {
+    Path book = Files.write(folder.resolve("deployment.json"), at.toJson());
+    return CoordinatorProcess.start(
+        anvil.url().toString(),
+        folder.resolve(name).toString(),
+        book.toString(),
+        database.jdbcUrl(),
+        folder.resolve("database/password").toString());
+  }
+
+  /** Looks until it holds, three minutes at most. */
+  static void await(String what, Callable<Boolean> holds) throws Exception {
+    long until = System.nanoTime() + Duration.ofMinutes(3).toNanos();
+    while (!holds.call()) {
+      if (System.nanoTime() > until) {
+        throw new AssertionError("not within 3 minutes: " + what);
+      }
+      Thread.sleep(200);
+    }
   }
 
   Committee committee() {

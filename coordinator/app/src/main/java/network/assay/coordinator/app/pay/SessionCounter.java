@@ -117,7 +117,11 @@ public final class SessionCounter {
   private Sold buy(Session session, long ticket, SessionPayment paid, Work work) {
     if (!takings.run(new Taking(session.jobId(), ticket, paid.voucher(), nowS.getAsLong()))) {
       known.remove(session.jobId());
-      throw used(new Key(session.jobId(), ticket));
+      Optional<Session> dropped =
+          desk.find(session.jobId()).filter(now -> now.state() == State.OPENING);
+      throw dropped.isPresent()
+          ? SessionDesk.gone(dropped.get())
+          : used(new Key(session.jobId(), ticket));
     }
     long began = System.nanoTime();
     try {

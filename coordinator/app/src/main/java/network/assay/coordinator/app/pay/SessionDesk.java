@@ -14,12 +14,14 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
+import network.assay.contracts.client.assay.RateFacts;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Lanes;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
@@ -270,14 +272,23 @@ public final class SessionDesk {
     if (state.equals("DUE")) {
       return session;
     }
-    boolean open = state.equals("DONE");
-    long untilS =
-        open ? chain.metered().orElseThrow().job(session.jobId()).runUntil() : session.expiresAt();
-    database.transaction(tx -> {
-      SessionRows.set(tx, session.jobId(), open ? State.OPEN : State.REFUSED, untilS);
-      return true;
+    if (state.equals("DONE")) {
+      RateFacts job = chain.metered().orElseThrow().job(session.jobId());
+      if (job.state() != JobState.NONE) {
+        return moved(session, State.OPEN, job.runUntil());
+      }
+      if (chain.nowS() <= session.expiresAt()) {
+        return session; // it was in a block that is gone, and may come again
+      }
+    }
+    return moved(session, State.REFUSED, session.expiresAt());
+  }
+
+  private Session moved(Session session, State to, long untilS) {
+    return database.transaction(tx -> {
+      SessionRows.set(tx, session.jobId(), to, untilS);
+      return SessionRows.find(tx, session.jobId()).orElseThrow();
     });
-    return find(session.jobId()).orElseThrow();
   }
 
   /** Hash of the transaction that opened it, and why it was refused; empty before. */
@@ -297,7 +308,13 @@ public final class SessionDesk {
             session.jobId(), paid.cumulative(), paid.voucher(), work.modelHash(), work.input()));
   }
 
+  /** Why one that is not open sells nothing. */
   static Refused gone(Session session) {
+    if (session.state() == State.OPENING) {
+      return Refused.unavailable(
+          "SESSION_OPENING",
+          "the session's escrow is not on chain now; send the same payment again");
+    }
     return conflict(
         "SESSION_OVER", "the session " + JobIds.text(session.jobId()) + " is " + session.state());
   }

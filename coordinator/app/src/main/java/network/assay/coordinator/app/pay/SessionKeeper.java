@@ -77,7 +77,9 @@ public final class SessionKeeper {
   private void look(Session session, long nowS, List<Owed> owed) {
     RateFacts job = chain.metered().orElseThrow().job(session.jobId());
     if (job.state() == JobState.NONE) {
-      return; // a reorganisation dropped it, and it is sent again
+      // A reorganisation dropped it. It is sent again, but its money may be elsewhere by then.
+      set(session, State.OPENING, session.expiresAt());
+      return;
     }
     if (job.state() != JobState.RUNNING) {
       set(session, State.CLOSED, job.runUntil());
