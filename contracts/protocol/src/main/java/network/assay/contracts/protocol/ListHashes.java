@@ -10,47 +10,48 @@ import java.security.NoSuchAlgorithmException;
  * instructions for SHA-256 that they lack for keccak. docs/PROTOCOL.md §6.
  */
 public final class ListHashes {
-  private static final ThreadLocal<ListHashes> OWN = ThreadLocal.withInitial(ListHashes::new);
+  /** Never fed: a copy of it costs less than asking the providers again. */
+  private static final MessageDigest FRESH = sha256();
 
-  private final ByteBuffer input = ByteBuffer.allocate(128);
-  private final MessageDigest sha256;
-
-  private ListHashes() {
-    try {
-      sha256 = MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
-  }
+  private ListHashes() {}
 
   /** {@code SHA-256(0x00 ‖ entry)}. */
   static Bytes32 leaf(byte[] entry) {
-    ListHashes own = OWN.get();
-    own.input.clear().put((byte) 0).put(entry);
-    return own.digest();
+    return digest(ByteBuffer.allocate(1 + entry.length).put((byte) 0).put(entry));
   }
 
   /** {@code SHA-256(0x01 ‖ left ‖ right)}. */
   public static Bytes32 node(Bytes32 left, Bytes32 right) {
-    ListHashes own = OWN.get();
-    left.putInto(own.input.clear().put((byte) 1));
-    right.putInto(own.input);
-    return own.digest();
+    ByteBuffer input = ByteBuffer.allocate(1 + 2 * 32).put((byte) 1);
+    left.putInto(input);
+    right.putInto(input);
+    return digest(input);
   }
 
   /** {@code SHA-256(salt ‖ oracle address ‖ verdictHash ‖ leafHash)}. */
   public static Bytes32 commitment(
       Bytes32 salt, Address oracle, Bytes32 verdictHash, Bytes32 leafHash) {
-    ListHashes own = OWN.get();
-    salt.putInto(own.input.clear());
-    own.input.put(oracle.toArray());
-    verdictHash.putInto(own.input);
-    leafHash.putInto(own.input);
-    return own.digest();
+    ByteBuffer input = ByteBuffer.allocate(20 + 3 * 32);
+    salt.putInto(input);
+    input.put(oracle.toArray());
+    verdictHash.putInto(input);
+    leafHash.putInto(input);
+    return digest(input);
   }
 
-  private Bytes32 digest() {
-    sha256.update(input.flip());
-    return Bytes32.of(sha256.digest());
+  private static Bytes32 digest(ByteBuffer full) {
+    try {
+      return Bytes32.of(((MessageDigest) FRESH.clone()).digest(full.array()));
+    } catch (CloneNotSupportedException providerCannot) {
+      return Bytes32.of(sha256().digest(full.array()));
+    }
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
   }
 }
