@@ -66,17 +66,21 @@ final class Dispatcher {
     return trouble;
   }
 
-  void run(View view) {
+  /** Returns how many are in flight afterwards. They are read once: a report has 200 kB here. */
+  int run(View view) {
     trouble = null;
     noteReturns();
     reopenVanished(view);
-    for (JournalEntry entry : journal.inState(State.SENT, config.inFlightMax())) {
+    List<JournalEntry> sent = journal.inState(State.SENT, config.inFlightMax());
+    forgetAllBut(sent);
+    for (JournalEntry entry : sent) {
       if (entry.requireNonce() >= view.nonce()) {
         keepAlive(entry, view);
       }
     }
-    launchQueued(view);
-    fillGap(view);
+    int inFlight = launchQueued(view, sent.size());
+    fillGap(view, sent);
+    return inFlight;
   }
 
   /**
@@ -150,21 +154,22 @@ final class Dispatcher {
     send(next);
   }
 
-  private void launchQueued(View view) {
-    int inFlight = journal.inState(State.SENT, config.inFlightMax()).size();
+  private int launchQueued(View view, int sent) {
+    int inFlight = sent;
     for (JournalEntry entry : journal.inState(State.QUEUED, config.inFlightMax() - inFlight)) {
       long gas =
           entry.intent().gasLimit() > 0
               ? entry.intent().gasLimit()
               : estimate(entry.intent(), inFlight > 0);
       if (gas == 0) {
-        return; // stays queued, and the order of submission stays
+        break; // stays queued, and the order of submission stays
       }
       if (gas > 0) {
         launch(entry.intent(), gas, view);
         inFlight++;
       }
     }
+    return inFlight;
   }
 
   private void launch(TxIntent intent, long gas, View view) {
@@ -216,11 +221,9 @@ final class Dispatcher {
    * everything above it. After a while without a queued intent that would take it, an empty payment
    * to ourselves does.
    */
-  private void fillGap(View view) {
+  private void fillGap(View view, List<JournalEntry> sent) {
     long free = journal.freeNonce(view.nonce());
-    boolean gap =
-        journal.inState(State.SENT, config.inFlightMax()).stream()
-            .anyMatch(e -> e.requireNonce() > free);
+    boolean gap = sent.stream().anyMatch(e -> e.requireNonce() > free);
     if (!gap) {
       gapSinceNanos = -1;
       return;

@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
 
-  /** More than inFlightMax at most. */
-  private static final int ENTRIES_MAX = 10_000;
-
   private final RpcEndpoints rpc;
   private final TxJournal journal;
   private final Address sender;
@@ -60,11 +57,7 @@ final class Reconciler {
     BlockHeader head = node.head();
     long nonce = node.nonceLatest(sender.hex());
     checkMined(node, head);
-    for (JournalEntry entry : journal.inState(State.SENT, ENTRIES_MAX)) {
-      if (entry.requireNonce() < nonce) {
-        checkSent(node, entry);
-      }
-    }
+    journal.sentBelow(nonce).forEach(entry -> checkSent(node, entry));
     return new View(head.number(), head.baseFeePerGas(), nonce);
   }
 

@@ -194,10 +194,8 @@ public final class TransactionSender implements AutoCloseable {
       return true;
     }
     View view = rpc.read("the state of " + signer.address(), reconciler::run);
-    dispatcher.run(view);
+    int inFlight = dispatcher.run(view);
     settleWaiting(view);
-    List<JournalEntry> inFlight = journal.inState(State.SENT, config.inFlightMax());
-    dispatcher.forgetAllBut(inFlight);
     @Nullable String trouble = dispatcher.trouble();
     health =
         trouble == null
@@ -205,11 +203,11 @@ public final class TransactionSender implements AutoCloseable {
                 "sender of "
                     + signer.address()
                     + ": "
-                    + inFlight.size()
+                    + inFlight
                     + " in flight at block "
                     + view.head())
             : HealthReading.degraded("sender of " + signer.address() + ": " + trouble);
-    return !inFlight.isEmpty() || !waiting.isEmpty() || !journal.inState(State.QUEUED, 1).isEmpty();
+    return inFlight > 0 || !waiting.isEmpty() || !journal.inState(State.QUEUED, 1).isEmpty();
   }
 
   /** Another process sends; we only look how our own submissions ended. */

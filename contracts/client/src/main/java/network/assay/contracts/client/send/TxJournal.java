@@ -41,7 +41,11 @@ final class TxJournal {
             priority_fee TEXT NOT NULL, max_fee TEXT NOT NULL, signed_at_ms INTEGER NOT NULL) STRICT\
           """,
           "CREATE INDEX tx_attempt_turn ON tx_attempt(turn)",
-          "CREATE INDEX tx_intent_state ON tx_intent(sender, state)");
+          "CREATE INDEX tx_intent_state ON tx_intent(sender, state)",
+          // Without the nonce in it, what is asked for by nonce is sought among all that was ever
+          // sent.
+          "DROP INDEX tx_intent_state",
+          "CREATE INDEX tx_intent_state ON tx_intent(sender, state, nonce)");
 
   private static final String ARG_SEPARATOR = "\u001f";
 
@@ -132,6 +136,13 @@ final class TxJournal {
   List<JournalEntry> inState(State state, int max) {
     return store.inTransaction(
         tx -> select(tx, "state=? ORDER BY nonce, turn LIMIT " + max, state.name()));
+  }
+
+  /** SENT intents with a nonce below the account's own: mined, or displaced. */
+  List<JournalEntry> sentBelow(long nonce) {
+    return store.inTransaction(tx ->
+        select(
+            tx, "state='SENT' AND nonce<CAST(? AS BIGINT) ORDER BY nonce", Long.toString(nonce)));
   }
 
   /** Where an intent's transaction is. */
