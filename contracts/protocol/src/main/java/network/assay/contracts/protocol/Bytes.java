@@ -3,14 +3,24 @@ package network.assay.contracts.protocol;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Arrays;
 
 /** Appends fixed-width big-endian fields: the one writer behind every canonical byte string. */
 public final class Bytes {
-  private ByteBuffer out = ByteBuffer.allocate(128);
+  private ByteBuffer out;
+
+  private Bytes(int expected) {
+    out = ByteBuffer.allocate(expected);
+  }
 
   public static Bytes start() {
-    return new Bytes();
+    return start(128);
+  }
+
+  /** With room for so many bytes; it grows where more come. */
+  public static Bytes start(int expected) {
+    return new Bytes(expected);
   }
 
   public Bytes raw(byte[] bytes) {
@@ -94,6 +104,15 @@ public final class Bytes {
       out = ByteBuffer.allocate(Math.max(needed, 2 * out.capacity())).put(out.flip());
     }
     return out;
+  }
+
+  Bytes clear() {
+    out.clear();
+    return this;
+  }
+
+  void feed(MessageDigest digest) {
+    digest.update(out.array(), 0, out.position());
   }
 
   public int size() {

@@ -26,7 +26,7 @@ public final class Hex {
       throw new ProtocolException(
           "MALFORMED_HEX", "at most " + bytesMax + " bytes", (text.length() - 2) / 2);
     }
-    if (text.chars().anyMatch(c -> c >= 'A' && c <= 'F')) {
+    if (hasCapital(text)) {
       throw new ProtocolException("MALFORMED_HEX", "lower-case digits", clip(text));
     }
     try {
@@ -34,6 +34,17 @@ public final class Hex {
     } catch (IllegalArgumentException e) {
       throw new ProtocolException("MALFORMED_HEX", "hex digits", clip(text));
     }
+  }
+
+  /** Whether one of A to F is in it. */
+  public static boolean hasCapital(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      // One comparison that hardly ever holds: of two, the first would be a guess at each digit.
+      if ((char) (text.charAt(i) - 'A') <= 'F' - 'A') {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static String clip(String text) {

@@ -11,10 +11,9 @@ public sealed interface ListedEntry permits ObservationCommit, Observation {
   long attempt();
 
   /** Fixed length, another for each kind of entry: none can be taken for the other. */
-  byte[] encode();
+  Bytes writeTo(Bytes out);
 
-  /** Its leaf in the list's tree. */
-  default Bytes32 leaf() {
-    return ListHashes.leaf(encode());
+  default byte[] encode() {
+    return writeTo(Bytes.start()).toArray();
   }
 }

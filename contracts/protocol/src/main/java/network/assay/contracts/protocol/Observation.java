@@ -12,7 +12,7 @@ public record Observation(
   }
 
   @Override
-  public byte[] encode() {
-    return Bytes.start().u64(jobId).u32(attempt).raw(verdictHash).raw(leafHash).raw(salt).toArray();
+  public Bytes writeTo(Bytes out) {
+    return out.u64(jobId).u32(attempt).raw(verdictHash).raw(leafHash).raw(salt);
   }
 }

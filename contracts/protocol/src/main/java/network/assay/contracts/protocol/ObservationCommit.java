@@ -11,7 +11,7 @@ public record ObservationCommit(long jobId, long attempt, Bytes32 commitment)
   }
 
   @Override
-  public byte[] encode() {
-    return Bytes.start().u64(jobId).u32(attempt).raw(commitment).toArray();
+  public Bytes writeTo(Bytes out) {
+    return out.u64(jobId).u32(attempt).raw(commitment);
   }
 }

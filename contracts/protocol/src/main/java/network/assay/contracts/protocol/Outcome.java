@@ -55,6 +55,10 @@ public record Outcome(long epoch, long seq, long observedAt, long validUntil, Li
     return new Outcome(epoch, seq, observedAt, validUntil, entries);
   }
 
+  public List<Long> jobIds() {
+    return entries.stream().map(entry -> entry.verdict().jobId()).toList();
+  }
+
   public byte[] packedVerdicts() {
     return PackedVerdict.packAll(entries.stream().map(Entry::verdict).toList());
   }

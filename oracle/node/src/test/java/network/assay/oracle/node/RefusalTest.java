@@ -33,6 +33,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.ObservationCommit;
 import network.assay.contracts.protocol.ObservationList;
 import network.assay.contracts.protocol.Secp256k1;
@@ -131,7 +132,7 @@ class RefusalTest {
 
   private ObservationLists commitment(Secp256k1.PrivateKey key, long epoch) {
     ObservationCommit commit = new ObservationCommit(7, 1, Keccak.hashUtf8("x"));
-    ObservationList list = new ObservationList(epoch, 1, commit.leaf());
+    ObservationList list = new ObservationList(epoch, 1, new ListHashes().leaf(commit));
     Signature signature = list.sign(committee.chain().domains().ofCommittee(), key);
     return ObservationLists.newBuilder()
         .addParts(

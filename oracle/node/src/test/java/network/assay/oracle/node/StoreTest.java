@@ -157,7 +157,7 @@ class StoreTest {
         CommitteeStore.decided(tx, outcome(9, verdict(1)), new byte[1]);
         assertThat(CommitteeStore.lastOf(tx, 5, 1)).as("no job").isEmpty();
         CaseStore.put(tx, decided(1, null), 10);
-        CaseStore.reported(tx, 1, 8, 11);
+        CaseStore.reported(tx, List.of(1L), 8, 11);
         assertThat(CommitteeStore.lastOf(tx, 5, 1).orElseThrow().seq()).isEqualTo(9);
         assertThat(CommitteeStore.lastOf(tx, 6, 1)).as("another epoch").isEmpty();
         return true;

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Observation;
 import network.assay.contracts.protocol.Outcome;
 import network.assay.contracts.protocol.PackedVerdict;
@@ -53,7 +54,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   private final Timings timings;
   private final DecidedHeights decided;
   private final OutcomeRules rules;
-  private final Supplier<List<JobObservations.Supported>> supported;
+  private final Supplier<Stream<JobObservations.Supported>> supported;
   private final List<Deque<Early>> early = new ArrayList<>();
   private final long[] seenHeight;
   private final int[] answersLeft;
@@ -78,7 +79,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
       Signatures signatures,
       Timings timings,
       DecidedHeights decided,
-      Supplier<List<JobObservations.Supported>> supported) {
+      Supplier<Stream<JobObservations.Supported>> supported) {
     this.view = view;
     this.signatures = signatures;
     this.timings = timings;
@@ -349,6 +350,9 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * shown that it knows them.
    */
   List<Effect> onLateJobs(int from, List<Long> jobIds) {
+    if (seenHeight[from] >= height()) {
+      return List.of();
+    }
     Set<Long> missed = new TreeSet<>();
     for (long jobId : jobIds) {
       decided
@@ -449,10 +453,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   private boolean anythingToDecide() {
     int enough = gathering ? PackedVerdict.COUNT_MAX : 1;
     return !expired(REDECIDE_MARGIN_S).isEmpty()
-        || supported.get().stream()
-                .filter(job -> !decided.closed(job.jobId()))
-                .limit(enough)
-                .count()
+        || supported.get().filter(job -> !decided.closed(job.jobId())).limit(enough).count()
             == enough;
   }
 
@@ -467,7 +468,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
     List<Listed<Observation>> observations = new ArrayList<>();
     boolean room = decided.unreported().size() < UNREPORTED_MAX;
     for (JobObservations.Supported job :
-        room ? supported.get() : List.<JobObservations.Supported>of()) {
+        room ? supported.get().toList() : List.<JobObservations.Supported>of()) {
       List<Listed<Observation>> support = job.agreement().observations();
       if (entries.size() < PackedVerdict.COUNT_MAX
           && observations.size() + support.size() <= PeerMessage.ENTRIES_MAX
@@ -489,7 +490,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   @Override
   public boolean sawOtherwise() {
     List<JobObservations.Supported> open =
-        supported.get().stream().filter(job -> !decided.closed(job.jobId())).toList();
+        supported.get().filter(job -> !decided.closed(job.jobId())).toList();
     return !open.isEmpty() && open.stream().allMatch(JobObservations.Supported::sawOtherwise);
   }
 

@@ -3,6 +3,7 @@ package network.assay.oracle.report;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.ListHashes;
 
 /**
  * All that is known of one job's observations until it is decided: a window of attempts, of which
@@ -46,19 +47,26 @@ final class JobObservations {
   boolean patienceOver;
 
   private final CommitteeView view;
+  private final ListHashes hashes;
   private final TreeMap<Long, ObservationRound> rounds = new TreeMap<>();
   private final TreeMap<Long, Durable.Observed> own = new TreeMap<>();
   private long attempt = 1;
+
+  /** That of {@link #attempt}, of which nearly every message speaks. */
+  private ObservationRound current;
+
   private long firstAttempt = 1;
   private final long[] newestAttempt;
   private boolean revealed;
   private Optional<Supported> supported = Optional.empty();
 
-  JobObservations(CommitteeView view, long jobId, int openedBy) {
+  JobObservations(CommitteeView view, ListHashes hashes, long jobId, int openedBy) {
     this.view = view;
+    this.hashes = hashes;
     this.jobId = jobId;
     this.openedBy = openedBy;
     this.newestAttempt = new long[view.n()];
+    this.current = kept(attempt);
   }
 
   long attempt() {
@@ -70,11 +78,15 @@ final class JobObservations {
   }
 
   ObservationRound round(long wanted) {
-    return rounds.computeIfAbsent(wanted, key -> new ObservationRound(view));
+    return wanted == attempt ? current : kept(wanted);
+  }
+
+  private ObservationRound kept(long wanted) {
+    return rounds.computeIfAbsent(wanted, _ -> new ObservationRound(view, hashes));
   }
 
   ObservationRound round() {
-    return round(attempt);
+    return current;
   }
 
   Optional<Durable.Observed> own() {
@@ -113,6 +125,7 @@ final class JobObservations {
   /** Goes on to a later attempt; what lies too far behind is forgotten. */
   void moveTo(long next) {
     attempt = next;
+    current = kept(next);
     revealed = false;
     patienceOver = false;
     rounds.headMap(next - BEHIND_MAX).clear();
@@ -124,14 +137,10 @@ final class JobObservations {
     return supported;
   }
 
-  /** Looks for the lowest attempt with an agreement; one is enough until the job is decided. */
-  void seekSupport() {
-    for (var entry : rounds.entrySet()) {
-      Optional<ObservationRound.Agreement> agreed = entry.getValue().agreed();
-      if (agreed.isPresent()) {
-        supported = Optional.of(support(entry.getKey(), agreed.get()));
-        return;
-      }
+  /** Looks whether the attempt has an agreement; the first is enough until the job is decided. */
+  void seekSupport(long inAttempt) {
+    if (inWindow(inAttempt)) {
+      supported = round(inAttempt).agreed().map(agreed -> support(inAttempt, agreed));
     }
   }
 

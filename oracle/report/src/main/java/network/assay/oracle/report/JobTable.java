@@ -8,25 +8,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.ListHashes;
 
 /** The jobs that are observed, oldest first, and who may open how many. */
 final class JobTable {
   /**
-   * Jobs that one peer may open here before this node has seen them itself: a liar fills its own
-   * share only.
+   * Jobs that all peers together may open here before this node has seen them itself: a liar fills
+   * its own share only.
    */
-  static final int OPENED_BY_PEER_MAX = 1_024;
+  private static final int OPENED_BY_PEERS_MAX = 1_024 * (Committee.SIZE_MAX - 1);
 
   private final CommitteeView view;
+  private final ListHashes hashes;
   private final Map<Long, JobObservations> jobs = new LinkedHashMap<>();
   private final List<SequencedSet<Long>> openedByPeer = new ArrayList<>();
   private int openedByUs;
 
-  JobTable(CommitteeView view) {
+  JobTable(CommitteeView view, ListHashes hashes) {
     this.view = view;
+    this.hashes = hashes;
     for (int i = 0; i < view.n(); i++) {
       openedByPeer.add(new LinkedHashSet<>());
     }
+  }
+
+  /** A small committee is fast: there a peer that is a second ahead is some thousand jobs ahead. */
+  static int shareOfAPeer(CommitteeView view) {
+    return OPENED_BY_PEERS_MAX / (view.n() - 1);
   }
 
   Optional<JobObservations> find(long jobId) {
@@ -66,7 +75,7 @@ final class JobTable {
   }
 
   private JobObservations open(long jobId, int by) {
-    JobObservations job = new JobObservations(view, jobId, by);
+    JobObservations job = new JobObservations(view, hashes, jobId, by);
     jobs.put(jobId, job);
     charge(job);
     return job;
@@ -79,7 +88,7 @@ final class JobTable {
     }
     SequencedSet<Long> opened = openedByPeer.get(job.openedBy);
     opened.add(job.jobId);
-    if (opened.size() > OPENED_BY_PEER_MAX) {
+    if (opened.size() > shareOfAPeer(view)) {
       jobs.remove(opened.removeFirst()); // its oldest; who really saw that job repeats itself
     }
   }

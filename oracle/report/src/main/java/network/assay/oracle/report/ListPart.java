@@ -1,7 +1,8 @@
 package network.assay.oracle.report;
 
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +78,7 @@ public record ListPart<E extends ListedEntry>(
     /** Right above each entry that was used. */
     final List<Listed.@Nullable Fork> forks = new ArrayList<>(entries.size());
 
+    final ListHashes hashes = new ListHashes();
     int othersUsed;
 
     Bytes32 node(int from, int to, Listed.@Nullable Fork above) {
@@ -86,12 +88,12 @@ public record ListPart<E extends ListedEntry>(
       }
       if (to - from == 1) {
         forks.add(above);
-        return entries.get(next).leaf();
+        return hashes.leaf(entries.get(next));
       }
       Listed.Fork fork = new Listed.Fork(middle(from, to), above);
       fork.left = node(from, fork.middle, fork);
       fork.right = node(fork.middle, to, fork);
-      return ListHashes.node(fork.left, fork.right);
+      return hashes.node(fork.left, fork.right);
     }
 
     private Bytes32 other() {
@@ -110,7 +112,12 @@ public record ListPart<E extends ListedEntry>(
   /** The same entries by the lists they are from, in the order in which those first appear. */
   public static <E extends ListedEntry> List<ListPart<E>> of(List<Listed<E>> listed) {
     Map<Signed<ObservationList>, List<Listed<E>>> byList = new LinkedHashMap<>();
-    listed.forEach(one -> byList.computeIfAbsent(one.list(), key -> new ArrayList<>()).add(one));
+    // Entries that came together share their list, and comparing lists is dear.
+    IdentityHashMap<Signed<ObservationList>, List<Listed<E>>> met = new IdentityHashMap<>();
+    for (Listed<E> one : listed) {
+      met.computeIfAbsent(one.list(), list -> byList.computeIfAbsent(list, _ -> new ArrayList<>()))
+          .add(one);
+    }
     List<ListPart<E>> parts = new ArrayList<>(byList.size());
     byList.forEach((list, some) -> parts.add(part(list, some)));
     return parts;
@@ -118,21 +125,22 @@ public record ListPart<E extends ListedEntry>(
 
   private static <E extends ListedEntry> ListPart<E> part(
       Signed<ObservationList> list, List<Listed<E>> some) {
-    List<Listed<E>> shown = new ArrayList<>(some.size());
-    some.stream()
-        .sorted(Comparator.comparingInt(Listed::index))
-        .filter(one -> shown.isEmpty() || shown.getLast().index() < one.index())
-        .forEach(shown::add);
     int count = list.body().count();
+    List<@Nullable Listed<E>> byIndex = new ArrayList<>(Collections.nCopies(count, null));
+    some.forEach(one -> byIndex.set(one.index(), one));
+    List<Listed<E>> shown = new ArrayList<>(some.size());
+    List<Integer> indexes = new ArrayList<>(some.size());
+    List<E> entries = new ArrayList<>(some.size());
+    for (Listed<E> one : byIndex) {
+      if (one != null) {
+        shown.add(one);
+        indexes.add(one.index());
+        entries.add(one.entry());
+      }
+    }
     List<Bytes32> others = new ArrayList<>();
     collect(shown, 0, count, others);
-    return new ListPart<>(
-        list.body().epoch(),
-        count,
-        shown.stream().map(Listed::index).toList(),
-        shown.stream().map(Listed::entry).toList(),
-        others,
-        list.signature());
+    return new ListPart<>(list.body().epoch(), count, indexes, entries, others, list.signature());
   }
 
   /** What {@link Climb} will miss between the leaves {@code from} and {@code to}. */

@@ -3,6 +3,7 @@ package network.assay.oracle.report;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ListHashes;
@@ -16,22 +17,43 @@ import org.jspecify.annotations.Nullable;
  * Signatures have been checked by the caller.
  */
 public final class ObservationRound {
+  private static final Added COUNTED = new Added.Counted();
+
   private final CommitteeView view;
+  private final ListHashes hashes;
 
   // By member.
   private final List<@Nullable Listed<ObservationCommit>> commits;
   private final List<@Nullable Listed<Observation>> reveals;
 
-  /** The reveals that count, those of one value together. */
-  private final List<List<Listed<Observation>>> alike = new ArrayList<>(1);
+  /** A value that was revealed, and by whom of those that count. */
+  private static final class Alike {
+    final Bytes32 verdictHash;
+    final Bytes32 leafHash;
+    final @Nullable Alike other;
+    int members;
+
+    Alike(Observation first, @Nullable Alike other) {
+      this.verdictHash = first.verdictHash();
+      this.leafHash = first.leafHash();
+      this.other = other;
+    }
+  }
+
+  /** The newest value, which leads to the others; mostly there is one. */
+  private @Nullable Alike values;
+
+  /** How many the largest group of them has. */
+  private int most;
 
   // A bit for each member, of whom there are 31 at most.
   private int committed;
   private int counted;
   private int liars;
 
-  public ObservationRound(CommitteeView view) {
+  public ObservationRound(CommitteeView view, ListHashes hashes) {
     this.view = view;
+    this.hashes = hashes;
     this.commits = new ArrayList<>(Collections.nCopies(view.n(), null));
     this.reveals = new ArrayList<>(Collections.nCopies(view.n(), null));
   }
@@ -68,7 +90,7 @@ public final class ObservationRound {
     commits.set(member, commit);
     committed |= 1 << member;
     Listed<Observation> waiting = reveals.set(member, null);
-    return waiting == null ? new Added.Counted() : count(member, commit, waiting);
+    return waiting == null ? COUNTED : count(member, commit, waiting);
   }
 
   public Added addReveal(int member, Listed<Observation> reveal) {
@@ -89,27 +111,27 @@ public final class ObservationRound {
   private Added count(int member, Listed<ObservationCommit> commit, Listed<Observation> reveal) {
     Observation body = reveal.entry();
     Bytes32 opened =
-        ListHashes.commitment(body.salt(), view.key(member), body.verdictHash(), body.leafHash());
+        hashes.commitment(body.salt(), view.key(member), body.verdictHash(), body.leafHash());
     if (!commit.entry().commitment().equals(opened)) {
       return contradiction(
           member, "an observation that does not open its commitment", commit, reveal);
     }
     reveals.set(member, reveal);
     counted |= 1 << member;
-    like(body).add(reveal);
-    return new Added.Counted();
+    Alike same = like(body);
+    same.members |= 1 << member;
+    most = Math.max(most, Integer.bitCount(same.members));
+    return COUNTED;
   }
 
-  private List<Listed<Observation>> like(Observation body) {
-    for (List<Listed<Observation>> same : alike) {
-      Observation first = same.getFirst().entry();
-      if (first.verdictHash().equals(body.verdictHash())
-          && first.leafHash().equals(body.leafHash())) {
+  private Alike like(Observation body) {
+    for (Alike same = values; same != null; same = same.other) {
+      if (same.verdictHash.equals(body.verdictHash()) && same.leafHash.equals(body.leafHash())) {
         return same;
       }
     }
-    alike.add(new ArrayList<>(view.n()));
-    return alike.getLast();
+    values = new Alike(body, values);
+    return values;
   }
 
   private Added contradiction(int member, String kind, Statement first, Statement second) {
@@ -140,22 +162,27 @@ public final class ObservationRound {
 
   /** The value of 2f+1 reveals. */
   public Optional<Agreement> agreed() {
-    for (List<Listed<Observation>> same : alike) {
-      if (same.size() >= view.quorum()) {
-        Observation value = same.getFirst().entry();
-        return Optional.of(new Agreement(value.verdictHash(), value.leafHash(), same));
+    for (Alike same = values; same != null; same = same.other) {
+      if (Integer.bitCount(same.members) >= view.quorum()) {
+        return Optional.of(new Agreement(same.verdictHash, same.leafHash, revealsOf(same.members)));
       }
     }
     return Optional.empty();
   }
 
+  private List<Listed<Observation>> revealsOf(int members) {
+    List<Listed<Observation>> theirs = new ArrayList<>(view.quorum());
+    for (int member = 0; member < view.n(); member++) {
+      if (has(members, member)) {
+        theirs.add(Objects.requireNonNull(reveals.get(member)));
+      }
+    }
+    return theirs;
+  }
+
   /** Whether no value can reach 2f+1 any more, whatever those say who have not revealed. */
   public boolean hopeless() {
     int silent = view.n() - Integer.bitCount(counted | liars);
-    int most = 0;
-    for (List<Listed<Observation>> same : alike) {
-      most = Math.max(most, same.size());
-    }
     return silent + most < view.quorum();
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.ListHashes;
@@ -33,6 +34,7 @@ public final class Observations {
   private final Signatures signatures;
   private final Timings timings;
   private final LongPredicate closed;
+  private final ListHashes hashes = new ListHashes();
   private final JobTable jobs;
   private final Outbox<ObservationCommit> commits;
   private final Outbox<Observation> reveals;
@@ -49,7 +51,7 @@ public final class Observations {
     this.signatures = signatures;
     this.timings = timings;
     this.closed = closed;
-    this.jobs = new JobTable(view);
+    this.jobs = new JobTable(view, hashes);
     this.commits = new Outbox<>(view, signatures);
     this.reveals = new Outbox<>(view, signatures);
   }
@@ -107,7 +109,7 @@ public final class Observations {
 
   private void commit(JobObservations job, Durable.Observed own) {
     Bytes32 commitment =
-        ListHashes.commitment(own.salt(), view.selfKey(), own.verdict().hash(), own.leafHash());
+        hashes.commitment(own.salt(), view.selfKey(), own.verdict().hash(), own.leafHash());
     commits.add(new ObservationCommit(own.jobId(), own.attempt(), commitment));
     job.decisionsSeen = decisions;
     resendLater(job);
@@ -127,7 +129,7 @@ public final class Observations {
         job.sawAttempt(member, attempt);
         follow(job);
       }
-      advance(job);
+      advance(job, attempt);
     }
     return drain();
   }
@@ -140,7 +142,7 @@ public final class Observations {
       if (job.inWindow(attempt)) {
         int member = signatures.signer(reveal).orElseThrow();
         note(job.round(attempt).addReveal(member, reveal));
-        advance(job);
+        advance(job, attempt);
       }
     }
     return drain();
@@ -151,7 +153,7 @@ public final class Observations {
     Set<Signed<ObservationList>> strange = new HashSet<>();
     List<Listed<E>> admitted = new ArrayList<>(entries.size());
     for (Listed<E> entry : entries) {
-      if (entry.epoch() != view.epoch() || closed.test(entry.entry().jobId())) {
+      if (entry.epoch() != view.epoch() || isClosed(entry.entry().jobId())) {
         continue;
       }
       if (signatures.signer(entry).isPresent()) {
@@ -161,6 +163,11 @@ public final class Observations {
       }
     }
     return admitted;
+  }
+
+  /** A job leaves the table with its last verdict. */
+  private boolean isClosed(long jobId) {
+    return jobs.find(jobId).isEmpty() && closed.test(jobId);
   }
 
   /**
@@ -181,16 +188,16 @@ public final class Observations {
     }
   }
 
-  private void advance(JobObservations job) {
-    Optional<Durable.Observed> own = job.own();
-    if (own.isPresent() && !job.revealed() && job.round().mayReveal()) {
+  /** After a word about this attempt. */
+  private void advance(JobObservations job, long attempt) {
+    if (!job.revealed() && job.round().mayReveal() && job.own().isPresent()) {
       job.setRevealed();
       job.patienceOver = false;
       patience(job);
-      reveals.add(revealOf(own.get()));
+      reveals.add(revealOf(job.own().get()));
     }
     if (job.supported().isEmpty()) {
-      job.seekSupport();
+      job.seekSupport(attempt);
       if (job.supported().isPresent()) {
         announce(job, job.supported().get());
       } else if (job.revealed() && job.round().hopeless()) {
@@ -303,14 +310,25 @@ public final class Observations {
 
   /** Commitments may have gathered. */
   public List<Effect> onCommitmentsTimer() {
-    commits.speakAgain();
+    endSilence(commits, new TimerId.Commitments());
     return drain();
   }
 
   /** Observations may have gathered. */
   public List<Effect> onRevealsTimer() {
-    reveals.speakAgain();
+    endSilence(reveals, new TimerId.Reveals());
     return drain();
+  }
+
+  /**
+   * Work comes in bursts: a busy node that may speak would spend a list on the first job of each.
+   */
+  private void endSilence(Outbox<?> outbox, TimerId timer) {
+    outbox.speakAgain();
+    if (!outbox.isDue() && jobs.own() > PackedVerdict.COUNT_MAX) {
+      outbox.beSilent();
+      timer(timer, gatherMs());
+    }
   }
 
   /** What this node says counts here only once it is signed and on its way. */
@@ -324,7 +342,7 @@ public final class Observations {
         said(commit)
             .ifPresent(job -> {
               note(job.round(commit.entry().attempt()).addCommit(view.self(), commit));
-              advance(job);
+              advance(job, commit.entry().attempt());
             });
       }
       said = true;
@@ -344,7 +362,7 @@ public final class Observations {
         said(reveal)
             .ifPresent(job -> {
               note(job.round(reveal.entry().attempt()).addReveal(view.self(), reveal));
-              advance(job);
+              advance(job, reveal.entry().attempt());
             });
       }
       said = true;
@@ -383,10 +401,11 @@ public final class Observations {
   }
 
   /** What could be decided, oldest first. */
-  public List<JobObservations.Supported> supported() {
-    List<JobObservations.Supported> found = new ArrayList<>();
-    jobs.all().forEach(job -> job.supported().ifPresent(found::add));
-    return found;
+  public Stream<JobObservations.Supported> supported() {
+    return jobs.all().stream()
+        .map(JobObservations::supported)
+        .filter(Optional::isPresent)
+        .map(Optional::get);
   }
 
   /** The log has decided this job. */

@@ -1,13 +1,12 @@
 package network.assay.oracle.report;
 
 import java.math.BigInteger;
+import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Observation;
@@ -26,6 +25,8 @@ final class OutcomeRules {
   static final long VALIDITY_S = 3_600;
 
   private record Claim(long jobId, Bytes32 verdictHash, Bytes32 leafHash) {}
+
+  private record Attempt(Claim claim, long number) {}
 
   private final CommitteeView view;
   private final Signatures signatures;
@@ -56,7 +57,7 @@ final class OutcomeRules {
       return objection(
           "observations", "at most " + outcome.entries().size() * view.n(), observations.size());
     }
-    Map<Claim, Map<Long, Set<Integer>>> support = support(observations);
+    Map<Claim, Integer> support = support(observations);
     for (Outcome.Entry entry : outcome.entries()) {
       Optional<String> objection = objection(entry, support, chainTimeS);
       if (objection.isPresent()) {
@@ -67,7 +68,7 @@ final class OutcomeRules {
   }
 
   private Optional<String> objection(
-      Outcome.Entry entry, Map<Claim, Map<Long, Set<Integer>>> support, long chainTimeS) {
+      Outcome.Entry entry, Map<Claim, Integer> support, long chainTimeS) {
     PackedVerdict verdict = entry.verdict();
     Optional<PastVerdicts.Last> before = decided.of(verdict.jobId());
     if (before.isPresent() && redecides(entry, before.get(), chainTimeS)) {
@@ -80,8 +81,7 @@ final class OutcomeRules {
           "decided at seq " + before.get().seq());
     }
     Claim claim = new Claim(verdict.jobId(), verdict.hash(), entry.leafHash());
-    int most =
-        support.getOrDefault(claim, Map.of()).values().stream().mapToInt(Set::size).max().orElse(0);
+    int most = support.getOrDefault(claim, 0);
     return most >= view.quorum()
         ? Optional.empty()
         : objection(
@@ -115,11 +115,11 @@ final class OutcomeRules {
   }
 
   /**
-   * Who observed what in which attempt; observations signed by no member are left out and support
-   * nothing.
+   * How many members observed each claim in its best attempt; observations signed by no member are
+   * left out and support nothing.
    */
-  private Map<Claim, Map<Long, Set<Integer>>> support(List<Listed<Observation>> observations) {
-    Map<Claim, Map<Long, Set<Integer>>> support = new HashMap<>();
+  private Map<Claim, Integer> support(List<Listed<Observation>> observations) {
+    Map<Attempt, BitSet> signers = new HashMap<>();
     for (Listed<Observation> observation : observations) {
       Observation body = observation.entry();
       OptionalInt signer =
@@ -128,12 +128,14 @@ final class OutcomeRules {
               : OptionalInt.empty();
       if (signer.isPresent()) {
         Claim claim = new Claim(body.jobId(), body.verdictHash(), body.leafHash());
-        support
-            .computeIfAbsent(claim, key -> new HashMap<>())
-            .computeIfAbsent(body.attempt(), key -> new HashSet<>())
-            .add(signer.getAsInt());
+        signers
+            .computeIfAbsent(new Attempt(claim, body.attempt()), _ -> new BitSet())
+            .set(signer.getAsInt());
       }
     }
+    Map<Claim, Integer> support = new HashMap<>();
+    signers.forEach(
+        (attempt, members) -> support.merge(attempt.claim(), members.cardinality(), Math::max));
     return support;
   }
 

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Outcome;
+import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.Report;
 import network.assay.contracts.protocol.Signature;
@@ -158,7 +159,8 @@ public final class ReportSigning {
         new Effect.Broadcast(new PeerMessage.ReportShare(report.epoch(), report.seq(), signature)));
     out.add(
         new Effect.SetTimer(
-            new TimerId.Share(report.seq()), timings.resend(gathering.resends + BLOCKS_PATIENCE)));
+            new TimerId.Share(report.seq()),
+            timings.resend(gathering.resends + BLOCKS_PATIENCE + crowding())));
   }
 
   private void takeEarly(Gathering gathering) {
@@ -239,12 +241,22 @@ public final class ReportSigning {
             QuorumSignatures.pack(view.committee(), gathering.shares));
     gathering.complete = Optional.of(report);
     out.add(new Effect.ReportReady(report));
-    long wait = view.transmissionRank(report.seq(), silent) * timings.staggerMs();
+    long wait = view.transmissionRank(report.seq(), silent) * (timings.staggerMs() << crowding());
     if (wait == 0) {
       transmit(report);
     } else {
       out.add(new Effect.SetTimer(new TimerId.Transmit(report.seq()), wait));
     }
+  }
+
+  /**
+   * Doublings of the waits for a report: one while more than a full report is on its way. Then
+   * senders and chain are slow rather than gone, and to send again would make them slower and cost
+   * gas.
+   */
+  private int crowding() {
+    int verdicts = open.values().stream().mapToInt(one -> one.outcome.entries().size()).sum();
+    return verdicts > PackedVerdict.COUNT_MAX ? 1 : 0;
   }
 
   private void transmit(QuorumReport report) {

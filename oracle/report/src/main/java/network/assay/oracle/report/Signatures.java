@@ -1,5 +1,6 @@
 package network.assay.oracle.report;
 
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -7,11 +8,9 @@ import java.util.OptionalInt;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ObservationList;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TypedStruct;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Signs and attributes structs of one EIP-712 domain. Remembers the signatures it has checked: a
@@ -21,12 +20,12 @@ public final class Signatures {
   /** Some 2 MB: every vote and observation of a full batch on a committee of 13, and then some. */
   private static final int REMEMBERED_MAX = 16_384;
 
-  private static final byte[] PREFIX = {0x19, 0x01};
+  private static final int LISTS_MAX = 256;
 
   private record Checked(Bytes32 digest, Signature signature) {}
 
   private final CommitteeView view;
-  private final byte[] separator;
+  private final Eip712Domain domain;
   private final Signer signer;
   private final SignatureChecker checker;
   private final Map<Checked, Integer> remembered =
@@ -39,19 +38,20 @@ public final class Signatures {
         }
       };
 
-  private @Nullable Signed<ObservationList> lastList;
-  private OptionalInt lastListSigner = OptionalInt.empty();
+  /** Of the lists last asked about: a proposal of this node's own names them in turn. */
+  private final IdentityHashMap<Signed<ObservationList>, OptionalInt> listSigners =
+      new IdentityHashMap<>();
 
   public Signatures(
       CommitteeView view, Eip712Domain domain, Signer signer, SignatureChecker checker) {
     this.view = view;
-    this.separator = domain.separator().toArray();
+    this.domain = domain;
     this.signer = signer;
     this.checker = checker;
   }
 
   public Bytes32 digest(TypedStruct body) {
-    return Keccak.hash(PREFIX, separator, body.structHash().toArray());
+    return body.digest(domain);
   }
 
   public <T extends TypedStruct> Signed<T> sign(T body) {
@@ -67,13 +67,16 @@ public final class Signatures {
   }
 
   /** As {@link #signer(Signed)}, of an entry's list; the list's other entries cost nothing more. */
-  @SuppressWarnings("ReferenceEquality") // entries of one message share their list
   public OptionalInt signer(Listed<?> entry) {
-    if (entry.list() != lastList) {
-      lastListSigner = signer(entry.list());
-      lastList = entry.list();
+    OptionalInt known = listSigners.get(entry.list());
+    if (known == null) {
+      if (listSigners.size() == LISTS_MAX) {
+        listSigners.clear();
+      }
+      known = signer(entry.list());
+      listSigners.put(entry.list(), known);
     }
-    return lastListSigner;
+    return known;
   }
 
   /**

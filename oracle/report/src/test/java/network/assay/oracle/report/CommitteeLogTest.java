@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Observation;
 import network.assay.contracts.protocol.Outcome;
@@ -28,7 +29,11 @@ class CommitteeLogTest {
   private final DecidedHeights decided = new DecidedHeights(_ -> Optional.empty());
   private final CommitteeLog log =
       new CommitteeLog(
-          Fixture.view(3), Fixture.signatures(3), Fixture.TIMINGS, decided, () -> supported);
+          Fixture.view(3),
+          Fixture.signatures(3),
+          Fixture.TIMINGS,
+          decided,
+          () -> supported.stream());
 
   CommitteeLogTest() {
     var _ = log.onBlock(CHAIN_TIME_S);
@@ -111,7 +116,7 @@ class CommitteeLogTest {
             Fixture.signatures(3),
             Fixture.TIMINGS,
             new DecidedHeights(_ -> Optional.empty()),
-            () -> List.of(agreed(1)));
+            () -> Stream.of(agreed(1)));
     assertThat(blind.objection(outcome(1, 0, 1), support(1, 1, 0, 1, 2))).isPresent();
     assertThat(blind.toPropose()).isEmpty();
   }

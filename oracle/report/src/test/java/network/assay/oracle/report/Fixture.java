@@ -138,8 +138,8 @@ final class Fixture {
 
   static Listed<ObservationCommit> committedTo(int by, long attempt, PackedVerdict verdict) {
     Bytes32 commitment =
-        ListHashes.commitment(
-            salt(by), FakeScheme.address(by), verdict.hash(), leaf(verdict.jobId()));
+        new ListHashes()
+            .commitment(salt(by), FakeScheme.address(by), verdict.hash(), leaf(verdict.jobId()));
     return listed(by, EPOCH, new ObservationCommit(verdict.jobId(), attempt, commitment));
   }
 

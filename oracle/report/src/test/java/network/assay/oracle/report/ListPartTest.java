@@ -53,13 +53,13 @@ class ListPartTest {
   private static boolean provesItself(Listed<ObservationCommit> one) {
     ByteReader shown = new ByteReader(one.shown());
     int index = shown.u16();
-    Bytes32 leaf = ObservationCommit.read(shown).leaf();
+    Bytes32 leaf = new ListHashes().leaf(ObservationCommit.read(shown));
     List<Bytes32> path = new ArrayList<>();
     while (shown.remaining() > 0) {
       path.add(shown.bytes32());
     }
     return Merkle.verify(
-        ListHashes::node, leaf, index, one.body().count(), path, one.body().root());
+        new ListHashes()::node, leaf, index, one.body().count(), path, one.body().root());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static network.assay.oracle.report.Fixture.committedTo;
 import static network.assay.oracle.report.Fixture.observed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import network.assay.contracts.protocol.ListHashes;
 import network.assay.contracts.protocol.PackedVerdict;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ class ObservationRoundTest {
   private static final PackedVerdict OTHER =
       new PackedVerdict(1, SEEN.code(), SEEN.cumulativePaid(), Fixture.salt(9));
 
-  private final ObservationRound round = new ObservationRound(Fixture.view(3));
+  private final ObservationRound round = new ObservationRound(Fixture.view(3), new ListHashes());
 
   private ObservationRound.Added commit(int by, PackedVerdict verdict) {
     return round.addCommit(by, committedTo(by, 1, verdict));

@@ -63,7 +63,7 @@ class ObservationsTest {
     List<Effect> out = node.onReveals(1, reveal(1, 1, verdict(1)));
     assertThat(only(Effect.Agreed.class, out)).hasSize(1);
     assertThat(node.takeNewlySupported()).isTrue();
-    assertThat(node.supported().getFirst().own()).isPresent();
+    assertThat(node.supported().findFirst().orElseThrow().own()).isPresent();
   }
 
   @Test
@@ -83,10 +83,10 @@ class ObservationsTest {
       node.onReveals(i, reveal(i, 1, verdict(1)));
     }
     assertThat(node.takeNewlySupported()).isTrue();
-    assertThat(node.supported().getFirst().own()).isEmpty();
+    assertThat(node.supported().findFirst().orElseThrow().own()).isEmpty();
     observe(1, 1);
     assertThat(node.takeNewlySupported()).isTrue();
-    assertThat(node.supported().getFirst().own()).isPresent();
+    assertThat(node.supported().findFirst().orElseThrow().own()).isPresent();
   }
 
   @Test
@@ -153,6 +153,31 @@ class ObservationsTest {
     assertThat(observe(1, 1)).contains(silence(1));
   }
 
+  @Test
+  void what_peers_said_thousands_of_jobs_ago_counts_when_this_node_comes_to_it() {
+    quorumOfCommits(1);
+    for (long job = 2; job <= 4_000; job++) {
+      node.onCommitments(0, commitment(0, 1, verdict(job)));
+    }
+    assertThat(said(PeerMessage.Reveals.class, observe(1, 1))).hasSize(1);
+  }
+
+  @Test
+  void
+      a_busy_node_spends_no_list_on_the_first_job_of_a_burst_and_a_calm_one_speaks_at_once_again() {
+    for (long job = 1; job <= 257; job++) {
+      observe(job, 1);
+    }
+    assertThat(node.onCommitmentsTimer()).containsExactly(silence(1));
+    assertThat(commitsIn(observe(258, 1))).isZero();
+    assertThat(commitsIn(node.onCommitmentsTimer())).isEqualTo(1);
+    for (long job = 1; job <= 258; job++) {
+      node.forget(job);
+    }
+    assertThat(node.onCommitmentsTimer()).isEmpty();
+    assertThat(commitsIn(observe(259, 1))).isEqualTo(1);
+  }
+
   private static Effect silence(int times) {
     return new Effect.SetTimer(new TimerId.Commitments(), times * Fixture.TIMINGS.gatherMs());
   }
@@ -199,13 +224,13 @@ class ObservationsTest {
   @Test
   void a_peer_can_open_only_so_many_jobs_and_takes_no_room_from_others() {
     observe(5, 1);
-    for (long job = 1; job <= JobTable.OPENED_BY_PEER_MAX + 10; job++) {
+    for (long job = 1; job <= JobTable.shareOfAPeer(Fixture.view(3)) + 10; job++) {
       node.onCommitments(0, commitment(0, 1, verdict(job)));
     }
-    assertThat(node.size()).isEqualTo(JobTable.OPENED_BY_PEER_MAX + 1);
+    assertThat(node.size()).isEqualTo(JobTable.shareOfAPeer(Fixture.view(3)) + 1);
     long fresh = 1_000_000;
     node.onCommitments(1, commitment(1, 1, verdict(fresh)));
-    assertThat(node.size()).isEqualTo(JobTable.OPENED_BY_PEER_MAX + 2);
+    assertThat(node.size()).isEqualTo(JobTable.shareOfAPeer(Fixture.view(3)) + 2);
     List<Effect> ours = node.onCommitments(1, commitment(1, 1, verdict(5)));
     assertThat(said(PeerMessage.Reveals.class, ours)).as("ours was not pushed out").hasSize(1);
   }

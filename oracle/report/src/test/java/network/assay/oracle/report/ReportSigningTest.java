@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Outcome;
@@ -133,6 +134,13 @@ class ReportSigningTest {
     assertThat(only(Effect.Transmit.class, node.onTransmitTimer(5))).hasSize(1);
     node.onReported(5);
     assertThat(node.onTransmitTimer(5)).isEmpty();
+  }
+
+  @Test
+  void turns_are_twice_as_long_behind_a_full_report() {
+    node.onDecided(
+        decision(0, outcome(4, CHAIN_TIME_S, LongStream.range(10, 266).toArray()), 0, 1, 2));
+    assertThat(complete()).contains(new Effect.SetTimer(new TimerId.Transmit(5), 8_000));
   }
 
   @Test

@@ -3,6 +3,7 @@ package network.assay.contracts.client.rpc;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.Locale;
+import network.assay.contracts.protocol.Hex;
 
 /** Canonical hexadecimal: lower case with 0x. Every parser bounds the text before it reads it. */
 public final class RpcHex {
@@ -49,17 +50,12 @@ public final class RpcHex {
     if (text.length() != 2 + 2 * size || !text.startsWith("0x")) {
       throw new IllegalArgumentException("want 0x and " + size + " bytes, got " + clip(text));
     }
-    boolean isLower = true;
     for (int i = 2; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if ((c < '0' || c > '9') && (c < 'a' || c > 'f')) {
-        if (c < 'A' || c > 'F') {
-          throw new IllegalArgumentException("want hexadecimal digits, got " + clip(text));
-        }
-        isLower = false;
+      if (!HexFormat.isHexDigit(text.charAt(i))) {
+        throw new IllegalArgumentException("want hexadecimal digits, got " + clip(text));
       }
     }
-    return isLower ? text : text.toLowerCase(Locale.ROOT);
+    return Hex.hasCapital(text) ? text.toLowerCase(Locale.ROOT) : text;
   }
 
   /** A 32-byte hash in lower case. */

@@ -1,9 +1,11 @@
 package network.assay.contracts.client.store;
 
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.jdbc4.JDBC4Connection;
 import org.sqlite.jdbc4.JDBC4PreparedStatement;
 
@@ -52,11 +54,25 @@ final class KeptStatements extends JDBC4Connection {
     private final KeptStatements home;
     private final String words;
     private boolean inUse = true;
+    private String @Nullable [] columns;
 
     Kept(KeptStatements home, String words) throws SQLException {
       super(home, words);
       this.home = home;
       this.words = words;
+    }
+
+    /** The driver would ask for the columns' names at each query; only those of a * can change. */
+    @Override
+    public ResultSet getResultSet() throws SQLException {
+      if (columns != null) {
+        rs.colsMeta = columns;
+      }
+      ResultSet result = super.getResultSet();
+      if (columns == null && !words.contains("*")) {
+        columns = rs.colsMeta;
+      }
+      return result;
     }
 
     /** Ends its result and forgets its values; one that failed in the database is not kept. */

@@ -5,8 +5,10 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -37,8 +39,14 @@ final class ChainTable {
           "CREATE TABLE chain_committee(epoch INTEGER PRIMARY KEY, block INTEGER NOT NULL, blob BLOB NOT NULL) STRICT",
           "CREATE TABLE chain_head(one INTEGER PRIMARY KEY CHECK(one = 1), block INTEGER NOT NULL, at_s INTEGER NOT NULL) STRICT",
           "ALTER TABLE chain_event ADD COLUMN tx TEXT NOT NULL DEFAULT ''",
-          "ALTER TABLE chain_committee ADD COLUMN at_s INTEGER NOT NULL DEFAULT 0");
+          "ALTER TABLE chain_committee ADD COLUMN at_s INTEGER NOT NULL DEFAULT 0",
+          // A job's events are found by its number.
+          JobNumbers.TABLE,
+          "INSERT INTO job_number(job_id) SELECT key_a FROM chain_event WHERE kind='JOB'"
+              + " GROUP BY key_a ORDER BY min(block) ON CONFLICT DO NOTHING",
+          "UPDATE chain_event SET key_a=(SELECT ord FROM job_number WHERE job_id=key_a) WHERE kind='JOB'");
 
+  static final String OF_JOB = ofJobs("=" + JobNumbers.OF_ID);
   private static final String JOB = "JOB";
   private static final String REPORT = "REPORT";
   private static final String REMOVED = "REMOVED";
@@ -68,7 +76,7 @@ final class ChainTable {
   /** Keeps the log where it is one of a job's or a report's, removes a key or calls a panel. */
   void put(Connection tx, ChainLog log, AssayEvent event, long atS) throws SQLException {
     switch (event) {
-      case AssayEvent.OfJob job -> put(tx, log, atS, JOB, job.jobId(), 0);
+      case AssayEvent.OfJob job -> put(tx, log, atS, JOB, JobNumbers.of(tx, job.jobId()), 0);
       case AssayEvent.ReportAccepted report ->
           put(tx, log, atS, REPORT, report.epoch(), report.seq());
       case AssayEvent.KeyRemoved removed -> put(tx, log, atS, REMOVED, 0, 0);
@@ -107,27 +115,41 @@ final class ChainTable {
     return fold(tx, jobId).seat();
   }
 
-  /** What the market wants to be shown of a job. */
-  Optional<JobCard> card(Connection tx, long jobId) throws SQLException {
-    return fold(tx, jobId).card();
+  /** What the market wants to be shown of those of the jobs that were seen funded. */
+  Map<Long, JobCard> cards(Connection tx, List<Long> jobIds) throws SQLException {
+    Map<Long, JobCard> cards = new HashMap<>();
+    try (PreparedStatement ask = tx.prepareStatement(ofJobs(" IN " + JobNumbers.ofIds(jobIds)))) {
+      folds(ask).forEach((job, fold) -> fold.card().ifPresent(card -> cards.put(job, card)));
+    }
+    return cards;
   }
 
   private JobFold fold(Connection tx, long jobId) throws SQLException {
-    String query =
-        "SELECT block, log_index, at_s, address, topics, data FROM chain_event WHERE kind=? AND key_a=? ORDER BY block, log_index";
-    try (PreparedStatement ask = tx.prepareStatement(query)) {
-      ask.setString(1, JOB);
-      ask.setLong(2, jobId);
-      JobFold fold = new JobFold(jobId, closeWindowS);
-      try (ResultSet row = ask.executeQuery()) {
-        while (row.next()) {
-          if (events.decode(log(row)).orElseThrow() instanceof AssayEvent.OfJob event) {
-            fold.take(event, row.getLong(1), row.getLong(3));
-          }
+    try (PreparedStatement ask = tx.prepareStatement(OF_JOB)) {
+      ask.setLong(1, jobId);
+      return folds(ask).getOrDefault(jobId, new JobFold(jobId, closeWindowS));
+    }
+  }
+
+  private Map<Long, JobFold> folds(PreparedStatement ask) throws SQLException {
+    Map<Long, JobFold> folds = new HashMap<>();
+    try (ResultSet row = ask.executeQuery()) {
+      while (row.next()) {
+        if (events.decode(log(row)).orElseThrow() instanceof AssayEvent.OfJob event) {
+          folds
+              .computeIfAbsent(event.jobId(), job -> new JobFold(job, closeWindowS))
+              .take(event, row.getLong(1), row.getLong(3));
         }
       }
-      return fold;
     }
+    return folds;
+  }
+
+  /** Ordered by key first, so that no database is tempted to walk all blocks. */
+  private static String ofJobs(String numbers) {
+    return "SELECT block, log_index, at_s, address, topics, data, tx FROM chain_event WHERE kind='JOB' AND key_a"
+        + numbers
+        + " ORDER BY key_a, block, log_index";
   }
 
   /** Keys that were removed from all committees. */
@@ -171,12 +193,8 @@ final class ChainTable {
 
   /** Events of one job with their places, oldest first. */
   List<ChainRecord.Said> said(Connection tx, long jobId) throws SQLException {
-    String query =
-        "SELECT block, log_index, at_s, address, topics, data, tx FROM chain_event WHERE kind=? AND key_a=?"
-            + " ORDER BY block, log_index";
-    try (PreparedStatement ask = tx.prepareStatement(query)) {
-      ask.setString(1, JOB);
-      ask.setLong(2, jobId);
+    try (PreparedStatement ask = tx.prepareStatement(OF_JOB)) {
+      ask.setLong(1, jobId);
       List<ChainRecord.Said> out = new ArrayList<>();
       try (ResultSet row = ask.executeQuery()) {
         while (row.next()) {

@@ -4,7 +4,6 @@ import java.math.BigInteger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.Outcome;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.oracle.report.QuorumReport;
 import network.assay.oracle.verify.replica.SeatOnChain;
@@ -510,13 +508,9 @@ public final class FollowedChain implements Chain, ChainHandler {
    * verdict waits for a node that did.
    */
   private List<JobCard> cards(QuorumReport report) {
-    return read(tx -> {
-      List<JobCard> cards = new ArrayList<>();
-      for (Outcome.Entry entry : report.outcome().entries()) {
-        cards.add(table.card(tx, entry.verdict().jobId()).orElse(NO_CARD));
-      }
-      return cards;
-    });
+    List<Long> jobs = report.outcome().jobIds();
+    Map<Long, JobCard> known = read(tx -> table.cards(tx, jobs));
+    return jobs.stream().map(job -> known.getOrDefault(job, NO_CARD)).toList();
   }
 
   @Override

@@ -1,10 +1,12 @@
 package network.assay.oracle.node.committee;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import network.assay.contracts.protocol.ByteReader;
+import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ListedEntry;
 import network.assay.contracts.protocol.Observation;
@@ -32,22 +34,24 @@ final class ListCodec {
   }
 
   private static <E extends ListedEntry> ObservationListPart encode(ListPart<E> part) {
-    ByteString.Output indexes = ByteString.newOutput(part.indexes().size());
-    part.indexes().forEach(indexes::write);
+    Bytes indexes = Bytes.start(part.indexes().size());
+    part.indexes().forEach(indexes::u8);
+    Bytes entries = Bytes.start(part.entries().size() * Observation.SIZE);
+    part.entries().forEach(entry -> entry.writeTo(entries));
+    Bytes others = Bytes.start(part.others().size() * Bytes32.SIZE);
+    part.others().forEach(others::raw);
     return ObservationListPart.newBuilder()
         .setEpoch(part.epoch())
         .setCount(part.count())
-        .setIndexes(indexes.toByteString())
-        .setEntries(joined(part.entries().stream().map(ListedEntry::encode).toList()))
-        .setOthers(joined(part.others().stream().map(Bytes32::toArray).toList()))
+        .setIndexes(string(indexes))
+        .setEntries(string(entries))
+        .setOthers(string(others))
         .setSignature(ByteString.copyFrom(part.signature().toArray()))
         .build();
   }
 
-  private static ByteString joined(List<byte[]> parts) {
-    ByteString.Output out = ByteString.newOutput();
-    parts.forEach(part -> out.write(part, 0, part.length));
-    return out.toByteString();
+  private static ByteString string(Bytes written) {
+    return UnsafeByteOperations.unsafeWrap(written.toArray()); // a copy that nobody else has
   }
 
   /** At least one. */

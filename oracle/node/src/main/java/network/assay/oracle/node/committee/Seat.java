@@ -2,9 +2,7 @@ package network.assay.oracle.node.committee;
 
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -41,20 +39,13 @@ final class Seat {
     void carryOut(Turn turn, Committee committee, Effect effect);
   }
 
-  /**
-   * A node whose last words are still on their way gathers longer for the next, so many times as
-   * long at most: were it to speak on, a busy committee would be kept from deciding by all that it
-   * hears.
-   */
-  private static final int UNHEARD_MAX = 20;
-
   private final CommitteeView view;
   private final CommitteeDesk.Parts parts;
   private final Outward outward;
   private final CommitteeMember member;
-  private final Map<TimerId, Long> timers = new HashMap<>();
+  private final SeatTimers timers;
   private final SecureRandom random = new SecureRandom();
-  private long timerCount;
+
   private Set<Address> removedKeys = Set.of();
 
   /** The turn whose input the machine is working on: its claims are written there. */
@@ -64,6 +55,8 @@ final class Seat {
     this.view = view;
     this.parts = parts;
     this.outward = outward;
+    this.timers =
+        new SeatTimers(parts.loop(), () -> parts.peers().isHeard(view.epoch()), this::due);
     Domains domains = parts.chain().domains();
     this.current = turn;
     List<StoredDecision> decided =
@@ -189,23 +182,12 @@ final class Seat {
         var wire = WireCodec.encode(message);
         turn.afterCommit(() -> parts.peers().send(view.epoch(), to, wire));
       }
-      case Effect.SetTimer(TimerId id, long delayMs) -> setTimer(id, delayMs);
+      case Effect.SetTimer(TimerId id, long delayMs) -> timers.set(turn, id, delayMs);
       default -> outward.carryOut(turn, view.committee(), effect);
     }
   }
 
-  private void setTimer(TimerId id, long delayMs) {
-    long generation = ++timerCount;
-    timers.put(id, generation);
-    parts.loop().after(delayMs, turn -> due(turn, id, generation, delayMs, 0));
-  }
-
-  private void due(Turn turn, TimerId id, long generation, long delayMs, int waited) {
-    boolean speaks = id instanceof TimerId.Commitments || id instanceof TimerId.Reveals;
-    if (speaks && waited < UNHEARD_MAX && !parts.peers().isHeard(view.epoch())) {
-      parts.loop().after(delayMs, later -> due(later, id, generation, delayMs, waited + 1));
-    } else if (timers.remove(id, generation)) {
-      input(turn, () -> member.onTimer(id));
-    }
+  private void due(Turn turn, TimerId id) {
+    input(turn, () -> member.onTimer(id));
   }
 }

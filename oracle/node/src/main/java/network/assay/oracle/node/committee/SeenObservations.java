@@ -21,12 +21,12 @@ final class SeenObservations {
   /** Two attempts of the largest committee. */
   private static final int PER_JOB_MAX = 64;
 
-  private final Map<Long, List<Listed<Observation>>> byJob =
+  private final Map<Long, OfJob> byJob =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, List<Listed<Observation>>> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Long, OfJob> eldest) {
           return size() > JOBS_MAX;
         }
       };
@@ -38,30 +38,33 @@ final class SeenObservations {
   }
 
   private void note(Listed<Observation> observation) {
-    List<Listed<Observation>> seen =
-        byJob.computeIfAbsent(observation.entry().jobId(), _ -> new ArrayList<>());
-    if (seen.size() < PER_JOB_MAX && !holds(seen, observation.entry())) {
-      seen.add(observation);
-    }
+    byJob.computeIfAbsent(observation.entry().jobId(), _ -> new OfJob()).add(observation);
   }
 
-  /** Salts are compared first: no two oracles have the same. */
-  private static boolean holds(List<Listed<Observation>> seen, Observation wanted) {
-    for (Listed<Observation> one : seen) {
-      if (one.entry().salt().equals(wanted.salt()) && one.entry().equals(wanted)) {
-        return true;
+  private static final class OfJob {
+    final List<Listed<Observation>> all = new ArrayList<>();
+
+    /** A bit for each salt, by its hash: what has a new one is compared with nothing. */
+    private long salts;
+
+    void add(Listed<Observation> one) {
+      long bit = 1L << (one.entry().salt().hashCode() & 63);
+      boolean known =
+          (salts & bit) != 0 && all.stream().anyMatch(kept -> kept.entry().equals(one.entry()));
+      if (!known && all.size() < PER_JOB_MAX) {
+        salts |= bit;
+        all.add(one);
       }
     }
-    return false;
   }
 
   /** The observations of the outcome's jobs, as {@link Observers#read} has them back. */
   byte[] take(Outcome outcome) {
     List<Listed<Observation>> out = new ArrayList<>();
     for (Outcome.Entry entry : outcome.entries()) {
-      List<Listed<Observation>> seen = byJob.remove(entry.verdict().jobId());
+      OfJob seen = byJob.remove(entry.verdict().jobId());
       if (seen != null) {
-        out.addAll(seen);
+        out.addAll(seen.all);
       }
     }
     return ListCodec.encode(out).toByteArray();

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Outcome;
+import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.oracle.node.Metrics;
 import network.assay.oracle.node.Refusal;
 import network.assay.oracle.node.loop.Turn;
@@ -205,31 +205,29 @@ public final class Cases {
 
   /** The committee decided these jobs at one height. */
   public void decided(Turn turn, Outcome outcome) {
+    Map<Long, Optional<PackedVerdict>> judged = CaseStore.decided(turn.tx(), outcome, chainTimeS());
     for (Outcome.Entry entry : outcome.entries()) {
       long jobId = entry.verdict().jobId();
-      OpenCase known = open.get(jobId);
-      CaseRow row =
-          known != null
-              ? known.row(false)
-              : CaseStore.get(turn.tx(), jobId).orElseGet(() -> unseen(jobId, outcome.epoch()));
-      boolean same = entry.verdict().equals(row.verdict());
+      Optional<PackedVerdict> own = judged.getOrDefault(jobId, Optional.empty());
       metrics.count("jobs_decided");
-      if (row.verdict() == null) {
+      if (own.isEmpty()) {
         metrics.count("jobs_unjudged");
       }
       if (!draining) {
-        duties.decided(row.verdict() != null, outcome.observedAt());
+        duties.decided(own.isPresent(), outcome.observedAt());
       }
-      String note =
-          same || row.verdict() == null ? "decided" : "decided otherwise than this oracle judged";
-      CaseRow now = at(row, Phase.DECIDED, note, outcome.seq(), row.closed());
+      String note = CaseStore.DECIDED;
+      if (own.isPresent() && !own.get().equals(entry.verdict())) {
+        note = "decided otherwise than this oracle judged";
+        CaseStore.note(turn.tx(), jobId, note);
+      }
+      OpenCase known = open.get(jobId);
       if (known != null) {
         known.phase = Phase.DECIDED;
         known.note = note;
         known.seq = outcome.seq();
         known.tell(spans);
       }
-      CaseStore.put(turn.tx(), now, chainTimeS());
     }
   }
 
@@ -250,28 +248,8 @@ public final class Cases {
         done.tellEnd(spans, entry.verdict().code().name());
       }
       forget(jobId);
-      CaseStore.reported(turn.tx(), jobId, outcome.seq(), chainTimeS());
     }
-  }
-
-  private static CaseRow unseen(long jobId, long epoch) {
-    return new CaseRow(
-        jobId, epoch, Phase.UNKNOWN, "", Bytes32.ZERO, 1, null, null, List.of(), null, false);
-  }
-
-  private static CaseRow at(CaseRow row, Phase phase, String note, long seq, boolean closed) {
-    return new CaseRow(
-        row.jobId(),
-        row.epoch(),
-        phase,
-        note,
-        row.bundleHash(),
-        row.attempt(),
-        row.verdict(),
-        row.leaf(),
-        row.findings(),
-        seq,
-        closed);
+    CaseStore.reported(turn.tx(), outcome.jobIds(), outcome.seq(), chainTimeS());
   }
 
   /** Reads the open rows back; each bundle is parsed again for its facts. */

@@ -117,7 +117,9 @@ final class OutQueue {
   /** A message that was taken is under way no more, whatever became of it. */
   synchronized void arrived(PeerMessage message) {
     lane(message).underWay--;
-    notifyAll();
+    if (count > 0) {
+      notifyAll();
+    }
   }
 
   /** Whether no observations wait for others to arrive first. */

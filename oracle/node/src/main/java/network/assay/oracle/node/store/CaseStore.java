@@ -4,9 +4,13 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Outcome;
 import network.assay.contracts.protocol.PackedVerdict;
+import network.assay.oracle.node.chain.JobNumbers;
 import org.jspecify.annotations.Nullable;
 
 /** One row a job: how far this node got with it, what it found, and why it waits or stopped. */
@@ -45,6 +49,9 @@ public final class CaseStore {
       @Nullable Long seq,
       boolean closed) {}
 
+  /** The note that a decision leaves. */
+  public static final String DECIDED = "decided";
+
   private static final String COLUMNS =
       "job_id, epoch, phase, note, bundle_hash, attempt, verdict, leaf, findings, seq, closed";
 
@@ -52,7 +59,7 @@ public final class CaseStore {
   private static final String PUT =
       "INSERT INTO job("
           + COLUMNS
-          + ", changed_at_s, last_seq) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?) ON CONFLICT(job_id) DO UPDATE SET"
+          + ", changed_at_s, last_seq, ord) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?) ON CONFLICT(ord) DO UPDATE SET"
           + " epoch=excluded.epoch, phase=excluded.phase, note=excluded.note,"
           + " bundle_hash=excluded.bundle_hash, attempt=excluded.attempt, verdict=excluded.verdict,"
           + " leaf=excluded.leaf, findings=excluded.findings, seq=excluded.seq,"
@@ -78,21 +85,69 @@ public final class CaseStore {
         row.seq(),
         row.closed(),
         changedAtS,
-        row.seq());
+        row.seq(),
+        JobNumbers.of(tx, row.jobId()));
   }
 
   /**
-   * The report of the height at which the job was decided is on chain: closes its row, which is
-   * there since the decision.
+   * The report of the height at which the jobs were decided is on chain: closes their rows, which
+   * are there since the decision.
    */
-  public static void reported(Connection tx, long jobId, long seq, long changedAtS) {
+  public static void reported(Connection tx, List<Long> jobIds, long seq, long changedAtS) {
     Sql.update(
         tx,
         "UPDATE job SET phase='REPORTED', note='the report is on chain', seq=?, closed=1,"
-            + " changed_at_s=? WHERE job_id=?",
+            + " changed_at_s=?"
+            + " WHERE ord IN "
+            + JobNumbers.ofIds(jobIds),
         seq,
-        changedAtS,
-        jobId);
+        changedAtS);
+  }
+
+  /**
+   * The committee decided these jobs at one height; those that had no row get one.
+   *
+   * @return for each of them this node's own verdict, empty where it has none
+   */
+  public static Map<Long, Optional<PackedVerdict>> decided(
+      Connection tx, Outcome outcome, long changedAtS) {
+    Map<Long, Optional<PackedVerdict>> own = decideNumbered(tx, outcome, changedAtS);
+    if (own.size() < outcome.entries().size()) { // the chain is not followed so far yet
+      outcome.jobIds().forEach(job -> JobNumbers.of(tx, job));
+      return decideNumbered(tx, outcome, changedAtS);
+    }
+    return own;
+  }
+
+  private static Map<Long, Optional<PackedVerdict>> decideNumbered(
+      Connection tx, Outcome outcome, long changedAtS) {
+    String upsert =
+        "INSERT INTO job(ord, job_id, epoch, phase, note, bundle_hash, attempt, findings, seq, last_seq, closed, changed_at_s)"
+            + " SELECT ord, job_id, ?, 'DECIDED', ?, ?, 1, '', ?, ?, 0, ? FROM job_number WHERE job_id IN "
+            + JobNumbers.listed(outcome.jobIds())
+            + " ORDER BY ord ON CONFLICT(ord) DO UPDATE SET phase=excluded.phase, note=excluded.note,"
+            + " seq=excluded.seq, last_seq=excluded.last_seq, changed_at_s=excluded.changed_at_s"
+            + " RETURNING job_id, verdict";
+    return Sql.list(
+            tx,
+            row ->
+                Map.entry(
+                    row.getLong(1),
+                    Optional.ofNullable(row.getBytes(2)).map(PackedVerdict::unpack)),
+            upsert,
+            outcome.epoch(),
+            DECIDED,
+            Bytes32.ZERO,
+            outcome.seq(),
+            outcome.seq(),
+            changedAtS)
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
+  /** Changes what a job's row says of it. */
+  public static void note(Connection tx, long jobId, String note) {
+    Sql.update(tx, "UPDATE job SET note=? WHERE ord=" + JobNumbers.OF_ID, note, jobId);
   }
 
   /**
@@ -104,7 +159,8 @@ public final class CaseStore {
     return Sql.update(
             tx,
             "UPDATE job SET verdict=?, leaf=?, findings=?, late=1"
-                + " WHERE job_id=? AND verdict IS NULL AND seq IS NOT NULL",
+                + " WHERE verdict IS NULL AND seq IS NOT NULL AND ord="
+                + JobNumbers.OF_ID,
             verdict.pack(),
             leaf,
             String.join("\n", findings),
@@ -113,7 +169,11 @@ public final class CaseStore {
   }
 
   public static Optional<CaseRow> get(Connection tx, long jobId) {
-    return Sql.one(tx, CaseStore::read, "SELECT " + COLUMNS + " FROM job WHERE job_id=?", jobId);
+    return Sql.one(
+        tx,
+        CaseStore::read,
+        "SELECT " + COLUMNS + " FROM job WHERE ord=" + JobNumbers.OF_ID,
+        jobId);
   }
 
   /**

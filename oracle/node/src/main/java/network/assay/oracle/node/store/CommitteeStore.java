@@ -5,12 +5,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Outcome;
 import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.oracle.node.chain.JobNumbers;
 import network.assay.oracle.report.Durable;
 import network.assay.oracle.report.DurableCodec;
 import network.assay.oracle.report.Effect;
@@ -78,15 +78,11 @@ public final class CommitteeStore {
 
   /** Of jobs that this node observes no more, whatever happens. */
   public static void forgetObservations(Connection tx, long epoch, List<Long> jobIds) {
-    if (!jobIds.isEmpty()) {
-      String jobs = jobIds.stream().map(String::valueOf).collect(Collectors.joining(","));
-      Sql.update(
-          tx,
-          "DELETE FROM committee_record WHERE epoch=? AND kind='OBSERVED' AND seq IN ("
-              + jobs
-              + ")",
-          epoch);
-    }
+    Sql.update(
+        tx,
+        "DELETE FROM committee_record WHERE epoch=? AND kind='OBSERVED' AND seq IN "
+            + JobNumbers.listed(jobIds),
+        epoch);
   }
 
   private static long seq(Durable.Voted voted) {
@@ -239,7 +235,10 @@ public final class CommitteeStore {
     return Sql.one(
         tx,
         CommitteeStore::read,
-        SELECT + "WHERE epoch=? AND seq=(SELECT last_seq FROM job WHERE job_id=? AND epoch=?)",
+        SELECT
+            + "WHERE epoch=? AND seq=(SELECT last_seq FROM job WHERE ord="
+            + JobNumbers.OF_ID
+            + " AND epoch=?)",
         epoch,
         jobId,
         epoch);

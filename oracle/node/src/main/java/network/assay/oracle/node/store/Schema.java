@@ -1,6 +1,7 @@
 package network.assay.oracle.node.store;
 
 import java.util.List;
+import network.assay.oracle.node.chain.JobNumbers;
 
 /**
  * The node's tables. Steps are applied once and in order; a step that was released never changes.
@@ -122,7 +123,24 @@ public final class Schema {
           "DELETE FROM committee_record WHERE kind = 'DECIDED'",
           // The height that decided a job last: seq is the one whose report had it.
           "ALTER TABLE job ADD COLUMN last_seq INTEGER",
-          "UPDATE job SET last_seq = seq");
+          "UPDATE job SET last_seq = seq",
+          // Jobs lie in the order of their numbers.
+          JobNumbers.TABLE,
+          "INSERT INTO job_number(job_id) SELECT job_id FROM job ORDER BY changed_at_s ON CONFLICT DO NOTHING",
+          """
+          CREATE TABLE numbered_job(
+            ord INTEGER PRIMARY KEY, job_id INTEGER NOT NULL, epoch INTEGER NOT NULL, phase TEXT NOT NULL,
+            note TEXT NOT NULL, bundle_hash BLOB NOT NULL, attempt INTEGER NOT NULL, verdict BLOB, leaf BLOB,
+            findings TEXT NOT NULL, seq INTEGER, closed INTEGER NOT NULL, changed_at_s INTEGER NOT NULL,
+            late INTEGER NOT NULL DEFAULT 0, last_seq INTEGER
+          ) STRICT\
+          """,
+          "INSERT INTO numbered_job SELECT n.ord, job.* FROM job JOIN job_number n ON n.job_id=job.job_id ORDER BY n.ord",
+          "DROP TABLE job",
+          "ALTER TABLE numbered_job RENAME TO job",
+          "CREATE INDEX job_open ON job(closed, changed_at_s)",
+          // Written for each record, and read at a start only, of a table that holds what is open.
+          "DROP INDEX committee_record_epoch");
 
   private Schema() {}
 }
