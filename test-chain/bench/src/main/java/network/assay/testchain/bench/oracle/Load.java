@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -48,6 +49,8 @@ final class Load {
    * @param nodeCpuUs processor time a verdict and node that runs, this process's all included
    * @param compilerCpuUs how much of that was Java's compiler, which works less the longer a node
    *     runs
+   * @param signatureCpuUs how much was the provider's signature: no code of ours, and so a measure
+   *     of how fast the machine was
    * @param chainCpuUs the chain's a verdict
    * @param reportsSent by all nodes together: each beyond one a report is gas for nothing
    * @param latencyMs from the 2f+1st node's observation to the block, sorted
@@ -56,6 +59,7 @@ final class Load {
       long perSecond,
       long nodeCpuUs,
       long compilerCpuUs,
+      long signatureCpuUs,
       long chainCpuUs,
       long verdicts,
       long reports,
@@ -78,6 +82,7 @@ final class Load {
   private final int wrong;
   private final AtomicIntegerArray observed;
   private final AtomicLongArray lastNeededNs;
+  private final AtomicLong feedersNs = new AtomicLong();
   private volatile boolean failed;
 
   /**
@@ -155,6 +160,7 @@ final class Load {
         lastNeededNs.set(i, System.nanoTime());
       }
     }
+    feedersNs.addAndGet(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime());
   }
 
   private static void join(Thread thread) {
@@ -205,6 +211,7 @@ final class Load {
         verdicts * 1_000_000_000 / ns,
         (last.cpuNs() - first.cpuNs()) / 1_000 / verdicts / nodes,
         (last.compilerNs() - first.compilerNs()) / 1_000 / verdicts / nodes,
+        feedersNs.get() / 1_000 / verdicts / nodes,
         (last.chainCpuNs() - first.chainCpuNs()) / 1_000 / verdicts,
         verdicts,
         watch.seen().size(),

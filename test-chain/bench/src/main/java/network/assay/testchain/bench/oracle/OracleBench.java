@@ -24,7 +24,9 @@ final class OracleBench {
   private static final int PACED_PER_S = 200;
 
   private static final int COMPILE_S_MAX = 60;
-  private static final int WARM_PARTS = 2;
+  private static final int WARM_PARTS = 3;
+  private static final int TRICKLE_SHARE = 20;
+  private static final int TRICKLE_PER_S = 30;
 
   /** A compiler that works less than so long in a second has caught up. */
   private static final long COMPILES_MS = 100;
@@ -51,10 +53,10 @@ final class OracleBench {
    */
   BenchReport run(List<Integer> sizes) {
     if (sizes.contains(4)) {
-      tryOut(4, 12_000, 1_000, true);
+      tryOut(4, 15_000, 1_000, true);
     }
     if (sizes.contains(13)) {
-      tryOut(13, 6_000, 400, true);
+      tryOut(13, 12_000, 400, true);
     }
     if (sizes.contains(31)) {
       tryOut(31, 600, 1, false);
@@ -70,7 +72,7 @@ final class OracleBench {
                 + " followed and written by itself; evidence is replaced by one signature of the"
                 + " provider a verdict, which every node checks; Anvil on the same machine with a"
                 + " block a second; processor times include all of the process, from an idle committee"
-                + " to the last verdict, after as many that warm it up and pauses in which Java"
+                + " to the last verdict, after twice as many that warm it up and pauses in which Java"
                 + " compiles; 31 nodes share the cores, and wait several times as"
                 + " long for each other as elsewhere");
     return new BenchReport("oracle", BenchReport.machine(how), versions, figures, Map.of(), goals);
@@ -90,7 +92,7 @@ final class OracleBench {
     int full = verdicts * percent / 100;
     int paced = n == 4 ? PACED_PER_S * 10 : 0;
     int faulty = withFaults ? full / 2 : 0;
-    int warm = full;
+    int warm = n == 31 ? full : 2 * full;
     try (BenchedCommittee committee = new BenchedCommittee(folder.resolve("n" + n), n)) {
       int count = warm + full + paced + 2 * faulty;
       progress.accept("%d nodes: opening %d jobs".formatted(n, count));
@@ -100,12 +102,7 @@ final class OracleBench {
       committee.start(n);
       versions.put("chain", committee.chainVersion());
       progress.accept("%d nodes: deciding %d verdicts to warm up".formatted(n, warm));
-      for (int part = 0; part < WARM_PARTS; part++) {
-        new Load(
-                committee, all.subList(part * warm / WARM_PARTS, (part + 1) * warm / WARM_PARTS), 0)
-            .full();
-        letCompile();
-      }
+      warmUp(committee, all.subList(0, warm));
       progress.accept("%d nodes: deciding %d verdicts".formatted(n, full));
       Load.Result whole = new Load(committee, jobs.subList(0, full), 0).full();
       String name = n + "_nodes_";
@@ -142,6 +139,37 @@ final class OracleBench {
   }
 
   /**
+   * Java compiles code after some thousand uses. At full load a message stands for 256 verdicts, so
+   * what is done for each message would come to that long after the measurement: a trickle, with
+   * its many small heights, goes first.
+   */
+  private void warmUp(BenchedCommittee committee, List<OpenedJobs.Job> jobs) {
+    int trickle = committee.isCrowded() ? 0 : jobs.size() / TRICKLE_SHARE;
+    if (trickle > 0) {
+      new Load(committee, jobs.subList(0, trickle), 0).paced(TRICKLE_PER_S);
+      letCompile();
+    }
+    int rest = jobs.size() - trickle;
+    for (int part = 0; part < WARM_PARTS; part++) {
+      List<OpenedJobs.Job> some =
+          jobs.subList(
+              trickle + part * rest / WARM_PARTS, trickle + (part + 1) * rest / WARM_PARTS);
+      tell(new Load(committee, some, 0).full());
+      letCompile();
+    }
+  }
+
+  private void tell(Load.Result result) {
+    progress.accept(
+        "  %d verdicts/s, %d us a verdict and node, of it %d the signature and %d Java's compiler"
+            .formatted(
+                result.perSecond(),
+                result.nodeCpuUs(),
+                result.signatureCpuUs(),
+                result.compilerCpuUs()));
+  }
+
+  /**
    * Java compiles what is used most, and on a busy machine hardly comes to it: without a pause the
    * measured verdicts would still run on half-compiled code.
    */
@@ -164,11 +192,10 @@ final class OracleBench {
   }
 
   private void put(String name, Load.Result result) {
-    progress.accept(
-        "  %d verdicts/s, %d us a verdict and node"
-            .formatted(result.perSecond(), result.nodeCpuUs()));
+    tell(result);
     figures.put(name + "verdicts_per_s", result.perSecond());
     figures.put(name + "cpu_us_a_verdict_and_node", result.nodeCpuUs());
+    figures.put(name + "of_it_signature_cpu_us", result.signatureCpuUs());
     figures.put(name + "of_it_compiler_cpu_us", result.compilerCpuUs());
     figures.put(
         name + "verdicts_per_s_and_core_on_machines_of_their_own",

@@ -42,7 +42,7 @@ public final class OracleBenchCommand implements Callable<Integer> {
   @Option(
       names = "--percent",
       defaultValue = "100",
-      description = "of the standard number of verdicts (default: ${DEFAULT-VALUE})")
+      description = "of the standard number of verdicts, 5 to 100 (default: ${DEFAULT-VALUE})")
   private int percent = 100;
 
   @Override
@@ -51,7 +51,7 @@ public final class OracleBenchCommand implements Callable<Integer> {
     Path folder = Files.createTempDirectory("assay-bench-oracle");
     try {
       BenchReport report =
-          new OracleBench(folder, Math.clamp(percent, 5, 200), line -> err.println("  " + line))
+          new OracleBench(folder, Math.clamp(percent, 5, 100), line -> err.println("  " + line))
               .run(sizes);
       output.print(report, spec.commandLine().getOut());
       return report.meetsEveryGoal() ? 0 : 1;
