@@ -25,7 +25,7 @@ final class AnvilChain implements TestChain {
   }
 
   static AnvilChain start(Path folder, Address funder) {
-    return start(folder, funder, List.of("--block-time", "1"), 1);
+    return start(folder, funder, saved(folder, "--block-time", "1"), 1);
   }
 
   /**
@@ -33,21 +33,34 @@ final class AnvilChain implements TestChain {
    * measuring gas.
    */
   static AnvilChain startInstant(Path folder, Address funder) {
-    return start(folder, funder, List.of("--auto-impersonate"), 0);
+    return start(folder, funder, saved(folder, "--auto-impersonate"), 0);
+  }
+
+  /** The same with the newest states in memory, and none on disk. */
+  static AnvilChain startUnsaved(Path folder, Address funder) {
+    return start(folder, funder, List.of("--auto-impersonate", "--prune-history", "32"), 0);
+  }
+
+  /** Anvil would leave the states of older blocks in its user's home. */
+  private static List<String> saved(Path folder, String... mining) {
+    List<String> options = new ArrayList<>(List.of(mining));
+    options.addAll(List.of("--state", folder.resolve("state.json").toAbsolutePath().toString()));
+    options.addAll(List.of("--cache-path", folder.resolve("states").toAbsolutePath().toString()));
+    return options;
   }
 
   private static AnvilChain start(
-      Path folder, Address funder, List<String> mining, long firstBlock) {
+      Path folder, Address funder, List<String> options, long firstBlock) {
     int port = LoopbackPorts.reserve();
     List<String> command = new ArrayList<>(List.of(binary().toString()));
     command.addAll(List.of("--host", "127.0.0.1", "--port", Integer.toString(port)));
     command.addAll(List.of("--chain-id", Long.toString(CHAIN_ID), "--hardfork", "osaka"));
-    command.addAll(mining);
+    command.addAll(options);
     command.addAll(List.of("--accounts", "1", "--gas-limit", "60000000", "--quiet"));
     // Ended by SIGTERM and started again with the same words, it goes on where it was: the genesis
     // block is made of its time anew.
     command.addAll(List.of("--timestamp", Long.toString(System.currentTimeMillis() / 1_000)));
-    command.addAll(List.of("--state", folder.resolve("state.json").toAbsolutePath().toString()));
+
     ChainProcess process =
         ChainProcess.start(command, folder, "anvil", port)
             .awaitBlock(firstBlock, Duration.ofMinutes(2));

@@ -62,4 +62,9 @@ public interface TestChain extends AutoCloseable {
   static TestChain startInstant(Path folder, Address funder) {
     return AnvilChain.startInstant(folder, funder);
   }
+
+  /** The same that saves nothing: with many thousand jobs, saving takes a core and gigabytes. */
+  static TestChain startUnsaved(Path folder, Address funder) {
+    return AnvilChain.startUnsaved(folder, funder);
+  }
 }

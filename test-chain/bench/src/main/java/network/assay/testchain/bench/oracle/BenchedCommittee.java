@@ -84,7 +84,7 @@ final class BenchedCommittee implements AutoCloseable {
       members.add(Member.of(i));
     }
     Secp256k1.PrivateKey deployer = OpenedJobs.key("deployer");
-    anvil = opened(TestChain.startInstant(folder, deployer.address()));
+    anvil = opened(TestChain.startUnsaved(folder, deployer.address()));
     chain = new GasChain(anvil.rpc(), opened(HttpClient.newHttpClient()));
     var _ = chain.ask("evm_setBlockGasLimit", "0x" + Long.toHexString(BLOCK_GAS));
     rpc = opened(RpcEndpoints.open(RpcConfig.of(List.of(anvil.rpc()), TestChain.CHAIN_ID)));

@@ -25,6 +25,8 @@ final class OracleBench {
 
   private static final int COMPILE_S_MAX = 60;
   private static final int WARM_PARTS = 3;
+  private static final int REHEARSERS = 13;
+  private static final int REHEARSED = 18_000;
   private static final int TRICKLE_SHARE = 20;
   private static final int TRICKLE_PER_S = 30;
 
@@ -52,8 +54,9 @@ final class OracleBench {
    * @param sizes of committees: 4, 13, 31
    */
   BenchReport run(List<Integer> sizes) {
+    rehearse();
     if (sizes.contains(4)) {
-      tryOut(4, 15_000, 1_000, true);
+      tryOut(4, 12_000, 1_000, true);
     }
     if (sizes.contains(13)) {
       tryOut(13, 12_000, 400, true);
@@ -72,10 +75,24 @@ final class OracleBench {
                 + " followed and written by itself; evidence is replaced by one signature of the"
                 + " provider a verdict, which every node checks; Anvil on the same machine with a"
                 + " block a second; processor times include all of the process, from an idle committee"
-                + " to the last verdict, after twice as many that warm it up and pauses in which Java"
+                + " to the last verdict, after at least as many that warm it up and pauses in which Java"
                 + " compiles; 31 nodes share the cores, and wait several times as"
                 + " long for each other as elsewhere");
     return new BenchReport("oracle", BenchReport.machine(how), versions, figures, Map.of(), goals);
+  }
+
+  /** So that the first committee runs on code that is as far compiled as the last one's. */
+  private void rehearse() {
+    int count = REHEARSED * percent / 100;
+    progress.accept(
+        "%d nodes: deciding %d verdicts for Java's compiler".formatted(REHEARSERS, count));
+    try (BenchedCommittee committee =
+        new BenchedCommittee(folder.resolve("rehearsal"), REHEARSERS)) {
+      List<OpenedJobs.Job> jobs =
+          new OpenedJobs(committee.chain(), committee.contracts()).open(count);
+      committee.start(REHEARSERS);
+      warmUp(committee, jobs);
+    }
   }
 
   /** A committee that gets stuck has missed its goal; the others are measured all the same. */
@@ -91,8 +108,8 @@ final class OracleBench {
   private void measure(int n, int verdicts, int goalPerSecond, boolean withFaults) {
     int full = verdicts * percent / 100;
     int paced = n == 4 ? PACED_PER_S * 10 : 0;
-    int faulty = withFaults ? full / 2 : 0;
-    int warm = n == 31 ? full : 2 * full;
+    int faulty = withFaults ? full : 0; // as many, so that the idle beginning weighs the same
+    int warm = n == 4 ? 2 * full : full;
     try (BenchedCommittee committee = new BenchedCommittee(folder.resolve("n" + n), n)) {
       int count = warm + full + paced + 2 * faulty;
       progress.accept("%d nodes: opening %d jobs".formatted(n, count));
