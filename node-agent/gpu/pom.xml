@@ -38,6 +38,13 @@
         </executions>
       </plugin>
       <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- As the launcher starts an agent; see SignalChaining. -->
+          <environmentVariables><LD_PRELOAD>${java.home}/lib/libjsig.so</LD_PRELOAD></environmentVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>

@@ -29,7 +29,7 @@ public final class Cards {
     }
     List<Gpu.Card> cards = Engines.openClCards();
     return cards.isEmpty()
-        ? new NoGpu(noLibrary + "; " + noNvidia + "; " + noAmd + "; OpenCL knows no card")
+        ? new NoGpu(String.join("; ", noLibrary, noNvidia, noAmd, Engines.whyNoOpenClCard()))
         : new Named(cards);
   }
 

@@ -39,6 +39,11 @@ public final class Engines {
         .toList();
   }
 
+  /** Why {@link #openClCards} is empty, for people. */
+  public static String whyNoOpenClCard() {
+    return SignalChaining.isOn() ? "OpenCL knows no card" : SignalChaining.ADVICE;
+  }
+
   private static MatrixEngine best(int card) {
     if (NativeLibrary.open("libcuda.so.1").isPresent()) {
       try {
@@ -52,6 +57,9 @@ public final class Engines {
   }
 
   private static MatrixEngine openCl(int card) {
+    if (!SignalChaining.isOn()) {
+      throw new EngineException(SignalChaining.ADVICE);
+    }
     List<OpenCl.Device> devices = OpenCl.devices();
     if (card < 0 || card >= devices.size()) {
       throw new EngineException(

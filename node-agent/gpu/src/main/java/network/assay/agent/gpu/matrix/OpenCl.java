@@ -52,10 +52,14 @@ final class OpenCl implements Accelerator {
   private final Map<String, MemorySegment> kernels = new ConcurrentHashMap<>();
 
   /**
-   * All devices, cards first; none where there is no OpenCL. One caller at a time: PoCL crashes the
-   * process when a second one asks while its devices are being set up.
+   * All devices, cards first; none where there is no OpenCL, or no {@link SignalChaining}. One
+   * caller at a time: PoCL crashes the process when a second one asks while its devices are being
+   * set up.
    */
   static synchronized List<Device> devices() {
+    if (!SignalChaining.isOn()) {
+      return List.of();
+    }
     Optional<NativeLibrary> library = NativeLibrary.open("libOpenCL.so.1", "libOpenCL.so");
     return library.map(OpenCl::devices).orElse(List.of());
   }
