@@ -178,13 +178,15 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
   }
 
   /** A member that has started again asks what is known of it here. */
-  List<Effect> onRecall(int from) {
+  List<Effect> onRecall(int from, PeerMessage.Recall question) {
     if (answersLeft[from] > 0) {
       answersLeft[from]--;
       Optional<Decision> last = decided.decision(height() - 1);
       out.add(
           new Effect.Send(
-              from, new PeerMessage.Recalled(view.epoch(), lastVoteOf(from, last), last)));
+              from,
+              new PeerMessage.Recalled(
+                  view.epoch(), question.nonce(), lastVoteOf(from, last), last)));
     }
     return drain();
   }

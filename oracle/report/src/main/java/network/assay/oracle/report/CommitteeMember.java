@@ -42,9 +42,15 @@ public final class CommitteeMember {
    * @param persisted what was persisted for this epoch, in the order of writing. Votes, locks and
    *     observations of what was decided later may be missing, and so may decisions that the chain
    *     has shown, but for the newest {@link #RECENT_MAX}
+   * @param nonce random, and not from the store: it tells this start from all earlier ones
    */
   public CommitteeMember(
-      CommitteeView view, Domains domains, Ports ports, Timings timings, List<Durable> persisted) {
+      CommitteeView view,
+      Domains domains,
+      Ports ports,
+      Timings timings,
+      List<Durable> persisted,
+      long nonce) {
     this.view = view;
     this.timings = timings;
     Signatures committee =
@@ -58,7 +64,8 @@ public final class CommitteeMember {
         new ReportSigning(
             view, settlement, ports.signer(), ports.signOnce(), timings, log::wasAbsent);
     long abstains = restore(persisted);
-    this.recollection = new Recollection(view, committee, log.height(), log.ownVotes(), abstains);
+    this.recollection =
+        new Recollection(view, committee, log.height(), log.ownVotes(), abstains, nonce);
   }
 
   /** Returns up to which height nothing may be signed, for all that an earlier life knew. */
@@ -102,7 +109,7 @@ public final class CommitteeMember {
 
   /** Before it votes it asks what the others heard from it last. */
   private void recall(List<Effect> out) {
-    out.add(new Effect.Broadcast(new PeerMessage.Recall(view.epoch())));
+    out.add(new Effect.Broadcast(recollection.question()));
     out.add(new Effect.SetTimer(new TimerId.Recall(), timings.resendMs()));
   }
 
@@ -115,7 +122,7 @@ public final class CommitteeMember {
   }
 
   private void onRecalled(List<Effect> out, int from, PeerMessage.Recalled answer) {
-    if (recollection.over()) {
+    if (!recollection.waitsFor(answer)) {
       return;
     }
     boolean before = recollection.older();
@@ -191,7 +198,7 @@ public final class CommitteeMember {
         take(out, reports.onShare(from, m));
         take(out, log.onShareSeen(from, m.seq()));
       }
-      case PeerMessage.Recall m -> take(out, log.onRecall(from));
+      case PeerMessage.Recall m -> take(out, log.onRecall(from, m));
       case PeerMessage.Recalled m -> onRecalled(out, from, m);
       default -> take(out, log.onMessage(from, message));
     }

@@ -174,16 +174,17 @@ public final class Observations {
    * Whether to leave the attempt for a later one. f+1 members in later attempts carry us along at
    * once: one of them is honest and had a reason. A single member may lie, so it moves us by one
    * attempt and only once ours has had its time; that is enough to bring all together, because who
-   * goes on says so until it is heard.
+   * goes on says so until it is heard. Who has a quorum's observations keeps them, and follows f+1
+   * all the same: one of that quorum may have given them another commitment, and without us they
+   * would never be 2f+1 again.
    */
   private void follow(JobObservations job) {
-    if (job.supported().isPresent()) {
-      return;
-    }
     long reached = job.reachedBy(view.weakQuorum());
     if (reached > job.attempt()) {
       again(job, reached);
-    } else if (job.patienceOver && (job.revealed() || job.reachedBy(1) > job.attempt())) {
+    } else if (job.supported().isEmpty()
+        && job.patienceOver
+        && (job.revealed() || job.reachedBy(1) > job.attempt())) {
       again(job, job.attempt() + 1);
     }
   }
@@ -262,6 +263,7 @@ public final class Observations {
     ObservationRound round =
         job.round(supported.map(agreed -> agreed.attempt()).orElse(job.attempt()));
     repeat(round, view.self());
+    repeat(job.round(), view.self());
     if (supported.isPresent() && passesOn(job)) {
       for (Listed<Observation> one : supported.get().agreement().observations()) {
         repeat(round, signatures.signer(one).orElseThrow());

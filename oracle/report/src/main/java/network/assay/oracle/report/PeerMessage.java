@@ -90,17 +90,23 @@ public sealed interface PeerMessage
   record ChangeRound(Signed<RoundChange> roundChange, Optional<PreparedCertificate> prepared)
       implements PeerMessage {}
 
-  /** After a start: what did you hear from me last? */
-  record Recall(long epoch) implements PeerMessage {}
+  /**
+   * After a start: what did you hear from me last?
+   *
+   * @param nonce another at each start
+   */
+  record Recall(long epoch, long nonce) implements PeerMessage {}
 
   /**
    * The answer.
    *
+   * @param nonce the question's
    * @param vote the last vote of who asks that is known here: a Proposal, Prepare, Commit or
    *     RoundChange
    * @param last the last height decided here
    */
-  record Recalled(long epoch, Optional<Signed<? extends TypedStruct>> vote, Optional<Decision> last)
+  record Recalled(
+      long epoch, long nonce, Optional<Signed<? extends TypedStruct>> vote, Optional<Decision> last)
       implements PeerMessage {
     public Recalled {
       vote.ifPresent(shown -> new Durable.Voted(shown));

@@ -21,6 +21,7 @@ final class Recollection {
   private final Certificates certificates;
   private final long height;
   private final Set<TypedStruct> known;
+  private final long nonce;
   private final Set<Integer> answered = new HashSet<>();
   private Optional<Decision> last = Optional.empty();
   private long silentUntil;
@@ -32,20 +33,35 @@ final class Recollection {
    * @param height the open height, as the store has it
    * @param known this member's votes there
    * @param abstains up to which height an earlier life found that it must not vote; 0 for none
+   * @param nonce another at each start
    */
   Recollection(
       CommitteeView view,
       Signatures signatures,
       long height,
       Set<TypedStruct> known,
-      long abstains) {
+      long abstains,
+      long nonce) {
     this.view = view;
     this.signatures = signatures;
     this.certificates = new Certificates(view, signatures);
     this.height = height;
     this.known = known;
+    this.nonce = nonce;
     this.older = abstains == NOT_KNOWN;
     this.silentUntil = older ? 0 : abstains;
+  }
+
+  PeerMessage.Recall question() {
+    return new PeerMessage.Recall(view.epoch(), nonce);
+  }
+
+  /**
+   * An answer to an earlier start's question can come late, from a peer's queue: it knows nothing
+   * of the votes that were cast since.
+   */
+  boolean waitsFor(PeerMessage.Recalled answer) {
+    return !over && answer.nonce() == nonce;
   }
 
   /** Takes an answer; says what is wrong with one that does not count. */

@@ -12,8 +12,9 @@
  *
  * <ol>
  *   <li>construct it with everything that was persisted for the epoch ({@link
- *       network.assay.oracle.report.DurableCodec} has the bytes), in the order of writing; tell it
- *       what the chain shows already ({@code onReported}); call {@code start};
+ *       network.assay.oracle.report.DurableCodec} has the bytes), in the order of writing, and a
+ *       fresh random nonce; tell it what the chain shows already ({@code onReported}); call {@code
+ *       start};
  *   <li>feed {@code observe}, {@code onMessage}, {@code onTimer}, {@code onBlock}, {@code
  *       onReported}, {@code forget}; salts are 32 fresh random bytes;
  *   <li>carry out the returned effects strictly in order, each before the next input: a {@code

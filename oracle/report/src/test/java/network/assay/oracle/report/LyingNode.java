@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Commit;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Observation;
+import network.assay.contracts.protocol.ObservationCommit;
 import network.assay.contracts.protocol.Outcome;
 import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.Prepare;
@@ -24,7 +25,7 @@ import network.assay.contracts.protocol.VerdictCode;
  * verdicts that nobody found or that were decided long ago, denies that anything was prepared,
  * shows certificates that it bent or made up, claims heights that do not exist, repeats what was
  * said at any time by anyone, signs for other epochs, sends garbage, keeps things to itself, and
- * reveals differently to each half. It speaks with liars' keys only.
+ * commits to an observation differently before some. It speaks with liars' keys only.
  */
 final class LyingNode extends SimulatedNode {
   private final Signatures signatures;
@@ -57,6 +58,10 @@ final class LyingNode extends SimulatedNode {
    */
   @Override
   void send(int to, PeerMessage message) {
+    if (world.plan.twoCommitments()) {
+      observeOnly(to, message);
+      return;
+    }
     if (chance(10)) {
       return;
     }
@@ -73,6 +78,34 @@ final class LyingNode extends SimulatedNode {
     } else {
       super.send(to, message);
     }
+  }
+
+  private void observeOnly(int to, PeerMessage message) {
+    switch (message) {
+      case PeerMessage.Commitments said -> commitTwice(to, said);
+      case PeerMessage.Reveals said -> super.send(to, said);
+      default -> {}
+    }
+  }
+
+  /**
+   * Only at f members does its observation open what it committed to, so that they may have a
+   * quorum that the others cannot count; in later attempts it takes no part.
+   */
+  private void commitTwice(int to, PeerMessage.Commitments said) {
+    List<Listed<ObservationCommit>> first =
+        said.commits().stream().filter(commit -> commit.entry().attempt() == 1).toList();
+    if (first.isEmpty()) {
+      return;
+    }
+    List<ObservationCommit> others =
+        first.stream()
+            .map(commit -> new ObservationCommit(commit.entry().jobId(), 1, Bytes32.ZERO))
+            .toList();
+    super.send(
+        to,
+        new PeerMessage.Commitments(
+            to < view.f() ? first : Listed.sign(view.epoch(), others, this::sign)));
   }
 
   /** Another value that every rule allows: a second later. */
@@ -127,6 +160,9 @@ final class LyingNode extends SimulatedNode {
   @Override
   void receive(int from, PeerMessage message) {
     super.receive(from, message);
+    if (world.plan.twoCommitments()) {
+      return;
+    }
     world.conspiracy.hear(from, message);
     if (chance(4)) {
       trouble(world.random.nextInt(view.n()));

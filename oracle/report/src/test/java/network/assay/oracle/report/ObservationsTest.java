@@ -112,6 +112,21 @@ class ObservationsTest {
   }
 
   @Test
+  void who_has_a_quorum_keeps_it_and_still_helps_f_plus_one_who_could_not_count_it() {
+    observe(1, 1);
+    quorumOfCommits(1);
+    node.onReveals(0, reveal(0, 1, verdict(1)));
+    node.onReveals(1, reveal(1, 1, verdict(1)));
+    node.onCommitments(1, commitment(1, 2, verdict(1)));
+    assertThat(only(Effect.ObserveAgain.class, node.onAttemptTimer(1, 1)))
+        .as("one may lie")
+        .isEmpty();
+    assertThat(node.onCommitments(2, commitment(2, 2, verdict(1))))
+        .contains(new Effect.ObserveAgain(1, 2));
+    assertThat(node.supported()).singleElement().satisfies(s -> assertThat(s.own()).isPresent());
+  }
+
+  @Test
   void what_gathers_while_the_node_is_silent_is_signed_at_once() {
     assertThat(commitsIn(observe(1, 1))).as("an idle node speaks at once").isEqualTo(1);
     for (long job = 2; job <= 10; job++) {
@@ -211,14 +226,17 @@ class ObservationsTest {
   }
 
   @Test
-  void with_an_agreement_nobody_moves_us() {
+  void an_agreement_is_kept_however_far_f_plus_one_carry_us() {
     observe(1, 1);
     quorumOfCommits(1);
     node.onReveals(0, reveal(0, 1, verdict(1)));
     node.onReveals(1, reveal(1, 1, verdict(1)));
     quorumOfCommits(7);
-    node.onAttemptTimer(1, 1);
-    assertThat(node.attempt(1)).isEqualTo(1);
+    assertThat(node.attempt(1)).isEqualTo(7);
+    observe(1, 7);
+    node.onAttemptTimer(1, 7);
+    assertThat(node.attempt(1)).as("no time-out moves who has one").isEqualTo(7);
+    assertThat(node.supported()).singleElement().satisfies(s -> assertThat(s.own()).isPresent());
   }
 
   @Test

@@ -58,6 +58,14 @@ record Plan(
     return new Plan(seed, n, liars, jobs, stableAtMs, chainJump, loneDeciders, true, removed);
   }
 
+  /**
+   * Whether liars give two commitments for one observation, and say nothing else that could bring
+   * the others on: in an eighth of the schedules.
+   */
+  boolean twoCommitments() {
+    return (seed & 7) == 1;
+  }
+
   /** Members that do not do their part: a restored one sits out the heights of its older life. */
   int away() {
     return Math.max(liars, removed) + (olderCopy ? 1 : 0);

@@ -74,7 +74,8 @@ class RealSignaturesTest {
               FakeScheme.DOMAINS,
               ports,
               Timings.standard(),
-              List.of()));
+              List.of(),
+              i));
     }
     for (int i = 0; i < 4; i++) {
       perform(i, members.get(i).start(Fixture.CHAIN_TIME_S));

@@ -50,7 +50,8 @@ class SimulatedNode {
             this::claim,
             jobId -> disk.lastVerdict(jobId)),
         Simulation.TIMINGS,
-        persisted);
+        persisted,
+        incarnation);
   }
 
   boolean honest() {
@@ -135,7 +136,7 @@ class SimulatedNode {
   }
 
   private boolean knows(int of, Set<TypedStruct> votes) {
-    return member.onMessage(of, new PeerMessage.Recall(view.epoch())).stream()
+    return member.onMessage(of, new PeerMessage.Recall(view.epoch(), 0)).stream()
         .anyMatch(effect ->
             effect instanceof Effect.Send(int to, PeerMessage.Recalled answer)
                 && answer.vote().filter(vote -> votes.contains(vote.body())).isPresent());

@@ -38,7 +38,10 @@ class SimulationTest {
   /** What once failed, under the code of that day. */
   @Test
   void seeds_that_found_a_fault() {
-    for (long seed : new long[] {8216333560276887572L}) {
+    for (long seed :
+        new long[] {
+          8216333560276887572L, -6359353770253426356L, -8952256863802850266L, 5800131227573641281L
+        }) {
       assertThat(Schedules.one(Plan.of(seed), Scheme.FAKE).schedules()).isEqualTo(1);
     }
   }

@@ -12,7 +12,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No driver gets Java's signals. Java's own check tells; the crash itself is a matter of chance. */
+/**
+ * No driver gets Java's signals. Java's own check tells; the crash itself is a matter of chance.
+ */
 class SignalChainingTest {
   private static final Path JDK = Path.of(System.getProperty("java.home"));
 

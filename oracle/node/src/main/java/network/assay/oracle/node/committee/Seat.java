@@ -71,7 +71,8 @@ final class Seat {
             new CommitteeMember.Ports(
                 parts.key()::sign, SignatureChecker.secp256k1(), this::claim, this::lastVerdict),
             parts.timings(),
-            persisted);
+            persisted,
+            random.nextLong());
     decided.stream().filter(StoredDecision::reported).forEach(one -> member.onReported(one.seq()));
   }
 

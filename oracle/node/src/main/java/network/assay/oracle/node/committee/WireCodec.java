@@ -52,7 +52,8 @@ public final class WireCodec {
                   .setSeq(m.seq())
                   .setSignature(ByteString.copyFrom(m.signature().toArray())));
       case Decision m -> out.setDecision(encode(m));
-      case PeerMessage.Recall m -> out.setRecall(Recall.newBuilder().setEpoch(m.epoch()));
+      case PeerMessage.Recall m ->
+          out.setRecall(Recall.newBuilder().setEpoch(m.epoch()).setNonce(m.nonce()));
       case PeerMessage.Recalled m -> out.setRecalled(encode(m));
     }
     return out.build();
@@ -67,7 +68,7 @@ public final class WireCodec {
   }
 
   private static Recalled encode(PeerMessage.Recalled m) {
-    Recalled.Builder out = Recalled.newBuilder().setEpoch(m.epoch());
+    Recalled.Builder out = Recalled.newBuilder().setEpoch(m.epoch()).setNonce(m.nonce());
     m.vote()
         .ifPresent(vote -> {
           switch (vote.body()) {
@@ -94,6 +95,7 @@ public final class WireCodec {
         };
     return new PeerMessage.Recalled(
         message.getEpoch(),
+        message.getNonce(),
         vote,
         message.hasLast() ? Optional.of(decode(message.getLast())) : Optional.empty());
   }
@@ -168,7 +170,7 @@ public final class WireCodec {
       }
       case RECALL -> {
         long epoch = message.getRecall().getEpoch();
-        yield addressed(epoch, new PeerMessage.Recall(epoch));
+        yield addressed(epoch, new PeerMessage.Recall(epoch, message.getRecall().getNonce()));
       }
       case RECALLED -> {
         PeerMessage.Recalled recalled = decode(message.getRecalled());
