@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SplittableRandom;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Commit;
 import network.assay.contracts.protocol.Keccak;
@@ -53,15 +54,27 @@ final class LyingNode extends SimulatedNode {
     return signatures.sign(body);
   }
 
+  @Override
+  void send(int to, PeerMessage message) {
+    switch (world.plan.lies()) {
+      case ALL -> lie(to, message);
+      case TWO_COMMITMENTS -> observeOnly(to, message);
+      case FAVOURITES -> favour(to, message);
+    }
+  }
+
+  /** Who is to hear a kind of message is chosen once: no repetition brings it to the others. */
+  private void favour(int to, PeerMessage message) {
+    long choice = world.plan.seed() + 31L * message.getClass().getSimpleName().hashCode() + to;
+    if (new SplittableRandom(choice).nextBoolean()) {
+      super.send(to, message);
+    }
+  }
+
   /**
    * What the honest machine inside would say is dropped, denied, or told differently to each half.
    */
-  @Override
-  void send(int to, PeerMessage message) {
-    if (world.plan.twoCommitments()) {
-      observeOnly(to, message);
-      return;
-    }
+  private void lie(int to, PeerMessage message) {
     if (chance(10)) {
       return;
     }
@@ -160,7 +173,7 @@ final class LyingNode extends SimulatedNode {
   @Override
   void receive(int from, PeerMessage message) {
     super.receive(from, message);
-    if (world.plan.twoCommitments()) {
+    if (world.plan.lies() != Plan.Lies.ALL) {
       return;
     }
     world.conspiracy.hear(from, message);

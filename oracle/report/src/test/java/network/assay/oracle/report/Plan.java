@@ -58,12 +58,22 @@ record Plan(
     return new Plan(seed, n, liars, jobs, stableAtMs, chainJump, loneDeciders, true, removed);
   }
 
-  /**
-   * Whether liars give two commitments for one observation, and say nothing else that could bring
-   * the others on: in an eighth of the schedules.
-   */
-  boolean twoCommitments() {
-    return (seed & 7) == 1;
+  /** How liars lie. One that tries everything also helps, by chance; the others never do. */
+  enum Lies {
+    ALL,
+    /** Two commitments for one observation, and no part in anything else. */
+    TWO_COMMITMENTS,
+    /** Each kind of message to some members always, and to the others never. */
+    FAVOURITES
+  }
+
+  /** Each of the sparing ways has an eighth of the schedules. */
+  Lies lies() {
+    return switch ((int) seed & 7) {
+      case 1 -> Lies.TWO_COMMITMENTS;
+      case 3 -> Lies.FAVOURITES;
+      default -> Lies.ALL;
+    };
   }
 
   /** Members that do not do their part: a restored one sits out the heights of its older life. */
