@@ -8,8 +8,8 @@ import network.assay.coordinator.match.Placement.NoMatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why no offer fits. Shapes that fail twice cost one look, shapes that fail once a count in their
- * index; only the offers of shapes that would do are looked at one by one.
+ * Why no offer fits. Kinds and shapes that fail twice cost one look, shapes that fail once a count
+ * in their index; only the offers of shapes that would do are looked at one by one.
  */
 final class Explanation {
   private static final Filter[] FILTERS = Filter.values();
@@ -57,12 +57,7 @@ final class Explanation {
    */
   static NoMatch of(Query query, Collection<Kind> kinds, long nowS, @Nullable Slot cheapest) {
     Explanation why = new Explanation(query, nowS);
-    for (Kind kind : kinds) {
-      int failed = query.failed(kind);
-      for (Group group : kind.groups) {
-        why.look(group, failed | query.failed(group));
-      }
-    }
+    kinds.forEach(why::look);
     if (cheapest != null) {
       why.alone[PRICE].price(cheapest.view.offer().price());
       why.alone[PRICE].count = Math.max(1, why.alone[PRICE].count);
@@ -71,8 +66,25 @@ final class Explanation {
     return why.result();
   }
 
+  private void look(Kind kind) {
+    offers += kind.offers;
+    int failed = query.failed(kind);
+    // The region is the first condition that tells a kind's groups apart.
+    boolean sameFirst = (failed & (Filter.REGION.bit() - 1)) != 0;
+    if (sameFirst && !worthCounting(failed)) {
+      note(first, failed, kind.any(), kind.offers);
+      return;
+    }
+    for (Group group : kind.groups) {
+      look(group, failed | query.failed(group));
+    }
+  }
+
+  private boolean worthCounting(int failed) {
+    return Integer.bitCount(failed) == 1 && enough(failed) > 0;
+  }
+
   private void look(Group group, int failed) {
-    offers += group.members.size();
     if (failed == 0) {
       for (int i = 0; i < group.members.size() && looked < LOOKED_AT_MAX; i++) {
         Slot slot = group.members.get(i);
@@ -83,7 +95,7 @@ final class Explanation {
     }
     Slot any = group.members.getFirst();
     note(first, failed, any, group.members.size());
-    if (Integer.bitCount(failed) == 1 && enough(failed) > 0) {
+    if (worthCounting(failed)) {
       int near = Math.min(group.count(query), enough(failed));
       if (near > 0) {
         note(alone, failed, any, near);

@@ -181,7 +181,7 @@ public enum Filter {
 
     @Override
     void note(Tally tally, Slot slot, Request request) {
-      tally.bits |= slot.view.offer().regions();
+      tally.bits |= slot.group.regions;
     }
 
     @Override
@@ -485,7 +485,7 @@ public enum Filter {
   /** A node that never had so many cards fails by their count, not by what is free of them. */
   private static int need(Slot slot, Request request) {
     int cards = request.hardware().cards();
-    return slot.shared || cards <= 1 ? 1 : Math.min(cards, slot.view.hardware().cards());
+    return slot.shared || cards <= 1 ? 1 : Math.min(cards, slot.cards);
   }
 
   /** A model's hash, or what stands in its place for containers. */

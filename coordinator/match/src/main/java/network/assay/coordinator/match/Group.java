@@ -26,8 +26,10 @@ final class Group {
 
   private final List<Band> bands = new ArrayList<>();
 
-  /** Of the cheapest slot with room: most groups need no closer look. */
+  // Of the best slot with room, whoever asks: most groups need no closer look.
   private int firstBand = Integer.MAX_VALUE;
+  private int firstFit;
+  private long firstPrice;
 
   /** One price band: a set of slots for each number of free places. */
   private static final class Band {
@@ -67,12 +69,16 @@ final class Group {
   void join(Slot slot) {
     slot.member = members.size();
     members.add(slot);
+    kind.offers++;
     slot.group = this;
     index(slot);
+    findFirst();
   }
 
   void leave(Slot slot) {
     unindex(slot);
+    findFirst();
+    kind.offers--;
     Slot last = members.removeLast();
     if (last != slot) {
       members.set(slot.member, last);
@@ -84,6 +90,32 @@ final class Group {
   void reindex(Slot slot) {
     unindex(slot);
     index(slot);
+    findFirst();
+  }
+
+  private void findFirst() {
+    if (bands.isEmpty()) {
+      firstBand = Integer.MAX_VALUE;
+      return;
+    }
+    Band band = bands.getFirst();
+    Slot first = band.of(bestOf(band.rooms)).getFirst();
+    firstBand = first.band;
+    firstFit = first.fit;
+    firstPrice = first.price;
+  }
+
+  /** Of these numbers of free places the one that fits best. */
+  private int bestOf(long rooms) {
+    return shared ? ROOM_MAX - Long.numberOfLeadingZeros(rooms) : Long.numberOfTrailingZeros(rooms);
+  }
+
+  /** Whether no slot here is as good. */
+  private boolean isBeatenBy(Slot other) {
+    if (firstBand != other.band) {
+      return firstBand > other.band;
+    }
+    return firstFit != other.fit ? firstFit > other.fit : firstPrice > other.price;
   }
 
   private void index(Slot slot) {
@@ -112,7 +144,6 @@ final class Group {
       band.rooms &= ~(1L << room);
       if (band.rooms == 0) {
         bands.remove(at);
-        firstBand = bands.isEmpty() ? Integer.MAX_VALUE : bands.getFirst().number;
       }
     }
   }
@@ -143,13 +174,12 @@ final class Group {
     }
     Band band = new Band(number);
     bands.add(-1 - at, band);
-    firstBand = bands.getFirst().number;
     return band;
   }
 
   /** The better one of {@code best} and the best slot here that admits the query. */
   @Nullable Slot best(Query query, @Nullable Slot best) {
-    if (firstBand > query.bandMax || (best != null && firstBand > best.band)) {
+    if (firstBand > query.bandMax || (best != null && isBeatenBy(best))) {
       return best;
     }
     for (Band band : bands) {
@@ -167,8 +197,7 @@ final class Group {
   private @Nullable Slot best(Query query, Band band, @Nullable Slot best) {
     long rooms = band.rooms & (-1L << query.places(shared));
     while (rooms != 0) {
-      int room =
-          shared ? ROOM_MAX - Long.numberOfLeadingZeros(rooms) : Long.numberOfTrailingZeros(rooms);
+      int room = bestOf(rooms);
       rooms &= ~(1L << room);
       if (best != null
           && best.band == band.number

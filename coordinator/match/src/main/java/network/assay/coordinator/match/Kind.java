@@ -8,4 +8,12 @@ import java.util.List;
  */
 final class Kind {
   final List<Group> groups = new ArrayList<>();
+
+  /** In all its groups. */
+  int offers;
+
+  /** A member that stands for all, as far as {@link Filter#OF_KIND} asks. */
+  Slot any() {
+    return groups.getFirst().members.getFirst();
+  }
 }

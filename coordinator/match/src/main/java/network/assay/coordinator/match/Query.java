@@ -42,7 +42,7 @@ final class Query {
 
   /** Bits of {@link Filter#OF_KIND} that a kind fails. */
   int failed(Kind kind) {
-    Slot any = kind.groups.getFirst().members.getFirst();
+    Slot any = kind.any();
     int bits = 0;
     for (Filter filter : Filter.OF_KIND) {
       bits |= filter.admits(any, request, 0) ? 0 : filter.bit();

@@ -1,14 +1,20 @@
 package network.assay.coordinator.match;
 
+import java.math.BigInteger;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** A node's offer in the book, with what quotes hold of its node and its place in the index. */
+/**
+ * A node's offer in the book, with what quotes hold of its node and its place in the index. What
+ * searches ask of the view is copied here: in a large book each step to another object is a wait
+ * for memory, and those waits are most of a placement.
+ */
 final class Slot {
   /** The order of choosing: price band, fit, price, hash. Total, so every replica chooses alike. */
   static final Comparator<Slot> BEST_FIRST =
       Comparator.comparingInt((Slot slot) -> slot.band)
           .thenComparingInt(slot -> slot.fit)
+          .thenComparingLong(slot -> slot.price)
           .thenComparing(slot -> slot.view, OfferView.CHEAPEST_FIRST);
 
   OfferView view;
@@ -29,6 +35,10 @@ final class Slot {
   /** Price band. */
   int band;
 
+  /** The offer's price; of those beyond a long, the view knows which is lower. */
+  long price;
+
+  int cards;
   int reputation;
 
   /** Smaller is better; see {@link #fit(int)}. */
@@ -50,18 +60,23 @@ final class Slot {
   Slot(OfferView view, Group group) {
     this.view = view;
     this.group = group;
-    this.band = PriceBand.of(view.offer().price());
-    this.reputation = view.reputation();
-    this.shared = view.hardware().shared();
+    copyOfView();
   }
 
   /** Only while no index has the slot. */
   void become(OfferView fresh, Group of) {
     view = fresh;
     group = of;
-    band = PriceBand.of(fresh.offer().price());
-    reputation = fresh.reputation();
-    shared = fresh.hardware().shared();
+    copyOfView();
+  }
+
+  private void copyOfView() {
+    BigInteger asked = view.offer().price();
+    band = PriceBand.of(asked);
+    price = asked.bitLength() < Long.SIZE ? asked.longValue() : Long.MAX_VALUE;
+    cards = view.hardware().cards();
+    reputation = view.reputation();
+    shared = view.hardware().shared();
   }
 
   /** Effects: what is free is known after a change of the view or of what is held. */

@@ -16,10 +16,12 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Offer;
 import network.assay.coordinator.match.Placement.Match;
 import network.assay.coordinator.match.Placement.NoMatch;
 import org.junit.jupiter.api.Test;
@@ -261,6 +263,43 @@ class OfferBookTest {
     assertThat(book.all()).extracting(v -> v.offer().price().intValue()).containsExactly(11);
     assertThat(book.match(cards(2, 20), NOW)).isInstanceOf(NoMatch.class);
     assertThat(book.match(cards(1, 20), NOW)).isInstanceOf(Match.class);
+  }
+
+  /** Ten tokens of 18 decimals are more than a long holds. */
+  @ParameterizedTest
+  @ValueSource(ints = {62, 63, 64, 90})
+  void theCheapestOfABandIsTakenHoweverLargePricesAre(int bits) {
+    BigInteger least = BigInteger.TWO.pow(bits);
+    // Each dearer one is lower in its last bits.
+    BigInteger step = least.shiftRight(10).subtract(BigInteger.ONE);
+    List<OfferView> cheapestFirst =
+        IntStream.range(0, 8)
+            .mapToObj(i -> inOwnRegion(i, least.add(step.multiply(BigInteger.valueOf(i)))))
+            .toList();
+    OfferBook book = book(cheapestFirst.reversed().toArray(OfferView[]::new));
+    Request any = FITTING.withPriceMax(least.shiftLeft(1));
+    for (OfferView offer : cheapestFirst) {
+      assertThat(book.take(any, 0, NOW)).isEqualTo(new Match(offer));
+    }
+  }
+
+  private static OfferView inOwnRegion(int device, BigInteger price) {
+    long regions = 1 | (2L << device);
+    int grades = Grade.SAMPLED.bit();
+    return view(
+        new Offer(
+            device(device),
+            Offers.CLASS_A,
+            0,
+            price,
+            10,
+            600,
+            price,
+            1,
+            regions,
+            grades,
+            1,
+            NOW_S + 60));
   }
 
   @Test
