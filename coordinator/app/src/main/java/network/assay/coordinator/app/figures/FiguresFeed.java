@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -21,6 +20,7 @@ import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.stats.JobTally;
 import network.assay.coordinator.app.store.Lease;
 import network.assay.coordinator.app.store.Transaction;
 
@@ -62,9 +62,8 @@ public final class FiguresFeed implements ChainHandler {
       if (event == null) {
         continue;
       }
-      OptionalLong job = JobTally.jobOf(event);
-      if (job.isPresent()) {
-        steps.add(new Step(job.getAsLong(), event, log.transactionHash()));
+      if (event instanceof AssayEvent.AboutJob job) {
+        steps.add(new Step(job.jobId(), event, log.transactionHash()));
       } else {
         device(tx, event, header, log.transactionHash());
       }

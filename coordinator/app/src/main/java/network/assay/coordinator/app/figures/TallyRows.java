@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.stats.JobTally;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package network.assay.coordinator.app.figures;
+package network.assay.contracts.service.stats;
 
 import java.math.BigInteger;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -8,55 +8,50 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.VerdictCode;
 import org.jspecify.annotations.Nullable;
 
-/** What the events of one attempt, taken in order, come to in money and time. */
-final class JobTally {
-  final long jobId;
+/**
+ * The money and time of one job, folded from its events in chain order. The fields are public so
+ * that a database can store and restore a tally.
+ */
+public final class JobTally {
+  public final long jobId;
 
   /** Of the price: {@link Offer#FIXED}, {@link Offer#RATE}, or 2 for a request. */
-  int unit;
+  public int unit;
 
-  @Nullable Bytes32 orderHash;
-  @Nullable Address consumer;
+  public @Nullable Bytes32 orderHash;
+  public @Nullable Address consumer;
 
-  /** When it got its money, chain time in seconds. */
-  @Nullable Long orderedS;
+  /** When the job was funded, chain time in seconds. */
+  public @Nullable Long orderedS;
 
-  @Nullable String orderedTx;
-  @Nullable Address provider;
-  @Nullable Address device;
-  BigInteger price = BigInteger.ZERO;
+  public @Nullable String orderedTx;
+  public @Nullable Address provider;
+  public @Nullable Address device;
+  public BigInteger price = BigInteger.ZERO;
 
   /** Chain time, seconds; null before a device accepted. */
-  @Nullable Long begunS;
+  public @Nullable Long begunS;
 
-  @Nullable String begunTx;
-  @Nullable Long endedS;
-  @Nullable String endedTx;
+  public @Nullable String begunTx;
+  public @Nullable Long endedS;
+  public @Nullable String endedTx;
 
   /** {@link VerdictCode#code}; 0 where no quorum judged it. */
-  int verdict;
+  public int verdict;
 
   /** What the last verdict paid of {@link #paid}. */
-  BigInteger part = BigInteger.ZERO;
+  public BigInteger part = BigInteger.ZERO;
 
-  BigInteger paid = BigInteger.ZERO;
-  BigInteger refunded = BigInteger.ZERO;
-  BigInteger slashed = BigInteger.ZERO;
-  @Nullable String slashedTx;
+  public BigInteger paid = BigInteger.ZERO;
+  public BigInteger refunded = BigInteger.ZERO;
+  public BigInteger slashed = BigInteger.ZERO;
+  public @Nullable String slashedTx;
 
-  JobTally(long jobId) {
+  public JobTally(long jobId) {
     this.jobId = jobId;
   }
 
-  /** Whose job an event is about; none where it is about none. */
-  static java.util.OptionalLong jobOf(AssayEvent event) {
-    return switch (event) {
-      case AssayEvent.AboutJob of -> java.util.OptionalLong.of(of.jobId());
-      default -> java.util.OptionalLong.empty();
-    };
-  }
-
-  void add(AssayEvent event, long atS, String tx) {
+  public void add(AssayEvent event, long atS, String tx) {
     switch (event) {
       case AssayEvent.JobFunded e -> order(e.orderHash(), e.consumer(), atS, tx);
       case AssayEvent.JobAssigned e -> join(e.provider(), e.device(), e.price());
@@ -150,10 +145,10 @@ final class JobTally {
   }
 
   /**
-   * Seconds of its device that were paid for. At a fixed price the time from the Accept to the
-   * report, both on chain; by the second what was paid for. Requests are no device time.
+   * The device seconds that were paid for: from Accept to the report at a fixed price, and the paid
+   * seconds of a metered job. Jobs paid by the request sell no device time.
    */
-  long soldS() {
+  public long soldS() {
     if (paid.signum() == 0 || begunS == null || endedS == null) {
       return 0;
     }
