@@ -25,6 +25,7 @@ Assay: verified GPU compute, paid straight from a wallet
   $1 oracle        run an oracle node
   $1 coordinator   run a coordinator
   $1 agent         sell this machine's compute
+  $1 device        register a sensor or GPU, send its signed readings and explain its scores
 TEXT
 }
 
@@ -54,7 +55,7 @@ select_command() {
     job | run | proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap=$short ;;
     # Hashing gigabytes of weights needs the optimising compiler.
     models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
-    verify | attest) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
+    verify | attest | device) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
     *) return 1 ;;
   esac
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then

@@ -2,11 +2,11 @@ package network.assay.contracts.cli;
 
 import java.math.BigInteger;
 import java.util.Optional;
-import network.assay.contracts.cli.wallet.Operation.Step;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.wallet.Operation.Step;
 
 /**
  * An account's seat on the named appeal panel. Each step follows from the state on chain, so an

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.util.Arrays;
 import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.oracle.cli.attest.AttestVerifyCommand;
+import network.assay.oracle.cli.device.DeviceCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -16,7 +17,7 @@ import picocli.CommandLine.Command;
     version = VerifyCommand.VERSION,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Verify receipts and TEE evidence.",
-    subcommands = {VerifyCommand.class, AttestCommand.class})
+    subcommands = {VerifyCommand.class, AttestCommand.class, DeviceCommand.class})
 public final class OracleCliCommand {
 
   /** Runs with these arguments and returns the exit code. */
@@ -33,6 +34,9 @@ public final class OracleCliCommand {
     if (Arrays.asList(args).contains("--json") && args[0].equals("attest")) {
       line.setParameterExceptionHandler(
           (refused, words) -> AttestVerifyCommand.unusable(out, refused.getMessage()));
+    }
+    if (args.length > 0 && !args[0].equals("attest")) {
+      line.setExecutionExceptionHandler(Failures::explain);
     }
     return line.execute(args);
   }

@@ -5,10 +5,10 @@ import static network.assay.contracts.service.Amounts.dollars;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Optional;
-import network.assay.contracts.cli.wallet.Chain;
 import network.assay.contracts.client.assay.DelegationCalls.Delegation;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.wallet.Chain;
 
 /**
  * An account's stake, in token base units.

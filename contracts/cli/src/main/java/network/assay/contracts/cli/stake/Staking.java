@@ -5,14 +5,14 @@ import static network.assay.contracts.service.Amounts.dollars;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.Optional;
-import network.assay.contracts.cli.wallet.Operation;
-import network.assay.contracts.cli.wallet.Vault;
 import network.assay.contracts.client.assay.DelegationCalls;
 import network.assay.contracts.client.assay.DelegationCalls.Backing;
 import network.assay.contracts.client.assay.DelegationCalls.Delegation;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.wallet.Operation;
+import network.assay.contracts.service.wallet.Vault;
 
 /** The changes to stake. Each refuses what cannot work before its first transaction. */
 final class Staking {

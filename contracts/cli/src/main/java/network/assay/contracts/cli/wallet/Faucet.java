@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import network.assay.contracts.cli.wallet.Operation.Step;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
@@ -15,6 +14,9 @@ import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.wallet.Chain;
+import network.assay.contracts.service.wallet.Operation;
+import network.assay.contracts.service.wallet.Operation.Step;
 
 /** Tops accounts up with test dollars, and with ETH from the wallet. A repeat adds nothing. */
 record Faucet(Operation operation) {

@@ -1,4 +1,4 @@
-/** The wallet commands, and the resumable transactions that the stake commands use too. */
+/** The wallet commands. */
 @NullMarked
 package network.assay.contracts.cli.wallet;
 

@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.wallet;
 
 import java.net.URI;
 import java.util.Optional;
@@ -25,7 +25,7 @@ public record Chain(RpcEndpoints rpc, Deployment deployment, Optional<URI> coord
     return new DelegationCalls(rpc, deployment);
   }
 
-  AccountBalance balance(Address account) {
+  public AccountBalance balance(Address account) {
     return AccountBalance.read(rpc, deployment, account);
   }
 
@@ -34,7 +34,7 @@ public record Chain(RpcEndpoints rpc, Deployment deployment, Optional<URI> coord
   }
 
   /** Whether the token is the test dollar, which anyone can mint. */
-  boolean hasTestDollar() {
+  public boolean hasTestDollar() {
     return deployment.find("TestDollar").equals(Optional.of(deployment.token()));
   }
 }

@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.wallet;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +86,7 @@ public final class Operation implements AutoCloseable {
     return sender.address();
   }
 
-  void progress(String line) {
+  public void progress(String line) {
     progress.accept(line);
   }
 
@@ -138,7 +138,7 @@ public final class Operation implements AutoCloseable {
   }
 
   /** Sends independent transactions together, and returns when all have succeeded. */
-  void sendAll(List<Step> steps) {
+  public void sendAll(List<Step> steps) {
     List<TxIntent> intents =
         steps.stream()
             .map(step -> step.intent().apply(intentId(step.name(), attempts(step.name()).size())))
@@ -156,7 +156,7 @@ public final class Operation implements AutoCloseable {
   }
 
   /** Waits for a condition that should hold within a few blocks. */
-  void await(BooleanSupplier condition) {
+  public void await(BooleanSupplier condition) {
     long timeoutS =
         chain
             .rpc()

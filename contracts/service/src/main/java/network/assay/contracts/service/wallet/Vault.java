@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.wallet;
 
 import static network.assay.contracts.service.Amounts.dollars;
 

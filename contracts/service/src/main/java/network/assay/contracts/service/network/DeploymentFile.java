@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.config;
+package network.assay.contracts.service.network;
 
 import java.io.IOException;
 import java.io.InputStream;

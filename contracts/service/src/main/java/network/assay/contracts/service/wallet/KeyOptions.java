@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.wallet;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where the wallet's key is. */
-final class KeyOptions {
+public final class KeyOptions {
   private static final Path DEFAULT_FILE = Path.of("wallet.key");
 
   @Option(
@@ -33,11 +33,11 @@ final class KeyOptions {
       description = "File with the password of an encrypted key. Default: $ASSAY_KEY_PASSWORD.")
   private @Nullable Path passwordFile;
 
-  Path file() {
+  public Path file() {
     return file == null ? DEFAULT_FILE : file;
   }
 
-  Optional<String> password() {
+  public Optional<String> password() {
     return KeyFiles.password(Optional.ofNullable(passwordFile), Optional.empty(), Map.of())
         .or(() -> Optional.ofNullable(System.getenv("ASSAY_KEY_PASSWORD")));
   }

@@ -1,4 +1,4 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.wallet;
 
 import java.math.BigInteger;
 import java.util.List;

@@ -1,11 +1,10 @@
-package network.assay.contracts.cli.wallet;
+package network.assay.contracts.service.wallet;
 
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import network.assay.contracts.cli.config.DeploymentFile;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
@@ -15,6 +14,7 @@ import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import org.jspecify.annotations.Nullable;
@@ -69,11 +69,20 @@ public final class WalletOptions {
     return address == null ? key.open().address() : Units.address(address);
   }
 
+  /** The network that {@code --network} names. */
+  public Optional<NetworkDescription> description() {
+    return Optional.ofNullable(network).map(address -> NetworkAddress.parse(address).loadCached());
+  }
+
+  /** The endpoints that {@code --rpc} names. */
+  public List<URI> ownRpc() {
+    return urls == null ? List.of() : urls;
+  }
+
   /** Reads the chain. Needs no key. */
   public <T> T read(Function<Chain, T> query) {
-    List<URI> own = urls == null ? List.of() : urls;
-    Optional<NetworkDescription> described =
-        Optional.ofNullable(network).map(address -> NetworkAddress.parse(address).loadCached());
+    List<URI> own = ownRpc();
+    Optional<NetworkDescription> described = description();
     Optional<Deployment> named = Optional.ofNullable(book).map(DeploymentFile::read);
     if (described.isEmpty() && (named.isEmpty() || own.isEmpty())) {
       throw new ConfigProblem(
@@ -115,7 +124,7 @@ public final class WalletOptions {
     spec.commandLine().getOut().flush();
   }
 
-  private void progress(String line) {
+  public void progress(String line) {
     spec.commandLine().getErr().println("  " + line);
   }
 }

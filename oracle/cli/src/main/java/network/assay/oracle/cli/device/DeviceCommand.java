@@ -1,0 +1,10 @@
+package network.assay.oracle.cli.device;
+
+import picocli.CommandLine.Command;
+
+/** {@code assay device}. */
+@Command(
+    name = "device",
+    description = "Register a device, send its signed readings and see how they were scored.",
+    subcommands = {})
+public final class DeviceCommand {}
