@@ -93,6 +93,8 @@ exec_java() {
   java_home=$1 state=$2 cache_option=$3 class_path_option=$4
   shift 4
   case "$1 ${2:-}" in "agent "* | "bench work") chain_signals "$java_home" ;; esac
+  # In the C locale, Java cannot open a file whose name has accents.
+  case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in C | POSIX) export LC_ALL=C.UTF-8 ;; esac
   exec "$java_home/bin/java" $heap "$cache_option" -Xlog:cds=off -Xlog:cds+dynamic=off -Xlog:aot=off \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -Dassay.home="$ASSAY_HOME" -Dassay.state="$state" -Dfile.encoding=UTF-8 -Dsun.net.httpserver.nodelay=true \

@@ -1,7 +1,7 @@
 // The Verify page: every check in this browser, in the words of docs/RECEIPT.md.
 import { askChain } from "./chain";
 import { make, one, say } from "./dom";
-import { BYTES_MAX, parseReceipt, textOf, type Receipt } from "./protocol/receipt-file";
+import { BYTES_MAX, parseReceipt, savedTextOf, type Receipt } from "./protocol/receipt-file";
 import { verifyReceipt, type Check, type Verdict } from "./protocol/receipt";
 import { recall, store } from "./storage";
 
@@ -74,7 +74,7 @@ function doubt({ deployment, committee }: Receipt["authenticated"], isElsewhere:
 }
 
 async function check(): Promise<void> {
-  const json = paste.value;
+  const json = paste.value.replace(/^\uFEFF/, "");
   store("sessionStorage", KEPT, json);
   list.replaceChildren();
   let verdict: Verdict;
@@ -121,7 +121,7 @@ one<HTMLInputElement>("#file").addEventListener("change", async (event) => {
   const file = (event.target as HTMLInputElement).files?.[0];
   if (!file) return;
   try {
-    paste.value = textOf(new Uint8Array(await file.slice(0, BYTES_MAX + 1).arrayBuffer()));
+    paste.value = savedTextOf(new Uint8Array(await file.slice(0, BYTES_MAX + 1).arrayBuffer()));
   } catch (e) {
     return say(box, "bad", "This is not a receipt.", (e as Error).message);
   }

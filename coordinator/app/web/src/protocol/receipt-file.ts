@@ -120,6 +120,19 @@ export function textOf(file: Uint8Array): string {
   }
 }
 
+/** The text of a file that an editor may have saved with a byte order mark or in UTF-16. */
+export function savedTextOf(file: Uint8Array): string {
+  if (file.length > BYTES_MAX) fail(`at most ${BYTES_MAX} bytes`, file.length);
+  const [first, second] = file;
+  const little = (first === 0xff && second === 0xfe) || second === 0;
+  const big = (first === 0xfe && second === 0xff) || first === 0;
+  try {
+    return new TextDecoder(little ? "utf-16le" : big ? "utf-16be" : "utf-8", { fatal: true }).decode(file);
+  } catch {
+    return fail("text in UTF-8 or UTF-16", "other bytes");
+  }
+}
+
 export function parseReceipt(json: string): Receipt {
   if (utf8(json).length > BYTES_MAX) fail(`at most ${BYTES_MAX} bytes`, "more");
   let value: unknown;

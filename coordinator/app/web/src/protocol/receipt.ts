@@ -4,7 +4,7 @@ import { parseReceipt, type Receipt, type Signed } from "./receipt-file";
 import { isListedBy, personal, readSpec, type Spec } from "./spec";
 import { ACCEPT, OFFER, ORDER, PAYMENT, REPORT, WORK_COMMIT, assayDomain, jobId, recover, signerOf, type Domain, type Struct, type Text } from "./structs";
 
-export { parseReceipt, textOf } from "./receipt-file";
+export { parseReceipt, savedTextOf, textOf } from "./receipt-file";
 
 export interface Check {
   name: string;

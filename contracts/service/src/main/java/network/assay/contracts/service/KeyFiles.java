@@ -1,5 +1,7 @@
 package network.assay.contracts.service;
 
+import java.util.regex.Pattern;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
@@ -14,9 +16,20 @@ import network.assay.contracts.protocol.Secp256k1;
  * machines whose disk is the protection (and for devnets), 0x and 64 digits on one line.
  */
 public final class KeyFiles {
+  /** The error for {@link #isKeyInsteadOfPath}. It does not repeat the value. */
+  public static final String KEY_INSTEAD_OF_PATH =
+      "Expected the path of a key file, but got what looks like the key itself. Save the key in a file and give its path.";
+
+  private static final Pattern KEY_TEXT =
+      Pattern.compile("\\s*((0[xX])?\\p{XDigit}{56,72}|\\{.*|([a-z]{3,8} +){11,}[a-z]+)\\s*", Pattern.DOTALL);
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private KeyFiles() {}
+
+  /** Whether a key, a key store or a seed phrase was given where a file's path belongs. */
+  public static boolean isKeyInsteadOfPath(Path file) {
+    return KEY_TEXT.matcher(file.toString()).matches() && !Files.exists(file);
+  }
 
   /** A new random key. */
   public static Secp256k1.PrivateKey random() {
@@ -59,10 +72,10 @@ public final class KeyFiles {
    *     missing or wrong
    */
   public static Secp256k1.PrivateKey load(Path file, Optional<String> password) {
-    String text = PrivateFiles.read(file).replace("\uFEFF", "").trim();
+    String text = PrivateFiles.read(file).trim();
     try {
       if (text.startsWith("{")) {
-        return KeystoreV3.decrypt(
+        return decrypt(
             text,
             password.orElseThrow(() ->
                 new ConfigProblem(
@@ -80,9 +93,18 @@ public final class KeyFiles {
     }
   }
 
+  /** Earlier releases took a password file's byte order mark as part of the password. */
+  private static Secp256k1.PrivateKey decrypt(String keyStore, String password) {
+    try {
+      return KeystoreV3.decrypt(keyStore, password);
+    } catch (ProtocolException | IllegalArgumentException e) {
+      return KeystoreV3.decrypt(keyStore, "\uFEFF" + password);
+    }
+  }
+
   /** Loads the key, or makes it at the first start. */
   public static Secp256k1.PrivateKey loadOrGenerate(Path file, Optional<String> password) {
-    return java.nio.file.Files.exists(file) ? load(file, password) : generate(file, password);
+    return Files.exists(file) ? load(file, password) : generate(file, password);
   }
 
   /**

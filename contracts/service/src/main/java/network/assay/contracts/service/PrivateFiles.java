@@ -1,7 +1,7 @@
 package network.assay.contracts.service;
 
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -36,6 +36,9 @@ final class PrivateFiles {
    * others.
    */
   static String read(Path file) {
+    if (KeyFiles.isKeyInsteadOfPath(file)) {
+      throw new ConfigProblem(KeyFiles.KEY_INSTEAD_OF_PATH);
+    }
     try {
       if (isPosix(file)) {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
@@ -51,9 +54,9 @@ final class PrivateFiles {
         throw new ConfigProblem(
             "want " + file + " of at most " + BYTES_MAX + " bytes, got " + Files.size(file));
       }
-      return Files.readString(file);
-    } catch (CharacterCodingException e) {
-      throw new ConfigProblem(file + " is not UTF-8 text. Save it as UTF-8.", e);
+      return SavedText.decode(Files.readAllBytes(file), file.toString()).text();
+    } catch (SavedText.NotTextException e) {
+      throw new ConfigProblem(String.valueOf(e.getMessage()), e);
     } catch (NoSuchFileException e) {
       throw new ConfigProblem("there is no file " + file, e);
     } catch (IOException e) {

@@ -80,7 +80,7 @@ class KeyFilesTest {
   }
 
   @Test
-  void aKeyFileMayHaveAByteOrderMarkButMustBeUtf8(@TempDir Path saved) throws IOException {
+  void aKeyFileMayHaveAByteOrderMarkOrBeUtf16(@TempDir Path saved) throws IOException {
     Path file = saved.resolve("wallet.key");
     var key = KeyFiles.generate(file, Optional.empty());
     String text = "\uFEFF" + Files.readString(file);
@@ -89,7 +89,23 @@ class KeyFilesTest {
     assertThat(KeyFiles.load(file, Optional.empty()).address()).isEqualTo(key.address());
 
     Files.writeString(file, text, StandardCharsets.UTF_16LE);
-    assertThatThrownBy(() -> KeyFiles.load(file, Optional.empty()))
-        .hasMessageContaining("Save it as UTF-8");
+    assertThat(KeyFiles.load(file, Optional.empty()).address()).isEqualTo(key.address());
+  }
+
+  @Test
+  void aKeyStoreWhosePasswordIncludedAByteOrderMarkStillOpens() {
+    Path file = folder.resolve("marked.key");
+    var key = KeyFiles.generate(file, Optional.of("\uFEFFsecret"));
+    Path saved = folder.resolve("marked.password");
+    PrivateFiles.create(saved, "\uFEFFsecret\r\n");
+    Optional<String> password = KeyFiles.password(Optional.of(saved), Optional.empty(), Map.of());
+    assertThat(password).contains("secret");
+    assertThat(KeyFiles.load(file, password).address()).isEqualTo(key.address());
+  }
+
+  @Test
+  void aKeyGivenInsteadOfAPathIsNotRepeated() {
+    assertThatThrownBy(() -> KeyFiles.load(Path.of("0x" + "1b".repeat(32)), Optional.empty()))
+        .hasMessage(KeyFiles.KEY_INSTEAD_OF_PATH);
   }
 }

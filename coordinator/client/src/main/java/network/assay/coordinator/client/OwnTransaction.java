@@ -132,7 +132,7 @@ public final class OwnTransaction {
       BigInteger has = coins(rpc, wallet.address());
       throw new ConsumerException(
           "NO_GAS",
-          "%s has %s wei on chain %d, too little for gas. Send it ETH and run the command again; nothing is lost."
+          "%s has %s wei on chain %d, too little for gas. Send it ETH, or run 'assay wallet faucet' on a development network. Then run the command again; nothing is lost."
               .formatted(wallet.address(), has, deployment.chainId()));
     }
   }

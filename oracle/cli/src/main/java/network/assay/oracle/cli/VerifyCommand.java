@@ -1,5 +1,6 @@
 package network.assay.oracle.cli;
 
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -113,12 +114,12 @@ final class VerifyCommand implements Callable<Integer> {
     try {
       trusted = committee == null ? null : Bytes32.fromHex(committee);
       book = addressBook();
-      byte[] bytes = read(file, InferenceReceipt.BYTES_MAX);
+      byte[] bytes = SavedText.decode(read(file, InferenceReceipt.BYTES_MAX), file.toString()).utf8();
       if (isInferenceReceipt(bytes)) {
         return verifyInference(InferenceReceipt.parse(bytes), book);
       }
       receipt = Receipt.parse(bytes);
-    } catch (ProtocolException | ConfigProblem e) {
+    } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
       return unusable(e.getMessage());
     } catch (IOException e) {
       return unusable("cannot read " + e.getMessage());

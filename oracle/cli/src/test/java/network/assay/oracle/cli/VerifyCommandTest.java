@@ -3,6 +3,8 @@ package network.assay.oracle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.nio.charset.Charset;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -79,6 +81,26 @@ class VerifyCommandTest {
     assertThat(said.path("undecided").asString("")).contains(market);
     assertThat(said.at("/network/market").asString("")).isEqualTo(market);
     assertThat(said.has("failed")).isFalse();
+  }
+
+  @Test
+  void aReceiptThatAnEditorSavedAgainIsAccepted(@TempDir Path folder) throws Exception {
+    String saved = "\uFEFF" + Files.readString(RECEIPT).replace("\n", "\r\n");
+    for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      Path file = Files.write(folder.resolve(encoding), saved.getBytes(Charset.forName(encoding)));
+      assertThat(run("verify", file.toString(), "--committee", receipt().committee().digest()))
+          .as("%s: %s", encoding, err)
+          .isZero();
+    }
+  }
+
+  @Test
+  void theReportedReceiptWithAByteOrderMarkIsAccepted() {
+    Path file = Path.of("../../../shared/inputs/consumer/receipt-bom.json");
+    assumeTrue(Files.exists(file), "shared/inputs/consumer is absent");
+    String committee = "0x6e618cbb8c4f0339db75e7e06648bbffa6f3139dc7c39640a5700d9c81b7b7d6";
+    assertThat(run("verify", file.toString(), "--committee", committee)).isZero();
+    assertThat(out.toString()).contains("ACCEPTED");
   }
 
   @Test

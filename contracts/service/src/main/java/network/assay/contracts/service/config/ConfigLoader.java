@@ -1,5 +1,6 @@
 package network.assay.contracts.service.config;
 
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -62,10 +63,13 @@ public final class ConfigLoader {
   private static ObjectNode read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
-      if (bytes.length <= FILE_BYTES_MAX && MAPPER.readTree(bytes) instanceof ObjectNode tree) {
+      if (bytes.length <= FILE_BYTES_MAX
+ && MAPPER.readTree(SavedText.decode(bytes, file.toString()).text()) instanceof ObjectNode tree) {
         return tree;
       }
       throw new ConfigProblem(file + " must contain one JSON object of at most 1 MiB.");
+    } catch (SavedText.NotTextException e) {
+      throw new ConfigProblem(String.valueOf(e.getMessage()), e);
     } catch (NoSuchFileException e) {
       return MAPPER.createObjectNode();
     } catch (IOException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import java.nio.charset.Charset;
 import jakarta.validation.constraints.Max;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -77,6 +78,15 @@ class ConfigLoaderTest {
 
   private static String with(String members) {
     return GOOD.replace("\"strict\"", members.replace('`', '"') + ", \"strict\"");
+  }
+
+  @Test
+  void readsWindows1252AndUtf16() throws IOException {
+    for (String encoding : List.of("windows-1252", "UTF-16", "UTF-16LE")) {
+      byte[] saved = with("`listen`: `café`").getBytes(Charset.forName(encoding));
+      Path file = Files.write(folder.resolve("saved.json"), saved);
+      assertThat(ConfigLoader.load(file, Map.of(), Settings.class).listen()).isEqualTo("café");
+    }
   }
 
   @Test

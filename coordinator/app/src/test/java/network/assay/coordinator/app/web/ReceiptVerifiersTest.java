@@ -2,6 +2,7 @@ package network.assay.coordinator.app.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,18 @@ class ReceiptVerifiersTest {
     List<String> stranger = said(Path.of("../../docs"), "python3", "verify_receipt.py", files);
     assertThat(lines(cases, stranger.stream().map(ReceiptVerifiersTest::word).toList()))
         .isEqualTo(lines(cases, ours.stream().map(ReceiptVerifiersTest::word).toList()));
+  }
+
+  @Test
+  void thePageAcceptsAReceiptThatAnEditorSavedAgain() throws Exception {
+    String json = Files.readString(Path.of("../../contracts/vectors/receipts/signed.json"));
+    List<String> arguments = new ArrayList<>(List.of("--saved"));
+    for (String encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+      byte[] saved = ("\uFEFF" + json).getBytes(Charset.forName(encoding));
+      arguments.add(Files.write(folder.resolve(encoding), saved).toString());
+    }
+    assertThat(said(Path.of("web"), "node", "story/receipts.mjs", arguments))
+        .containsExactly("accepted", "accepted", "accepted");
   }
 
   private static List<String> lines(List<ReceiptCase> cases, List<String> said) {

@@ -1,5 +1,7 @@
 package network.assay.coordinator.client.cli;
 
+import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -258,11 +260,14 @@ final class ClientOptions {
       throw new ConsumerException(
           "MISSING_OPTION", "Give --key FILE or set ASSAY_KEY to your wallet's key.");
     }
-    String text =
-        (held == null
-                ? new String(read(key, "The option --key FILE is missing."), StandardCharsets.UTF_8)
-                : held)
-            .strip();
+    if (key != null && KeyFiles.isKeyInsteadOfPath(key)) {
+      throw new ConsumerException("CANNOT_READ", KeyFiles.KEY_INSTEAD_OF_PATH);
+    }
+    byte[] saved =
+        held == null
+            ? read(key, "The option --key FILE is missing.")
+            : held.getBytes(StandardCharsets.UTF_8);
+    String text = SavedText.decode(saved, "The key file").text().strip();
     if (text.startsWith("{")) {
       @Nullable String password = environment.get("ASSAY_KEY_PASSWORD");
       if (password == null) {

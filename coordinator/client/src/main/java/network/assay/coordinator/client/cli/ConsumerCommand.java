@@ -2,6 +2,7 @@ package network.assay.coordinator.client.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -56,6 +57,7 @@ public final class ConsumerCommand implements Runnable {
         switch (e) {
           case ConsumerException refused -> refused.reason();
           case ProtocolException refused -> refused.reason();
+          case SavedText.NotTextException _ -> "NOT_TEXT";
           case ModelException _ -> "MODEL_ERROR";
           case RpcException.Unavailable _ -> "CHAIN_UNAVAILABLE";
           case NoSuchFileException _ -> "NO_SUCH_FILE";

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli;
 
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -167,7 +168,7 @@ final class ContractCommands {
         if (Files.size(file) > Receipt.BYTES_MAX) {
           throw new ConsumerException("TOO_LONG", file + " is too large for a receipt");
         }
-        return ResultService.checked(Files.readAllBytes(file));
+        return ResultService.checked(SavedText.decode(Files.readAllBytes(file), file.toString()).utf8());
       }
       String wanted = id;
       if (wanted == null) {

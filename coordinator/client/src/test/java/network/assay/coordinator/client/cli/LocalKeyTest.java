@@ -3,6 +3,7 @@ package network.assay.coordinator.client.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -37,6 +38,19 @@ class LocalKeyTest {
     assertThatThrownBy(() -> wallet(Map.of()))
         .hasMessageContaining("--key FILE")
         .hasMessageContaining("ASSAY_KEY");
+  }
+
+  @Test
+  void aKeyFileFromPowerShellOpens(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("key"), "\uFEFF0x" + ONE + "\r\n", UTF_16LE);
+    assertThat(wallet(Map.of(), "--key", file.toString())).isEqualTo(address(ONE));
+  }
+
+  @Test
+  void aKeyGivenInsteadOfAPathIsNotRepeated() {
+    assertThatThrownBy(() -> wallet(Map.of(), "--key", "0x" + ONE))
+        .hasMessageContaining("the key itself")
+        .hasMessageNotContaining("1111");
   }
 
   @Test

@@ -2,6 +2,7 @@ package network.assay.oracle.node.store;
 
 import static network.assay.oracle.node.store.Jdbc.sql;
 
+import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -45,9 +46,9 @@ public final class SharedStore implements Store {
         return new Access(
             pair.databaseUrl().toString(),
             pair.user(),
-            Files.readString(pair.passwordFile()).strip(),
+            SavedText.decode(Files.readAllBytes(pair.passwordFile()), "The file").text().strip(),
             pair.takeoverMs());
-      } catch (IOException e) {
+      } catch (IOException | SavedText.NotTextException e) {
         throw new ConfigProblem("cannot read pair.passwordFile: " + e.getMessage(), e);
       }
     }
