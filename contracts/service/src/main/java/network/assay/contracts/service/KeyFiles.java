@@ -1,11 +1,11 @@
 package network.assay.contracts.service;
 
-import java.util.regex.Pattern;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import network.assay.contracts.client.sign.KeystoreV3;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.ProtocolException;
@@ -21,7 +21,8 @@ public final class KeyFiles {
       "Expected the path of a key file, but got what looks like the key itself. Save the key in a file and give its path.";
 
   private static final Pattern KEY_TEXT =
-      Pattern.compile("\\s*((0[xX])?\\p{XDigit}{56,72}|\\{.*|([a-z]{3,8} +){11,}[a-z]+)\\s*", Pattern.DOTALL);
+      Pattern.compile(
+          "\\s*((0[xX])?\\p{XDigit}{56,72}|\\{.*|([a-z]{3,8} +){11,}[a-z]+)\\s*", Pattern.DOTALL);
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private KeyFiles() {}
@@ -97,7 +98,7 @@ public final class KeyFiles {
   private static Secp256k1.PrivateKey decrypt(String keyStore, String password) {
     try {
       return KeystoreV3.decrypt(keyStore, password);
-    } catch (ProtocolException | IllegalArgumentException e) {
+    } catch (IllegalArgumentException e) {
       return KeystoreV3.decrypt(keyStore, "\uFEFF" + password);
     }
   }

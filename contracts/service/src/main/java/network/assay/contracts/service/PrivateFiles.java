@@ -1,6 +1,5 @@
 package network.assay.contracts.service;
 
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
+import network.assay.contracts.protocol.text.SavedText;
 
 /**
  * Files with secrets: mode 600 from their first byte, never overwritten, refused where others can

@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Secp256k1;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ class KeyFilesTest {
   }
 
   @Test
+  @Tag("deep") // three runs of scrypt
   void aKeyStoreWhosePasswordIncludedAByteOrderMarkStillOpens() {
     Path file = folder.resolve("marked.key");
     var key = KeyFiles.generate(file, Optional.of("\uFEFFsecret"));

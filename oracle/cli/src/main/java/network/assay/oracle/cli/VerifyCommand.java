@@ -1,6 +1,5 @@
 package network.assay.oracle.cli;
 
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -29,6 +28,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -114,11 +114,11 @@ final class VerifyCommand implements Callable<Integer> {
     try {
       trusted = committee == null ? null : Bytes32.fromHex(committee);
       book = addressBook();
-      byte[] bytes = SavedText.decode(read(file, InferenceReceipt.BYTES_MAX), file.toString()).utf8();
+      byte[] bytes = read(file, InferenceReceipt.BYTES_MAX);
       if (isInferenceReceipt(bytes)) {
-        return verifyInference(InferenceReceipt.parse(bytes), book);
+        return verifyInference(InferenceReceipt.parse(utf8(bytes)), book);
       }
-      receipt = Receipt.parse(bytes);
+      receipt = Receipt.parse(bytes.length > Receipt.BYTES_MAX ? bytes : utf8(bytes));
     } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
       return unusable(e.getMessage());
     } catch (IOException e) {
@@ -205,6 +205,10 @@ final class VerifyCommand implements Callable<Integer> {
     List<ReceiptVerdict.Check> checks = new ArrayList<>(verdict.checks());
     check.ifPresent(checks::add);
     return new ReceiptVerdict(checks, verdict.verdict(), verdict.committeeDigest());
+  }
+
+  private byte[] utf8(byte[] saved) {
+    return SavedText.decode(saved, file.toString()).utf8();
   }
 
   private static byte[] read(Path file, int bytesMax) throws IOException {

@@ -114,7 +114,7 @@ public record SavedText(String text, Charset charset, boolean guessed) {
 
   private static String clean(String decoded, String name) {
     int end = decoded.length();
-    while (end > 0
+    while (end > 1
         && (decoded.charAt(end - 1) == 0 || decoded.charAt(end - 1) == DOS_END_OF_FILE)) {
       end--;
     }

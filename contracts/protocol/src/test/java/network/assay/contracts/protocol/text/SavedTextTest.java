@@ -56,6 +56,7 @@ class SavedTextTest {
     byte[] utf16 = "\uFEFFa\nbc".getBytes(UTF_16LE);
     refused(Arrays.copyOf(utf16, utf16.length - 1), "not valid UTF-16LE in line 2");
     refused("first line\nb\0c".getBytes(UTF_8), "NUL bytes in line 2");
+    refused(new byte[100], "NUL bytes in line 1");
     refused("PK\3\4rest".getBytes(ISO_8859_1), "Office document");
     refused("%PDF-1.7".getBytes(ISO_8859_1), "PDF");
     refused(new byte[] {0x1f, (byte) 0x8b, 8, 0}, "gzip");

@@ -1,6 +1,5 @@
 package network.assay.contracts.service.config;
 
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -64,7 +64,8 @@ public final class ConfigLoader {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length <= FILE_BYTES_MAX
- && MAPPER.readTree(SavedText.decode(bytes, file.toString()).text()) instanceof ObjectNode tree) {
+          && MAPPER.readTree(SavedText.decode(bytes, file.toString()).text())
+              instanceof ObjectNode tree) {
         return tree;
       }
       throw new ConfigProblem(file + " must contain one JSON object of at most 1 MiB.");

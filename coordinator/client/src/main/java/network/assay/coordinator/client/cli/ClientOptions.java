@@ -1,7 +1,5 @@
 package network.assay.coordinator.client.cli;
 
-import network.assay.contracts.service.KeyFiles;
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +23,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.Web3SignerTx;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;

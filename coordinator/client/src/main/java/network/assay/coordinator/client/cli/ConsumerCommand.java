@@ -2,7 +2,6 @@ package network.assay.coordinator.client.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +9,7 @@ import java.util.Map;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.text.SavedText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.oracle.inference.manifest.ModelException;

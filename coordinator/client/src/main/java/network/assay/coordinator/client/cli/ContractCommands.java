@@ -1,6 +1,5 @@
 package network.assay.coordinator.client.cli;
 
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.protocol.text.SavedText;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.OwnTransaction;
@@ -168,7 +168,8 @@ final class ContractCommands {
         if (Files.size(file) > Receipt.BYTES_MAX) {
           throw new ConsumerException("TOO_LONG", file + " is too large for a receipt");
         }
-        return ResultService.checked(SavedText.decode(Files.readAllBytes(file), file.toString()).utf8());
+        return ResultService.checked(
+            SavedText.decode(Files.readAllBytes(file), file.toString()).utf8());
       }
       String wanted = id;
       if (wanted == null) {

@@ -1,9 +1,9 @@
 package network.assay.coordinator.client.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;

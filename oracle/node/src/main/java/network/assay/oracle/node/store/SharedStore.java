@@ -2,7 +2,6 @@ package network.assay.oracle.node.store;
 
 import static network.assay.oracle.node.store.Jdbc.sql;
 
-import network.assay.contracts.protocol.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -18,6 +17,7 @@ import network.assay.contracts.client.store.Store;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.client.store.StoreThread;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.oracle.node.config.OracleConfig;
 import org.jspecify.annotations.Nullable;
