@@ -56,6 +56,12 @@ public final class ModelNames {
     return hash.equals(GUIDE);
   }
 
+  /** The precision that a built-in model computes in, which its name gives. */
+  public static String precision(Bytes32 hash) {
+    String name = of(hash).orElse("");
+    return name.endsWith("-fp16") ? "fp16" : name.endsWith("-bf16") ? "bf16" : "fp32";
+  }
+
   /** All names, sorted. */
   public static SortedSet<String> all() {
     return new TreeSet<>(BY_NAME.keySet());

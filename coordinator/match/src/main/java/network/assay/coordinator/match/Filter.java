@@ -288,6 +288,33 @@ public enum Filter {
       return tally.listed();
     }
   },
+  LIMITS {
+    @Override
+    boolean admits(Slot slot, Request request, long nowS) {
+      return request.needs().fits(slot.view.hardware().limits());
+    }
+
+    @Override
+    String got(Request request, long nowS) {
+      return LimitsText.needs(request.needs());
+    }
+
+    @Override
+    void note(Tally tally, Slot slot, Request request) {
+      tally.needs = request.needs();
+      tally.limits = tally.limits.max(slot.view.hardware().limits());
+    }
+
+    @Override
+    String want(Tally tally) {
+      return LimitsText.shortfall(tally.needs, tally.limits);
+    }
+
+    @Override
+    String sentence(Refusal refusal) {
+      return refusal.want();
+    }
+  },
   EXPIRY {
     @Override
     boolean admits(Slot slot, Request request, long nowS) {
@@ -463,7 +490,8 @@ public enum Filter {
           CONFIRMED,
           TEE,
           GRADE,
-          MODEL);
+          MODEL,
+          LIMITS);
 
   /** One bit of an int for each. */
   @SuppressWarnings("EnumOrdinal") // nothing outlives the process

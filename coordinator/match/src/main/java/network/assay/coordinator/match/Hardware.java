@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.admission.Resources;
 
 /**
  * What a node says that it has: claims until a job's grade has them attested, all but {@code
@@ -20,6 +21,7 @@ import network.assay.contracts.protocol.Bytes32;
  * @param confirmed whether a quorum of oracles challenged the device lately and found its class;
  *     never what the node says
  * @param cpuModels offered models that run on the CPU, so that no GPU condition can select them
+ * @param limits the most that one job gets; an older agent declares none
  */
 public record Hardware(
     String gpuModel,
@@ -29,7 +31,8 @@ public record Hardware(
     int computeCapability,
     Tee tee,
     boolean confirmed,
-    Set<Bytes32> cpuModels) {
+    Set<Bytes32> cpuModels,
+    Resources limits) {
   /** More cards than any one machine has. */
   public static final int CARDS_MAX = 62;
 
@@ -60,7 +63,7 @@ public record Hardware(
       int computeCapability,
       Tee tee,
       boolean confirmed) {
-    this(gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, Set.of());
+    this(gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, Set.of(), Resources.NONE);
   }
 
   /** What a node says by itself. */
@@ -72,12 +75,17 @@ public record Hardware(
   /** The same with what oracles found. */
   public Hardware confirmed(boolean found) {
     return new Hardware(
-        gpuModel, cards, shared, vramBytes, computeCapability, tee, found, cpuModels);
+        gpuModel, cards, shared, vramBytes, computeCapability, tee, found, cpuModels, limits);
   }
 
   public Hardware withCpuModels(Set<Bytes32> models) {
     return new Hardware(
-        gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, models);
+        gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, models, limits);
+  }
+
+  public Hardware withLimits(Resources most) {
+    return new Hardware(
+        gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, cpuModels, most);
   }
 
   /** Words of a driver's name that say who made a card, or how it is built in. */

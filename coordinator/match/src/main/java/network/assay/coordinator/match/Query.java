@@ -3,6 +3,7 @@ package network.assay.coordinator.match;
 import java.math.BigInteger;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.admission.Resources;
 
 /** A request, with what the index asks of it worked out. */
 final class Query {
@@ -13,7 +14,7 @@ final class Query {
   private final boolean excludes;
 
   /** What decides which kinds a request may have at all. */
-  record Key(int unit, Bytes32 deviceClass, HardwareAsk hardware, Grade grade, Bytes32 model) {}
+  record Key(int unit, Bytes32 deviceClass, HardwareAsk hardware, Grade grade, Bytes32 model, Resources needs) {}
 
   Query(Request request) {
     this.request = request;
@@ -33,7 +34,8 @@ final class Query {
         request.deviceClass(),
         request.hardware(),
         request.grade(),
-        request.model());
+        request.model(),
+        request.needs());
   }
 
   int places(boolean shared) {

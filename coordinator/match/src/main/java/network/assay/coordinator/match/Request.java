@@ -8,6 +8,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.admission.Resources;
 
 /**
  * What one attempt at a job asks of an offer.
@@ -24,6 +25,7 @@ import network.assay.contracts.protocol.Order;
  * @param excludedOperators owners whose other devices are not tried, either
  * @param only the one device that can read the job's sealed input; zero where any may do
  * @param owners whom the consumer wants, or does not
+ * @param needs what the job uses, which must be within the offer's limits
  */
 public record Request(
     int unit,
@@ -38,7 +40,8 @@ public record Request(
     Set<Address> excludedDevices,
     Set<Address> excludedOperators,
     Address only,
-    OwnerAsk owners) {
+    OwnerAsk owners,
+    Resources needs) {
   public Request {
     excludedDevices = Set.copyOf(excludedDevices);
     excludedOperators = Set.copyOf(excludedOperators);
@@ -76,7 +79,8 @@ public record Request(
         excludedDevices,
         excludedOperators,
         Address.ZERO,
-        OwnerAsk.ANY);
+        OwnerAsk.ANY,
+        Resources.NONE);
   }
 
   /** A request for a fixed price that asks nothing of the hardware but its class. */
@@ -144,7 +148,8 @@ public record Request(
         both(excludedDevices, ask.avoided()),
         excludedOperators,
         only,
-        ask.owners());
+        ask.owners(),
+        needs);
   }
 
   /** The same at another price. */
@@ -162,7 +167,8 @@ public record Request(
         excludedDevices,
         excludedOperators,
         only,
-        owners);
+        owners,
+        needs);
   }
 
   private static Set<Address> both(Set<Address> some, Set<Address> others) {
@@ -186,7 +192,8 @@ public record Request(
         both(excludedDevices, devices),
         both(excludedOperators, operators),
         only,
-        owners);
+        owners,
+        needs);
   }
 
   /** The same of one device alone; of any for zero. */
@@ -204,6 +211,13 @@ public record Request(
         excludedDevices,
         excludedOperators,
         device,
-        owners);
+        owners,
+        needs);
+  }
+
+  /** The same of a device whose limits allow these amounts. */
+  public Request needing(Resources amounts) {
+    return new Request(unit, deviceClass, hardware, regions, grade, priceMax, runWindowS, model,
+        reputationMin, excludedDevices, excludedOperators, only, owners, amounts);
   }
 }

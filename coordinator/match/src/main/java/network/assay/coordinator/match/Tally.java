@@ -2,6 +2,7 @@ package network.assay.coordinator.match;
 
 import java.math.BigInteger;
 import java.util.TreeSet;
+import network.assay.contracts.protocol.admission.Resources;
 import org.jspecify.annotations.Nullable;
 
 /** What the offers that fail one condition have to say, gathered in constant space. */
@@ -18,6 +19,11 @@ final class Tally {
 
   /** Lowest price band noted. */
   int band = Integer.MAX_VALUE;
+
+  /** What the request needs, and the largest limits of the offers that were noted. */
+  Resources needs = Resources.NONE;
+
+  Resources limits = Resources.NONE;
 
   private long least = Long.MAX_VALUE;
   private long most = Long.MIN_VALUE;

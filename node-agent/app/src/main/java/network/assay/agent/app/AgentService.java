@@ -36,6 +36,8 @@ import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Offer;
+import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.protocol.admission.Resources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,8 +100,9 @@ final class AgentService implements AgentControl, AutoCloseable {
         new AgentLoop(
             ports, AgentLoop.Rhythm.standard(), l -> book(config, ports, signer, bucketS, l));
     List<OfferPublisher> offers = new ArrayList<>();
-    if (!ready(ports).isEmpty()) {
-      offers.add(publisher(config, config.offer(), ports, signer, ready(ports), drain));
+    List<Bytes32> ready = ports.capabilities().ready();
+    if (!ready.isEmpty()) {
+      offers.add(publisher(config, config.offer(), ports, signer, ready, drain));
     }
     config
         .offer()
@@ -159,7 +162,17 @@ final class AgentService implements AgentControl, AutoCloseable {
         tee,
         ports.gpu().driverVersion(),
         ports.containers().map(here -> List.of(engine(here))).orElse(List.of()),
-        cpuModels);
+        cpuModels,
+        limits(config, ports));
+  }
+
+  private static Resources limits(AgentConfig config, Ports ports) {
+    Resources limits = ports.capabilities().limits();
+    return config
+        .settings()
+        .containers()
+        .map(choice -> limits.with(Resource.IMAGE, choice.imageBytesMax()))
+        .orElse(limits);
   }
 
   private static int cardsForContainers(Ports ports) {
@@ -171,15 +184,6 @@ final class AgentService implements AgentControl, AutoCloseable {
     String[] words = here.sandbox().describe().split("[ ,]+", -1);
     String name = words.length > 1 ? words[0] + "/" + words[1] : words[0];
     return name.length() <= ENGINE_CHARS_MAX ? name : name.substring(0, ENGINE_CHARS_MAX);
-  }
-
-  /** What offers say that this agent has ready: models, and what it can do for containers. */
-  private static List<Bytes32> ready(Ports ports) {
-    List<Bytes32> ready = new ArrayList<>(ports.runtime().models());
-    ports
-        .containers()
-        .ifPresent(here -> here.abilities().met().forEach(needs -> ready.add(needs.capability())));
-    return ready;
   }
 
   /** An offer that is out may still bring jobs: these are declined, and soon tried elsewhere. */

@@ -2,6 +2,7 @@ package network.assay.agent.execute;
 
 import java.util.List;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.admission.Resources;
 
 /**
  * What this node says that it has, for consumers' hard conditions.
@@ -12,6 +13,7 @@ import network.assay.contracts.protocol.Bytes32;
  * @param driverVersion empty for none
  * @param engines what runs containers here, as {@code podman/4.3.1}
  * @param cpuModels the offered models and workloads that run on the CPU, whatever cards there are
+ * @param limits the most that one job gets
  */
 public record NodeHardware(
     List<Gpu.Card> cards,
@@ -19,12 +21,13 @@ public record NodeHardware(
     int tee,
     String driverVersion,
     List<String> engines,
-    List<Bytes32> cpuModels) {
+    List<Bytes32> cpuModels,
+    Resources limits) {
   public static final int CARDS_MAX = 62;
 
   /** A node that says nothing of itself. */
   public static final NodeHardware UNKNOWN =
-      new NodeHardware(List.of(), true, 0, "", List.of(), List.of());
+      new NodeHardware(List.of(), true, 0, "", List.of(), List.of(), Resources.NONE);
 
   public NodeHardware {
     cards = List.copyOf(cards.subList(0, Math.min(CARDS_MAX, cards.size())));

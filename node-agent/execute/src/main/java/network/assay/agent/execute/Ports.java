@@ -23,10 +23,11 @@ public record Ports(
 
   /** Whether a job of this specification could be taken. */
   public boolean supports(JobSpec spec) {
-    return switch (spec.kind()) {
-      case EMBEDDINGS, MATRIX, TRAINING, CHAT -> runtime.supports(spec);
-      case CONTAINER -> containers.filter(here -> here.refusal(spec).isEmpty()).isPresent();
-    };
+    return capabilities().refusal(spec).isEmpty();
+  }
+
+  public Capabilities capabilities() {
+    return new Capabilities(runtime, containers);
   }
 
   public Ports withRuntime(WorkloadRuntime other) {

@@ -275,7 +275,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
                   printable(progress.getMessage()));
           database.run(tx -> Notes.add(tx, attempt.jobId(), note));
           if (progress.getPhase().equals("DECLINED") && attempt.device() != null) {
-            asked.answered(attempt.jobId(), attempt.device(), false);
+            asked.declined(attempt.jobId(), attempt.device(), note.text());
           }
           notifier.publish("job", Set.of(JobIds.text(attempt.jobId())));
           return Accepted.getDefaultInstance();

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.wire.NodeCard;
 import network.assay.contracts.wire.NodeHardware;
 import network.assay.coordinator.app.offers.OfferService;
@@ -21,6 +22,7 @@ final class HardwareClaims {
   private static final int CARD_CHARS_MAX = 96;
   private static final int VERSION_CHARS_MAX = 32;
   private static final int ENGINES_MAX = 8;
+  private static final int LIMITS_MAX = 32;
   private static final int CAPABILITY_MAX = 999;
 
   /** A petabyte. */
@@ -32,6 +34,7 @@ final class HardwareClaims {
   static NodeClaims of(NodeHardware told) {
     bound("cards", told.getCardsCount(), Hardware.CARDS_MAX);
     bound("a TEE level", told.getTee(), 2);
+    bound("limits", told.getLimitsCount(), LIMITS_MAX);
     bound("engines", told.getEnginesCount(), ENGINES_MAX);
     bound("CPU models", told.getCpuModelsCount(), OfferService.MODELS_MAX);
     text("a driver's version", told.getDriverVersion(), VERSION_CHARS_MAX);
@@ -43,7 +46,7 @@ final class HardwareClaims {
       bound("a GPU's memory", card.getVramBytes(), VRAM_BYTES_MAX);
     }
     return new NodeClaims(
-        hardware(told),
+        hardware(told).withLimits(Resources.fromKeys(told.getLimitsMap())),
         told.getCardsList().stream().map(NodeCard::getUuid).toList(),
         told.getDriverVersion(),
         told.getEnginesList());

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ReplicaGroup;
 import network.assay.contracts.protocol.Replicas;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.app.chain.Chain;
@@ -54,7 +55,7 @@ public final class OrderIntake {
   public static final Duration ACCEPT_WAIT = Duration.ofMillis(2_500);
 
   /** A metered job cannot be opened without it. */
-  static final Duration METERED_ACCEPT_WAIT = Duration.ofSeconds(10);
+  public static final Duration METERED_ACCEPT_WAIT = Duration.ofSeconds(10);
 
   /** Each with its input: bounds what one transaction holds in memory. */
   private static final int TOGETHER_MAX = 50;
@@ -294,6 +295,7 @@ public final class OrderIntake {
     Request request =
         Request.of(s.unit(), s.order(), payable, spec.readiness(), excluded)
             .with(s.hardware(), 0)
+            .needing(Resources.of(spec, s.input()))
             .only(desk.readerOf(spec));
     Job job =
         new Job(orderHash, s.order(), s.spec(), s.payment(), 1, clockMs.getAsLong(), s.unit());

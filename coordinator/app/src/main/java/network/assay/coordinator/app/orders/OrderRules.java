@@ -3,6 +3,7 @@ package network.assay.coordinator.app.orders;
 import static network.assay.coordinator.app.problem.RefusedException.conflict;
 import static network.assay.coordinator.app.problem.RefusedException.malformed;
 
+import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.BlockPace;
@@ -14,8 +15,11 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.admission.AdmissionRules;
+import network.assay.contracts.protocol.admission.Refusal;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.chain.Chain.Bounds;
+import network.assay.coordinator.match.HardwareAsk;
 
 /** What a submission must meet by itself, before anything is asked or stored. Pure. */
 public final class OrderRules {
@@ -36,11 +40,13 @@ public final class OrderRules {
       Submission s, Bytes32 orderHash, Bounds bounds, Address self, long nowS, BlockPace pace) {
     long marginS = pace.marginS(MARGIN_BLOCKS, MARGIN_MIN_S);
     JobSpec spec = content(s);
+    admit(AdmissionRules.check(spec, s.input()));
     sold(spec, s.unit());
     terms(s.order(), bounds, self);
     if (s.order().lane() == PaymentMethods.PRIOR_BALANCE && s.unit() != Offer.FIXED) {
       throw malformed("UNSUPPORTED_LANE", "Only jobs of a fixed price can be paid from credit.");
     }
+    runWindow(spec, s.order().runWindowS());
     deadline(s.order(), bounds, nowS, marginS);
     PaymentRules.check(s.order(), orderHash, s.payment(), nowS, marginS);
     return spec;
@@ -81,14 +87,36 @@ public final class OrderRules {
           "INPUT_ROOT_MISMATCH",
           "the specification is for the input " + spec.inputRoot() + ", got " + root);
     }
+    gpus(spec, s.hardware());
+    return spec;
+  }
+
+  /** Throws the refusal of the admission rules, if there is one. */
+  public static void admit(Optional<Refusal> refusal) {
+    if (refusal.isPresent()) {
+      throw malformed(refusal.get().reason(), refusal.get().message());
+    }
+  }
+
+  /** A container must be able to end within the run window. */
+  static void runWindow(JobSpec spec, long runWindowS) {
+    long timeS = spec.container().map(job -> job.limits().timeS()).orElse(0L);
+    if (timeS > runWindowS) {
+      throw malformed(
+          "RUN_WINDOW_TOO_SHORT",
+          "The container may run for %d s, but the order's run window is %d s."
+              .formatted(timeS, runWindowS));
+    }
+  }
+
+  private static void gpus(JobSpec spec, HardwareAsk hardware) {
     int gpus = spec.container().map(ContainerJob::gpus).orElse(0);
-    if (gpus > 0 && s.hardware().cards() != gpus) {
+    if (gpus > 0 && hardware.cards() != gpus) {
       throw malformed(
           "WRONG_NUMBER_OF_GPUS",
           "the specification is for %d GPUs, want hardware.cards %d, got %d"
-              .formatted(gpus, gpus, s.hardware().cards()));
+              .formatted(gpus, gpus, hardware.cards()));
     }
-    return spec;
   }
 
   /** Seconds are counted for containers alone. */

@@ -18,6 +18,8 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Replicas;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.admission.AdmissionRules;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.protocol.payment.Quote;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.offers.OfferService;
@@ -161,6 +163,7 @@ public final class QuoteService {
           "OWNERS_ARE_DRAWN",
           "Providers of replicated work are drawn at random, so none can be chosen or excluded.");
     }
+    admit(spec);
     long nowS = chain.nowS();
     Request request =
         new Request(
@@ -172,7 +175,8 @@ public final class QuoteService {
                 runS(spec),
                 spec.readiness(),
                 Set.of())
-            .with(ask.hardware(), 0);
+            .with(ask.hardware(), 0)
+            .needing(Resources.of(spec));
     List<OfferView> owners = desk.ofOwners(request, Replicas.OFFERS_MAX, nowS);
     if (owners.size() < count) {
       throw RefusedException.noOffer(
@@ -194,6 +198,7 @@ public final class QuoteService {
   private Request request(Ask ask, JobSpec spec, Bytes32 model, Set<Address> avoided) {
     OrderRules.fits(spec, ask.grade());
     OrderRules.sold(spec, ask.unit());
+    admit(spec);
     return new Request(
             ask.unit(),
             ask.deviceClass(),
@@ -203,7 +208,13 @@ public final class QuoteService {
             ask.budget().map(all -> Request.seconds(all, ask.priceMax())).orElse(runS(spec)),
             model,
             avoided)
-        .with(ask.hardware(), 0);
+        .with(ask.hardware(), 0)
+        .needing(Resources.of(spec));
+  }
+
+  private void admit(JobSpec spec) {
+    OrderRules.admit(AdmissionRules.check(spec));
+    OrderRules.runWindow(spec, runS(spec));
   }
 
   /**

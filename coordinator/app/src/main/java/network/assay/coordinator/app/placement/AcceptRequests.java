@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.placement;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -10,8 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobState;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.coordinator.app.orders.Agents;
 import network.assay.coordinator.app.orders.OrderIntake;
 import network.assay.coordinator.app.store.Database;
@@ -23,7 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows orders whose device was asked for its Accept. One that declines, hangs up or is silent
  * loses the order before anything is paid, and the next is asked at once. Where nobody else can
- * take it, the order is opened with the device that it has, which may still accept on chain.
+ * take it, the order is opened with a device that was only silent, which may still accept on chain.
+ * An order that every device declined is never opened.
  */
 public final class AcceptRequests implements Agents {
   private static final Logger LOG = LoggerFactory.getLogger(AcceptRequests.class);
@@ -36,11 +41,27 @@ public final class AcceptRequests implements Agents {
   /** A consumer waits for each. */
   private static final int ASKED_MAX = 5;
 
+  /** An order that so many devices declined is not offered to more. */
+  private static final int DECLINES_MAX = 16;
+
+  /** Orders wait for seconds only, so the oldest entry is long over. */
+  private static final int DECLINED_ORDERS_MAX = 10_000;
+
+  /**
+   * Agents start a refusal with its error code. Any other text reports a failed call or a full
+   * queue, after which the device may still accept on chain.
+   */
+  private static final Pattern REFUSAL = Pattern.compile("[A-Z][A-Z0-9_]+: ");
+
   private final Agents agents;
   private final Database database;
   private final Placer placer;
   private final Duration silence;
   private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
+
+  /** For each job, the devices that declined it and their reasons. */
+  private final Map<Long, Map<Address, String>> declines =
+      Collections.synchronizedMap(BoundedMap.lru(DECLINED_ORDERS_MAX));
 
   /**
    * @param silence after which an asked device has lost the order
@@ -127,6 +148,48 @@ public final class AcceptRequests implements Agents {
       LOG.info("job {} is not passed on: {}", JobIds.text(jobId), e.getMessage());
     } finally {
       rounds.remove(jobId, round);
+      leaveDecliningDevice(jobId);
+    }
+  }
+
+  /** The device does not accept the job, for this reason. */
+  public void declined(long jobId, Address device, String reason) {
+    if (REFUSAL.matcher(reason).lookingAt()) {
+      declines.computeIfAbsent(jobId, _ -> new ConcurrentHashMap<>()).put(device, reason);
+    }
+    Round round = rounds.get(jobId);
+    if (round == null) {
+      leaveDecliningDevice(jobId);
+    } else {
+      round.answered(device, false);
+    }
+  }
+
+  /** If the order's device declined it, the order goes to one that has not, or ends unpaid. */
+  private void leaveDecliningDevice(long jobId) {
+    Map<Address, String> reasons = declines.get(jobId);
+    if (reasons == null) {
+      return;
+    }
+    try {
+      synchronized (reasons) {
+        leave(database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow(), reasons);
+      }
+    } catch (RuntimeException e) {
+      LOG.warn("job {} stays with a device that declined: {}", JobIds.text(jobId), e.getMessage());
+    }
+  }
+
+  private void leave(Attempt attempt, Map<Address, String> reasons) {
+    Address device = attempt.device();
+    String reason = device == null ? null : reasons.get(device);
+    if (device == null || reason == null || attempt.settled() || attempt.state() != JobState.NONE) {
+      return;
+    }
+    if (reasons.size() < DECLINES_MAX && placer.reassign(attempt, reasons.keySet())) {
+      agents.ask(attempt.jobId());
+    } else {
+      placer.refuse(attempt.jobId(), device, reason);
     }
   }
 

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.orders.Agents;
@@ -74,6 +75,9 @@ public final class Placer {
     Attempt attempt = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
     Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
     int failures = database.transaction(tx -> Outbox.failures(tx, jobId, Kind.OPEN));
+    if (attempt.settled()) {
+      return false;
+    }
     if (database.transaction(tx -> Jobs.isStopped(tx, job.orderHash()))) {
       return giveUp(attempt, STOPPED);
     }
@@ -133,6 +137,32 @@ public final class Placer {
       excluded.add(next.offer().device());
     }
     return Optional.empty();
+  }
+
+  /**
+   * Gives an order that its device declined to any device that has not declined it.
+   *
+   * @return false if there is none, or the order is already on its way to the chain
+   */
+  boolean reassign(Attempt attempt, Set<Address> declined) {
+    Job job = database.transaction(tx -> Jobs.find(tx, attempt.orderHash())).orElseThrow();
+    Request request = requestFor(job, Deposits.payable(chain, job), declined);
+    Duration wait = job.isMetered() ? OrderIntake.METERED_ACCEPT_WAIT : OrderIntake.ACCEPT_WAIT;
+    return take(job, attempt, request, wait).isPresent();
+  }
+
+  /** Ends an order unpaid, if its OPEN still waits for the Accept of the device that declined. */
+  void refuse(long jobId, Address device, String reason) {
+    String why = "no device accepted the order; %s declined it with %s".formatted(device, reason);
+    database.run(tx -> {
+      Jobs.lock(tx, jobId);
+      Attempt attempt = Jobs.attempt(tx, jobId).orElseThrow();
+      if (device.equals(attempt.device())
+          && Outbox.withdrawWaiting(tx, jobId, Kind.OPEN, why, clockMs.getAsLong())) {
+        giveUp(tx, attempt, why);
+      }
+    });
+    desk.refresh(device);
   }
 
   private Optional<Address> take(Job job, Attempt attempt, Request request, Duration wait) {
@@ -212,6 +242,7 @@ public final class Placer {
     JobSpec spec = JobSpec.parse(job.spec());
     return Request.of(job.unit(), job.order(), amount, spec.readiness(), without)
         .with(database.transaction(tx -> Jobs.hardware(tx, job.orderHash())), 0)
+        .needing(Resources.of(spec))
         .only(desk.readerOf(spec));
   }
 
@@ -258,11 +289,13 @@ public final class Placer {
   }
 
   private boolean giveUp(Attempt attempt, String why) {
-    database.run(tx -> {
-      Jobs.giveUp(tx, attempt.jobId(), why);
-      note(tx, attempt, "UNPLACED", why + "; nothing was paid");
-    });
+    database.run(tx -> giveUp(tx, attempt, why));
     return false;
+  }
+
+  private void giveUp(Transaction tx, Attempt attempt, String why) {
+    Jobs.giveUp(tx, attempt.jobId(), why);
+    note(tx, attempt, "UNPLACED", why + "; nothing was paid");
   }
 
   private void note(Transaction tx, Attempt attempt, String phase, String text) {

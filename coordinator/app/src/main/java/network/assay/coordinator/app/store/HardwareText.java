@@ -1,12 +1,14 @@
 package network.assay.coordinator.app.store;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.coordinator.match.Hardware;
 import network.assay.coordinator.match.HardwareAsk;
 import network.assay.coordinator.match.OwnerAsk;
@@ -30,7 +32,8 @@ final class HardwareText {
       List<String> uuids,
       String driver,
       List<String> engines,
-      @Nullable List<String> cpuModels) {}
+      @Nullable List<String> cpuModels,
+      @Nullable Map<String, Long> limits) {}
 
   private record Ask(
       List<String> gpuModels,
@@ -61,7 +64,8 @@ final class HardwareText {
             says.uuids(),
             says.driver(),
             says.engines(),
-            has.cpuModels().stream().map(Bytes32::hex).sorted().toList()));
+            has.cpuModels().stream().map(Bytes32::hex).sorted().toList(),
+            has.limits().toKeys()));
   }
 
   static NodeClaims says(String text) {
@@ -78,7 +82,8 @@ final class HardwareText {
                 node.vramBytes(),
                 node.computeCapability(),
                 Tee.of(node.tee()))
-            .withCpuModels(cpuModels.stream().map(Bytes32::fromHex).collect(Collectors.toSet())),
+            .withCpuModels(cpuModels.stream().map(Bytes32::fromHex).collect(Collectors.toSet()))
+            .withLimits(Resources.fromKeys(Objects.requireNonNullElse(node.limits(), Map.of()))),
         node.uuids(),
         node.driver(),
         node.engines());

@@ -127,6 +127,20 @@ public final class Outbox {
         > 0;
   }
 
+  /** Takes back only what {@link #replace} could still change. */
+  public static boolean withdrawWaiting(
+      Transaction tx, long jobId, Kind kind, String reason, long nowMs) {
+    return tx.sql(
+                "UPDATE outbox SET state='FAILED', reason=?, done_at_ms=? WHERE job_id=? AND kind=?"
+                    + " AND state='DUE' AND claim=0 AND not_before IS NOT NULL",
+                reason,
+                nowMs,
+                jobId,
+                kind.name())
+            .update()
+        > 0;
+  }
+
   /** What is still owed, claimed or not, oldest first. */
   public static List<Entry> due(Transaction tx, int max) {
     return tx.sql(

@@ -27,6 +27,7 @@ import network.assay.agent.execute.Ticket;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.JobState;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,7 +139,7 @@ public final class JobBook {
     }
     Admission.Result examined = Admission.examine(assignment, self, ports::supports);
     if (!(examined instanceof Admission.Admitted admitted)) {
-      return Optional.of(examined.toString());
+      return Optional.of(explain(examined, assignment));
     }
     Ticket ticket = admitted.ticket();
     Optional<String> left = reasonToLeave(ticket, ports.chain().facts(ticket));
@@ -153,6 +154,14 @@ public final class JobBook {
     ports.journal().open(assignment);
     start(AgentJob.admitted(ticket, now.get()));
     return Optional.empty();
+  }
+
+  /** The consumer reads this, so unsupported work is refused with its cause. */
+  private String explain(Admission.Result refusal, Assignment assignment) {
+    return refusal instanceof Admission.Refused(String reason, _, _)
+            && reason.equals("UNSUPPORTED_WORK")
+        ? reason + ": " + ports.capabilities().refusal(JobSpec.parse(assignment.spec())).orElse("")
+        : refusal.toString();
   }
 
   /** What runs under our card was accepted by our device's key: it must be finished or failed. */
@@ -189,7 +198,7 @@ public final class JobBook {
     }
     Admission.Result examined = Admission.examine(assignment, self, ports::supports);
     if (!(examined instanceof Admission.Admitted admitted)) {
-      return Optional.of(examined.toString());
+      return Optional.of(explain(examined, assignment));
     }
     Ticket ticket = admitted.ticket();
     if (ticket.attempt() != 1) {

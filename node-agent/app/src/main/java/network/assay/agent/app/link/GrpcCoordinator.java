@@ -135,6 +135,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
         network.assay.contracts.wire.NodeHardware.newBuilder()
             .setShared(hardware.shared())
             .setTee(hardware.tee())
+            .putAllLimits(hardware.limits().toKeys())
             .setDriverVersion(clip(hardware.driverVersion(), VERSION_CHARS_MAX));
     hardware.engines().stream()
         .limit(ENGINES_MAX)

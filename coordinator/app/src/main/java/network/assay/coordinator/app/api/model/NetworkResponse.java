@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -83,7 +84,9 @@ public record NetworkResponse(
       String driver,
       List<String> engines,
       @Schema(description = "Offered models that run on the CPU although the node has GPUs")
-          List<Bytes32> cpuModels) {
+          List<Bytes32> cpuModels,
+      @Schema(description = "The most that one job gets, such as `memoryBytes` and `cpuMillis`")
+          Map<String, Long> limits) {
 
     static NodeHardware of(NodeClaims claims) {
       Hardware has = claims.hardware();
@@ -97,7 +100,8 @@ public record NetworkResponse(
           claims.uuids(),
           claims.driver(),
           claims.engines(),
-          sorted(has.cpuModels()));
+          sorted(has.cpuModels()),
+          has.limits().toKeys());
     }
   }
 

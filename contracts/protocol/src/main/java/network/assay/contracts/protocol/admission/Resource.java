@@ -1,0 +1,77 @@
+package network.assay.contracts.protocol.admission;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.List;
+
+/** Something that a job needs an amount of, and that an offer limits. */
+public enum Resource {
+  MEMORY("memoryBytes", "memory"),
+  CPU("cpuMillis", "CPU"),
+  DISK("diskBytes", "disk"),
+  GPUS("gpus", "GPUs"),
+  TIME("timeMs", "run time"),
+  PROCESSES("pidsMax", "processes"),
+  FILES("filesMax", "files"),
+  LOG("logBytesMax", "log"),
+  PORTS("ports", "served ports"),
+  RESULT("resultBytesMax", "result size"),
+  /** Only offers name it: a specification does not say how large its image is. */
+  IMAGE("imageBytesMax", "image size");
+
+  private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
+
+  private final String key;
+  private final String label;
+
+  Resource(String key, String label) {
+    this.key = key;
+    this.label = label;
+  }
+
+  /** Its name on the wire and in JSON. */
+  public String key() {
+    return key;
+  }
+
+  /** Its name in a sentence. */
+  public String label() {
+    return label;
+  }
+
+  /** An amount with its unit, such as "1.5 GiB", "2 cores" or "90 s". */
+  public String format(long amount) {
+    return switch (this) {
+      case MEMORY, DISK, LOG, RESULT, IMAGE -> bytes(amount);
+      case CPU -> thousandths(amount) + (amount == 1_000 ? " core" : " cores");
+      case TIME -> thousandths(amount) + " s";
+      case GPUS, PROCESSES, FILES, PORTS -> Long.toString(amount);
+    };
+  }
+
+  /** An amount with the resource's name, such as "2 GiB of memory" or "64 processes". */
+  public String describe(long amount) {
+    return format(amount) + (isCounted() ? " " : " of ") + label;
+  }
+
+  private boolean isCounted() {
+    return this == GPUS || this == PROCESSES || this == FILES || this == PORTS;
+  }
+
+  private static String thousandths(long amount) {
+    return BigDecimal.valueOf(amount, 3).stripTrailingZeros().toPlainString();
+  }
+
+  /** Uses the largest unit in which two decimals are exact, so that unequal sizes never match. */
+  private static String bytes(long amount) {
+    for (int unit = BYTE_UNITS.size() - 1; unit > 0; unit--) {
+      long size = 1L << (10 * unit);
+      if (amount >= size && amount % (size / 4) == 0) {
+        BigDecimal count =
+            BigDecimal.valueOf(amount).divide(BigDecimal.valueOf(size), 2, RoundingMode.DOWN);
+        return count.stripTrailingZeros().toPlainString() + " " + BYTE_UNITS.get(unit);
+      }
+    }
+    return amount + " bytes";
+  }
+}

@@ -1,0 +1,66 @@
+package network.assay.agent.execute;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.PublicPorts;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.admission.AdmissionRules;
+import network.assay.contracts.protocol.admission.Refusal;
+import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.protocol.admission.Resources;
+
+/** What this agent can run: what its offers declare, and what it checks each order against. */
+public record Capabilities(WorkloadRuntime runtime, Optional<Containers> containers) {
+  /** What offers list as ready: the models, and the kinds of containers. */
+  public List<Bytes32> ready() {
+    List<Bytes32> ready = new ArrayList<>(runtime.models());
+    containers.ifPresent(
+        here -> here.abilities().met().forEach(needs -> ready.add(needs.capability())));
+    return ready;
+  }
+
+  /** The most that one job gets. */
+  public Resources limits() {
+    return containers
+        .map(Capabilities::limits)
+        .orElse(Resources.NONE)
+        .with(Resource.RESULT, EvidenceBundle.CIPHERTEXT_BYTES_MAX);
+  }
+
+  private static Resources limits(Containers here) {
+    ContainerLimits most = here.most();
+    return Resources.NONE
+        .with(Resource.CPU, most.cpuMillis())
+        .with(Resource.MEMORY, most.memoryBytes())
+        .with(Resource.PROCESSES, most.pidsMax())
+        .with(Resource.DISK, most.diskBytes())
+        .with(Resource.FILES, most.filesMax())
+        .with(Resource.TIME, most.timeMs())
+        .with(Resource.LOG, most.logBytesMax())
+        .with(Resource.GPUS, here.cards().cards().size())
+        .with(Resource.PORTS, here.ports().map(PublicPorts::size).orElse(0));
+  }
+
+  /** Why a job of this specification is not taken; empty if it is. */
+  public Optional<String> refusal(JobSpec spec) {
+    return AdmissionRules.check(spec, limits()).map(Refusal::message).or(() -> unsupported(spec));
+  }
+
+  private Optional<String> unsupported(JobSpec spec) {
+    if (spec.container().isPresent()) {
+      return containers.isPresent()
+          ? containers.get().refusal(spec)
+          : Optional.of("This device runs no containers.");
+    }
+    return runtime.supports(spec)
+        ? Optional.empty()
+        : Optional.of(
+            "This device does not run %s with the model %s in %s."
+                .formatted(spec.workload(), spec.model(), spec.precision()));
+  }
+}
