@@ -65,6 +65,18 @@ function restoreDraft(): void {
   }
 }
 
+/** The market page links here with the offer that was chosen. */
+function fillFromMarket(): void {
+  const query = new URLSearchParams(location.search);
+  const owner = query.get("owner") ?? "";
+  if (!/^0x[0-9a-f]{40}$/.test(owner)) return;
+  one<HTMLInputElement>("[name=owner]").value = owner;
+  one("#chosen").hidden = false;
+  one<HTMLInputElement>(`[name=work][value=${query.get("work") === "container" ? "container" : "embeddings"}]`).checked = true;
+  one<HTMLSelectElement>("#class").value = query.get("class") ?? "";
+  one<HTMLInputElement>("#price").value = query.get("price") ?? "";
+}
+
 const isContainer = (): boolean => field("work") === "container";
 const typed = (id: string): string => one<HTMLInputElement>(id).value.trim();
 const chosen = (id: string): number => Number(one<HTMLSelectElement>(id).value);
@@ -80,7 +92,7 @@ function wish(): Wish {
   const spec = isContainer()
     ? containerText(ordered(), root, bytes)
     : specText(typed("#model") as Hex, root, bytes, EMBEDDINGS_BYTES_MAX);
-  return { input, spec, deviceClass: field("deviceClass"), grade: field("grade"), priceMax: baseUnits(field("price")) };
+  return { input, spec, deviceClass: field("deviceClass"), owner: field("owner"), grade: field("grade"), priceMax: baseUnits(field("price")) };
 }
 
 /** Shows what belongs to the chosen work, and chooses a grade that it can have. */
@@ -119,6 +131,7 @@ function askPrice(): void {
   one("#size").textContent = `${input.length.toLocaleString("en")} of ${max.toLocaleString("en")} bytes.`;
   keepDraft(max);
   const why = lacking(input.length, max);
+  if (why) one("#price-bar").hidden = true;
   if (why) return box.replaceChildren(make("p", { class: "quiet" }, why));
   form.querySelector<HTMLInputElement>("[name=spec]")!.value = spec;
   htmx.trigger(form, "ask", {});
@@ -145,7 +158,7 @@ function tick(): void {
 
 function choose(): void {
   told.replaceChildren();
-  const buttons = walletButtons((wallet) => {
+  const buttons = walletButtons("Pay", (wallet) => {
     dialog.close();
     void pay(wallet);
   });
@@ -205,7 +218,7 @@ async function bySignature(wallet: Wallet, quote: Quote, wanted: Wish, kept: Kep
   try {
     const signatures = await signAll(wallet, kept.order["consumer"] as Hex, toSign(kept));
     if (signatures) {
-      keep({ ...kept, state: "signed", body: submission(quote, kept, wanted.input, { validBefore: validBefore(kept.order), ...signatures }) });
+      keep({ ...kept, state: "signed", body: submission(quote, kept, wanted, { validBefore: validBefore(kept.order), ...signatures }) });
       return kept.orderHash;
     }
   } catch (e) {
@@ -236,7 +249,7 @@ async function byTransfer(wallet: Wallet, quote: Quote, wanted: Wish, account: H
   const kept = await prepare(quote, account, LANE.transfer);
   const { order, orderHash } = kept;
   const deposit = depositOf(network, { orderHash, payer: account, refundableAt: order["orderDeadline"]!, amount: order["amount"]! });
-  keep({ ...kept, deposit, state: "signed", body: submission(quote, kept, wanted.input, { validBefore: order["orderDeadline"]!, signature: NO_SIGNATURE }) });
+  keep({ ...kept, deposit, state: "signed", body: submission(quote, kept, wanted, { validBefore: order["orderDeadline"]!, signature: NO_SIGNATURE }) });
   say(told, "wait", "Look at your wallet.", `This account pays by a transfer to ${deposit.address}, an address of this order alone: from there the money goes into its escrow or back to you. The chain's fee is yours.`);
   try {
     await send(wallet, account, transfer(network.token.verifyingContract, deposit), "Nothing is sent and nothing is paid. Your text is still here.");
@@ -258,6 +271,7 @@ function showMine(): void {
 }
 
 restoreDraft();
+fillFromMarket();
 findWallets();
 showMine();
 show();
@@ -274,6 +288,8 @@ box.addEventListener("htmx:afterSwap", () => {
   box.querySelector("#matching")?.toggleAttribute("open", unfolded);
   // Renewed every minute: it is read aloud only when it says something new.
   const heard = quoted ? `The price is ${box.querySelector(".price")!.textContent}` : (box.textContent ?? "");
+  one("#price-bar").hidden = false;
+  one("#price-bar").textContent = quoted ? `${box.querySelector(".price")?.textContent} · Review and pay` : "No price · See why";
   if (one("#heard").textContent !== heard) one("#heard").textContent = heard;
 });
 box.addEventListener("click", (event) => {

@@ -39,7 +39,7 @@ export async function offerComplaint(where: HTMLElement, kept: Kept): Promise<vo
 function offer(where: HTMLElement, kept: Kept): void {
   const sponsored = make("button", { class: "button main", type: "button", id: "complain" }, "Complain through this server");
   sponsored.addEventListener("click", () => void attempt(where, kept, () => submit(kept, "coordinator")));
-  const wallets = walletButtons((wallet) => void attempt(where, kept, () => fileFromWallet(where, wallet, kept)));
+  const wallets = walletButtons("File the complaint", (wallet) => void attempt(where, kept, () => fileFromWallet(where, wallet, kept)));
   const text =
     "A panel of oracles checks the result. If it agrees, you are refunded and the node loses stake. " +
     "The complaint publishes this result's key, so anyone can read the result. " +

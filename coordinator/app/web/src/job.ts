@@ -78,13 +78,16 @@ function follow(): void {
   stream.addEventListener("end", () => stream.close());
 }
 
+/** Colour and cursor codes, which a browser would show as boxes. */
+const TERMINAL_CODES = /\p{Cc}\[[0-9;?]*[A-Za-z]/gu;
+
 /** A line that the job itself printed; null is one that only its buyer can read. */
 function print(line: string | null): void {
   if (line === null) return;
   const shown = one("#printed pre");
   const isRead = shown.scrollTop + shown.clientHeight < shown.scrollHeight - 30;
   one("#printed").hidden = false;
-  shown.append(`${line}\n`);
+  shown.append(`${line.replace(TERMINAL_CODES, "")}\n`);
   if (!isRead) shown.scrollTop = shown.scrollHeight;
 }
 
@@ -109,7 +112,7 @@ async function judge(): Promise<void> {
 }
 
 function offerWord(where: HTMLElement, kept: Kept, word: { jobId: string; resultHash: string }): void {
-  const buttons = walletButtons((wallet) => void giveWord(where, wallet, kept, word));
+  const buttons = walletButtons("Accept the result", (wallet) => void giveWord(where, wallet, kept, word));
   say(where, "wait", "Is it what you ordered?", "If you sign to accept it, the node is paid. If you do not, you are refunded automatically.", make("div", { class: "choices" }, ...buttons));
 }
 

@@ -20,6 +20,8 @@ export interface Wish {
   /** Of the work, with the input's root. */
   spec: string;
   deviceClass: string;
+  /** The only provider that may do the work; empty for any. */
+  owner: string;
   grade: string;
   priceMax: bigint;
 }
@@ -94,12 +96,12 @@ export function permit({ order }: Kept, network: Network, nonce: string): ToSign
 }
 
 /** What is posted to `/v1/jobs`; posting it again changes nothing. */
-export function submission(quote: Quote, kept: Kept, input: Uint8Array, payment: Text) {
+export function submission(quote: Quote, kept: Kept, { input, owner }: Wish, payment: Text) {
   let binary = "";
   for (const byte of input) binary += String.fromCharCode(byte);
   return {
     spec: quote.spec,
-    hardware: { cards: (JSON.parse(quote.spec) as { gpus?: number }).gpus ?? 0 },
+    hardware: { cards: (JSON.parse(quote.spec) as { gpus?: number }).gpus ?? 0, ...(owner ? { owner } : {}) },
     inputBase64: btoa(binary),
     order: kept.order,
     quote: quote.quote,

@@ -44,16 +44,16 @@ async function showCredit(where: HTMLElement, wallet: Wallet): Promise<void> {
 }
 
 /** The wallets of this browser, to choose from. */
-function choose(where: HTMLElement, title: string, chosen: (wallet: Wallet) => void): void {
-  const buttons = walletButtons(chosen);
+function choose(where: HTMLElement, action: string, chosen: (wallet: Wallet) => void): void {
+  const buttons = walletButtons(action, chosen);
   if (buttons.length === 0) return say(where, "wait", "No wallet in this browser.", "Open this page where the wallet that paid is.");
-  say(where, "wait", title, "", make("div", { class: "choices" }, ...buttons));
+  say(where, "wait", "Choose the wallet that paid.", "", make("div", { class: "choices" }, ...buttons));
 }
 
 findWallets();
-one("#look").addEventListener("click", () => choose(one("#credit"), "Of the account in:", (wallet) => void showCredit(one("#credit"), wallet)));
+one("#look").addEventListener("click", () => choose(one("#credit"), "Look up the credit", (wallet) => void showCredit(one("#credit"), wallet)));
 one("#reclaim").addEventListener("submit", (event) => {
   event.preventDefault();
   const transaction = one<HTMLInputElement>("#transaction").value.trim();
-  choose(told, "With the wallet that paid:", (wallet) => void reclaim(wallet, transaction));
+  choose(told, "Reclaim the funds", (wallet) => void reclaim(wallet, transaction));
 });

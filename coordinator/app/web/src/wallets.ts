@@ -23,11 +23,11 @@ export function findWallets(): void {
   window.dispatchEvent(new Event("eip6963:requestProvider"));
 }
 
-/** A button for each wallet. */
-export function walletButtons(chosen: (wallet: Wallet) => void): HTMLElement[] {
+/** A button for each wallet, labelled with the action: "Pay with Rabby". */
+export function walletButtons(action: string, chosen: (wallet: Wallet) => void): HTMLElement[] {
   return [...found.values()].map((wallet) => {
     const icon = wallet.info.icon.startsWith("data:image/") ? make("img", { src: wallet.info.icon, alt: "", width: "28", height: "28" }) : null;
-    const button = make("button", { class: "button wallet", type: "button" }, icon, wallet.info.name);
+    const button = make("button", { class: "button wallet", type: "button" }, icon, `${action} with ${wallet.info.name}`);
     button.addEventListener("click", () => chosen(wallet));
     return button;
   });

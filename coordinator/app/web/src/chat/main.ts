@@ -65,7 +65,7 @@ function showOffers(): void {
 }
 
 function chooseWallet(): void {
-  const buttons = walletButtons((wallet) => act("The session was not opened.", () => start(wallet)));
+  const buttons = walletButtons("Open a session", (wallet) => act("The session was not opened.", () => start(wallet)));
   if (buttons.length > 0) say(status, "wait", "Choose a wallet.", "", ...buttons);
   else say(status, "wait", "This browser has no wallet.", "Install one that you trust and reload this page, or use ./assay proxy.");
 }

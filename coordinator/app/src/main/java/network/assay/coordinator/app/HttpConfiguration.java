@@ -42,6 +42,7 @@ import network.assay.coordinator.app.web.BuyPage;
 import network.assay.coordinator.app.web.ChatPage;
 import network.assay.coordinator.app.web.FaucetPage;
 import network.assay.coordinator.app.web.FiguresPages;
+import network.assay.coordinator.app.web.MarketPage;
 import network.assay.coordinator.app.web.OrderPage;
 import network.assay.coordinator.app.web.PageFrame;
 import network.assay.coordinator.app.web.PageProblems;
@@ -77,6 +78,7 @@ import org.springframework.context.annotation.Import;
   StreamController.class,
   ChatPage.class,
   FiguresPages.class,
+  MarketPage.class,
   OrderPage.class,
   PageFrame.class,
   PageProblems.class,

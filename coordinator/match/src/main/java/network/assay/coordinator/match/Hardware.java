@@ -63,7 +63,16 @@ public record Hardware(
       int computeCapability,
       Tee tee,
       boolean confirmed) {
-    this(gpuModel, cards, shared, vramBytes, computeCapability, tee, confirmed, Set.of(), Resources.NONE);
+    this(
+        gpuModel,
+        cards,
+        shared,
+        vramBytes,
+        computeCapability,
+        tee,
+        confirmed,
+        Set.of(),
+        Resources.NONE);
   }
 
   /** What a node says by itself. */

@@ -23,7 +23,7 @@ public record OwnerAsk(Address only, Set<Address> not) {
     }
   }
 
-  boolean admits(Address owner) {
+  public boolean admits(Address owner) {
     return (only.isZero() || only.equals(owner)) && !not.contains(owner);
   }
 }

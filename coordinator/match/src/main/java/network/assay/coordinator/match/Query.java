@@ -14,7 +14,13 @@ final class Query {
   private final boolean excludes;
 
   /** What decides which kinds a request may have at all. */
-  record Key(int unit, Bytes32 deviceClass, HardwareAsk hardware, Grade grade, Bytes32 model, Resources needs) {}
+  record Key(
+      int unit,
+      Bytes32 deviceClass,
+      HardwareAsk hardware,
+      Grade grade,
+      Bytes32 model,
+      Resources needs) {}
 
   Query(Request request) {
     this.request = request;

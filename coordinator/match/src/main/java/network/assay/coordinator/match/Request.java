@@ -217,7 +217,20 @@ public record Request(
 
   /** The same of a device whose limits allow these amounts. */
   public Request needing(Resources amounts) {
-    return new Request(unit, deviceClass, hardware, regions, grade, priceMax, runWindowS, model,
-        reputationMin, excludedDevices, excludedOperators, only, owners, amounts);
+    return new Request(
+        unit,
+        deviceClass,
+        hardware,
+        regions,
+        grade,
+        priceMax,
+        runWindowS,
+        model,
+        reputationMin,
+        excludedDevices,
+        excludedOperators,
+        only,
+        owners,
+        amounts);
   }
 }

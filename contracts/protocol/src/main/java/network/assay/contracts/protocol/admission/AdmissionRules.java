@@ -137,13 +137,15 @@ public final class AdmissionRules {
     return switch (reason) {
       case NOT_UTF8 -> "The text is not valid UTF-8. Save it as UTF-8.";
       case NO_PASSAGE -> "The text is empty or blank.";
-      case INPUT_TOO_LONG -> "One job takes at most " + Passages.INPUT_BYTES_MAX + " bytes of text.";
+      case INPUT_TOO_LONG ->
+          "One job takes at most " + Passages.INPUT_BYTES_MAX + " bytes of text.";
       case TOO_MANY_PASSAGES -> "One job takes at most " + Passages.PASSAGES_MAX + " passages.";
     };
   }
 
   @FormatMethod
-  private static Optional<Refusal> refuse(String reason, @FormatString String format, Object... values) {
+  private static Optional<Refusal> refuse(
+      String reason, @FormatString String format, Object... values) {
     return Optional.of(new Refusal(reason, format.formatted(values)));
   }
 }

@@ -8,7 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceBundle;
@@ -16,6 +18,7 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.coordinator.app.api.model.QuoteResponse;
 import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.offers.OfferService;
@@ -23,6 +26,7 @@ import network.assay.coordinator.app.offers.OfferService.Shown;
 import network.assay.coordinator.app.orders.QuoteService;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.match.HardwareAsk;
+import network.assay.coordinator.match.OwnerAsk;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -76,6 +80,7 @@ public class BuyPage {
    *
    * @param text the specification
    * @param price the most that is to be paid, as typed
+   * @param owner the only provider that may do the work; empty for any
    */
   @PostMapping("/quote")
   String quote(
@@ -83,6 +88,7 @@ public class BuyPage {
       @RequestParam("deviceClass") String deviceClass,
       @RequestParam("grade") Grade grade,
       @RequestParam("price") String price,
+      @RequestParam(name = "owner", defaultValue = "") String owner,
       HttpServletRequest request,
       HttpServletResponse response,
       Model model) {
@@ -94,17 +100,19 @@ public class BuyPage {
       byte[] spec = text.getBytes(StandardCharsets.UTF_8);
       JobSpec wanted = JobSpec.parse(spec);
       int cards = wanted.container().map(ContainerJob::gpus).orElse(0);
+      OwnerAsk owners =
+          owner.isEmpty() ? OwnerAsk.ANY : new OwnerAsk(Address.fromHex(owner), Set.of());
       QuoteService.Ask ask =
           new QuoteService.Ask(
               spec,
               grade,
               ofClass.orElse(Bytes32.ZERO),
-              HardwareAsk.cards(cards),
+              HardwareAsk.cards(cards).of(owners),
               0,
               priceMax,
               Optional.empty());
       fill(model, text, quotes.quote(ask, request.getRemoteAddr()));
-      model.addAttribute("nodes", nodes(wanted.readiness(), ofClass, grade, priceMax, cards));
+      model.addAttribute("nodes", nodes(wanted, ofClass, ask));
     } catch (RefusedException e) {
       model.addAttribute("refused", e.refusals().isEmpty() ? e.detail() : "");
       model.addAttribute("shortfalls", e.refusals().stream().map(Shortfall::of).toList());
@@ -127,16 +135,15 @@ public class BuyPage {
         .ifPresent(shown -> model.addAttribute("node", Node.of(shown)));
   }
 
-  private List<Node> nodes(
-      Bytes32 readiness,
-      Optional<Bytes32> deviceClass,
-      Grade grade,
-      BigInteger priceMax,
-      int cards) {
+  private List<Node> nodes(JobSpec spec, Optional<Bytes32> deviceClass, QuoteService.Ask ask) {
+    Bytes32 readiness = spec.readiness();
+    Resources needs = Resources.of(spec);
     return desk.shown(OFFERS_MAX).stream()
-        .filter(shown -> Node.does(shown, readiness, deviceClass, grade))
-        .filter(shown -> shown.standing().offer().price().compareTo(priceMax) <= 0)
-        .filter(shown -> shown.standing().says().hardware().cards() >= cards)
+        .filter(shown -> Node.does(shown, readiness, deviceClass, ask.grade()))
+        .filter(shown -> shown.standing().offer().price().compareTo(ask.priceMax()) <= 0)
+        .filter(shown -> shown.standing().says().hardware().cards() >= ask.hardware().cards())
+        .filter(shown -> needs.fits(shown.view().hardware().limits()))
+        .filter(shown -> ask.hardware().owners().admits(shown.view().operator()))
         .sorted(java.util.Comparator.comparing(shown -> shown.standing().offer().price()))
         .limit(8)
         .map(Node::of)

@@ -146,8 +146,11 @@ public record JobView(
     };
   }
 
-  /** Its place while it waits, and its cost by the second while it runs. */
+  /** Why it was not placed, its place while it waits, or its cost by the second while it runs. */
   private static String meanwhile(JsonNode attempt, String state) {
+    if (state.equals("UNPLACED")) {
+      return " Reason: " + text(attempt, "unplaced");
+    }
     JsonNode queue = attempt.path("queue");
     if (queue.isObject()) {
       long before = queue.path("position").asLong(0);

@@ -1,9 +1,11 @@
 package network.assay.coordinator.app.web;
 
 import jakarta.servlet.http.HttpServletResponse;
+import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.api.JobQueryService;
+import network.assay.coordinator.app.api.model.JobResponse;
 import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.problem.RefusedException;
 import org.springframework.stereotype.Controller;
@@ -41,18 +43,23 @@ public class OrderPage {
   private void fill(String order, HttpServletResponse response, Model model) {
     response.setHeader("Cache-Control", "no-store");
     model.addAttribute("order", checked(order));
-    model.addAttribute("job", view(order));
+    Optional<JobResponse> job = find(order);
+    model.addAttribute(
+        "job",
+        job.map(known -> JobView.of(ApiJson.MAPPER.valueToTree(known)))
+            .orElseGet(JobView::unknown));
+    model.addAttribute("command", job.flatMap(known -> JobCommand.of(known.spec())).orElse(null));
     model.addAttribute("stages", JobView.STAGES);
   }
 
-  private JobView view(String order) {
+  private Optional<JobResponse> find(String order) {
     try {
-      return JobView.of(ApiJson.MAPPER.valueToTree(jobs.full(jobs.find(order))));
+      return Optional.of(jobs.full(jobs.find(order)));
     } catch (RefusedException e) {
       if (e.status() != 404) {
         throw e;
       }
-      return JobView.unknown();
+      return Optional.empty();
     }
   }
 

@@ -31,6 +31,9 @@ public record Shortfall(String condition, String sentence, int alone) {
       case DEVICE_CLASS ->
           new Shortfall("Hardware", "These nodes are of another class.", refusal.alone());
       case GPU_COUNT -> new Shortfall("GPUs", "These nodes have fewer GPUs.", refusal.alone());
+      case LIMITS -> new Shortfall("Limits", refusal.want() + ".", refusal.alone());
+      case OPERATOR ->
+          new Shortfall("Provider", "These nodes belong to other providers.", refusal.alone());
       case CAPACITY ->
           new Shortfall("Room", "There is " + refusal.want() + ". Try again.", refusal.alone());
       default ->

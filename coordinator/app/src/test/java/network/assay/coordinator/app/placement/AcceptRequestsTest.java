@@ -133,6 +133,71 @@ class AcceptRequestsTest {
     assertThat(chain.executed).containsExactly("open/" + JobIds.text(taken.jobId()) + "/" + FIRST);
   }
 
+  private Jobs.Attempt attempt(long jobId) {
+    return database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow();
+  }
+
+  private void awaitUnfunded(long jobId, String reason) throws InterruptedException {
+    Await.until("the order to end", () -> attempt(jobId).settled());
+    assertThat(attempt(jobId).unplaced()).contains(reason);
+    assertThat(placer.place(jobId)).as("placed again by the keeper").isFalse();
+    assertThat(database.<List<Outbox.Entry>>transaction(tx -> Outbox.due(tx, 10))).isEmpty();
+    assertThat(chain.executed).isEmpty();
+  }
+
+  @Test
+  void anOrderThatEveryDeviceDeclinesIsNotFundedAndSaysWhy() throws Exception {
+    AcceptRequests devices = devices(LONG);
+    long jobId = submit(devices).jobId();
+    devices.declined(jobId, FIRST, "UNSUPPORTED_WORK: too much memory");
+    Await.until("both devices to be asked", () -> asked.equals(List.of(FIRST, SECOND)));
+    devices.declined(jobId, SECOND, "DECLINED: this agent is being drained");
+    awaitUnfunded(jobId, "this agent is being drained");
+    Await.until(
+        "both devices to be free",
+        () -> desk.shown(10).stream().allMatch(shown -> shown.view().concurrentLeft() == 4));
+  }
+
+  @Test
+  void aDeclineAfterTheSilenceStillKeepsTheOrderUnfunded() throws Exception {
+    desk.hungUp(SECOND);
+    long jobId = submit(devices(LONG)).jobId();
+    devices(LONG).declined(jobId, FIRST, "UNUSABLE_INPUT: NOT_UTF8"); // It follows no round.
+    awaitUnfunded(jobId, "NOT_UTF8");
+  }
+
+  @Test
+  void aDeviceThatWasOnlySilentGetsTheOrderBackWhenTheOthersDecline() throws Exception {
+    AcceptRequests devices = devices(LONG);
+    long jobId = submit(devices).jobId();
+    devices.answered(jobId, FIRST, false);
+    Await.until("both devices to be asked", () -> asked.equals(List.of(FIRST, SECOND)));
+    devices.declined(jobId, SECOND, "UNSUPPORTED_WORK: too much memory");
+    Await.until("a third request", () -> asked.equals(List.of(FIRST, SECOND, FIRST)));
+    sendAll();
+    assertThat(chain.executed).containsExactly("open/" + JobIds.text(jobId) + "/" + FIRST);
+  }
+
+  @Test
+  void aFailedCallIsNoDecline() throws Exception {
+    desk.hungUp(SECOND);
+    long jobId = submit(devices(LONG)).jobId();
+    devices(LONG).declined(jobId, FIRST, "coordinator: UNAVAILABLE the database does not answer");
+    sendAll();
+    assertThat(chain.executed).containsExactly("open/" + JobIds.text(jobId) + "/" + FIRST);
+  }
+
+  @Test
+  void aDeclineCannotEndAnOrderThatASenderMayHave() {
+    long jobId = submit(devices(LONG)).jobId();
+    database.transaction(
+        tx -> tx.sql("UPDATE outbox SET not_before=now() - interval '1 s'").update());
+    database.transaction(tx -> Outbox.claim(tx, "us", Duration.ofSeconds(5), 10));
+    devices(LONG).declined(jobId, FIRST, "UNSUPPORTED_WORK: too much memory");
+    assertThat(attempt(jobId).settled()).isFalse();
+    assertThat(deviceOf(jobId)).isEqualTo(FIRST);
+  }
+
   @Test
   void whatASenderMayHaveIsNobodyElsesAnyMore() {
     AcceptRequests devices = devices(LONG);

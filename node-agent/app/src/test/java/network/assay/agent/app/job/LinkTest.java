@@ -21,6 +21,8 @@ import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.oracle.verify.Domains;
 import org.junit.jupiter.api.AfterEach;
@@ -108,7 +110,8 @@ class LinkTest {
               2,
               "570.1",
               List.of("podman/4.3.1"),
-              List.of(Keccak.hashUtf8("a model"))));
+              List.of(Keccak.hashUtf8("a model")),
+              Resources.NONE.with(Resource.MEMORY, 1L << 30)));
       var told = net.toldHardware;
       assertThat(told.getCards(0).getUuid()).isEqualTo("GPU-1");
       assertThat(told.getCards(0).getModel()).isEqualTo("NVIDIA H200");
@@ -118,6 +121,7 @@ class LinkTest {
       assertThat(told.getCards(1).getVramBytes()).as("unknown").isZero();
       assertThat(told.getCpuModels(0).toByteArray())
           .isEqualTo(Keccak.hashUtf8("a model").toArray());
+      assertThat(told.getLimitsMap()).isEqualTo(Map.of("memoryBytes", 1L << 30));
       assertThat(told.getShared()).isTrue();
       assertThat(told.getTee()).isEqualTo(2);
       assertThat(told.getDriverVersion()).isEqualTo("570.1");

@@ -1,0 +1,131 @@
+package network.assay.coordinator.app.web;
+
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.Offer;
+import network.assay.contracts.protocol.admission.Resource;
+import network.assay.coordinator.app.offers.OfferService.Shown;
+import network.assay.coordinator.match.Hardware;
+
+/**
+ * A device on the market page.
+ *
+ * @param shown its offer by the job, or by the second if it has no other
+ * @param perJob in token base units
+ * @param perHour 3,600 times its price per second
+ */
+public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigInteger> perHour) {
+  private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
+  private static final double GIB = 1 << 30;
+
+  /** One row for each device. */
+  static List<MarketRow> of(List<Shown> offers) {
+    return offers.stream()
+        .collect(Collectors.groupingBy(shown -> shown.standing().offer().device()))
+        .values()
+        .stream()
+        .map(MarketRow::ofDevice)
+        .toList();
+  }
+
+  private static MarketRow ofDevice(List<Shown> offers) {
+    Optional<Shown> byJob = ofUnit(offers, Offer.FIXED);
+    return new MarketRow(
+        byJob.orElse(offers.getFirst()),
+        byJob.map(shown -> shown.standing().offer().price()),
+        ofUnit(offers, Offer.RATE).map(shown -> shown.standing().offer().price().multiply(HOUR_S)));
+  }
+
+  private static Optional<Shown> ofUnit(List<Shown> offers, int unit) {
+    return offers.stream().filter(shown -> shown.standing().offer().unit() == unit).findFirst();
+  }
+
+  public Node node() {
+    return Node.of(shown);
+  }
+
+  public Hardware hardware() {
+    return shown.view().hardware();
+  }
+
+  public String device() {
+    return shown.standing().offer().device().hex();
+  }
+
+  /** The memory of one GPU; empty if it is unknown. */
+  public String vram() {
+    return hardware().vramBytes() == 0 ? "" : Math.round(hardware().vramBytes() / GIB) + " GiB";
+  }
+
+  /** The most that one container gets; 0 if the offer does not say. */
+  long limit(Resource resource) {
+    return hardware().limits().get(resource).orElse(0);
+  }
+
+  public String memory() {
+    if (limit(Resource.MEMORY) == 0) {
+      return runsContainers() ? "not declared" : "no containers";
+    }
+    return Resource.MEMORY.format(limit(Resource.MEMORY));
+  }
+
+  /** The other limits of a container; empty if the offer declares none. */
+  public String cpuAndDisk() {
+    return limit(Resource.CPU) == 0
+        ? ""
+        : "%s, %s disk"
+            .formatted(
+                Resource.CPU.format(limit(Resource.CPU)),
+                Resource.DISK.format(limit(Resource.DISK)));
+  }
+
+  public String jobPrice() {
+    return perJob.map(Money::text).orElse("–");
+  }
+
+  public String hourPrice() {
+    return perHour.map(Money::text).orElse("–");
+  }
+
+  boolean has(Grade grade) {
+    return (shown.standing().offer().grades() & grade.bit()) != 0;
+  }
+
+  public List<String> grades() {
+    return Arrays.stream(Grade.values())
+        .filter(this::has)
+        .map(grade -> grade.name().toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  boolean runsContainers() {
+    return shown.standing().models().contains(ContainerJob.CAPABILITY);
+  }
+
+  boolean embeds() {
+    return Arrays.stream(EmbeddingModel.values())
+        .anyMatch(model -> shown.standing().models().contains(model.hash()));
+  }
+
+  /** The Buy page, filled in for this offer; empty if that page sells none of its work. */
+  public String buyLink(String preferredWork) {
+    boolean container = runsContainers() && has(Grade.ACCEPTED);
+    boolean embeddings = embeds() && (has(Grade.SAMPLED) || has(Grade.ATTESTED));
+    if (perJob.isEmpty() || !(container || embeddings)) {
+      return "";
+    }
+    boolean buysContainer = container && !(embeddings && preferredWork.equals("embeddings"));
+    return "/?work=%s&owner=%s&class=%s&price=%s"
+        .formatted(
+            buysContainer ? "container" : "embeddings",
+            shown.view().operator().hex(),
+            node().deviceClass(),
+            jobPrice());
+  }
+}
