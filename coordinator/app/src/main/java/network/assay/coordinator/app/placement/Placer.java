@@ -3,6 +3,7 @@ package network.assay.coordinator.app.placement;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -157,7 +158,7 @@ public final class Placer {
     database.run(tx -> {
       Jobs.lock(tx, jobId);
       Attempt attempt = Jobs.attempt(tx, jobId).orElseThrow();
-      if (device.equals(attempt.device())
+      if (Objects.equals(device, attempt.device())
           && Outbox.withdrawWaiting(tx, jobId, Kind.OPEN, why, clockMs.getAsLong())) {
         giveUp(tx, attempt, why);
       }

@@ -30,7 +30,7 @@ public record PublicPorts(String host, int first, int last) {
     }
   }
 
-  int size() {
+  public int size() {
     return last - first + 1;
   }
 
