@@ -158,10 +158,23 @@ link_tool() {
   if [ -e "$tools/$1" ]; then rm -rf "$2"; else ln -sn "${2##*/}" "$tools/$1"; fi
 }
 
+# conda-forge's JDK in $1 trusts only public authorities. Behind a company's proxy, Maven also needs those that the
+# machine's administrator added.
+trust_local_authorities() {
+  store=$1/lib/security/cacerts
+  for certificate in "$system"/usr/local/share/ca-certificates/*.crt "$system"/etc/pki/ca-trust/source/anchors/*; do
+    [ -f "$certificate" ] || continue
+    # The file is a hard link into conda's package cache, which must not change.
+    cp "$store" "$store.new" && mv "$store.new" "$store" &&
+      logged "$1/bin/keytool" -importcert -noprompt -cacerts -storepass changeit -alias "${certificate##*/}" -file "$certificate"
+  done
+}
+
 # shellcheck disable=SC2086
 install_with_conda() {
   [ -n "$forge" ] && has_conda || return 1
   if logged "$conda" create --yes --prefix "$tools/$1.$$" --override-channels --channel conda-forge $forge; then
+    [ "$1" != jdk ] || trust_local_authorities "$tools/$1.$$/lib/jvm"
     link_tool "$1" "$tools/$1.$$"
   else
     rm -rf "${tools:?}/$1.$$"

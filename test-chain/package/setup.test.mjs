@@ -67,6 +67,7 @@ function machine(t, { managers = [], uid = 1000, sudo = false, oldDebian = false
   const env = { PATH: join(root, "bin"), HOME: join(root, "home"), MACHINE: root, ASSAY_SYSTEM_ROOT: root };
   return {
     program,
+    file: (path, body) => script(join(root, path), body),
     calls: () => fs.readFileSync(join(root, "calls"), "utf8"),
     assay(args, more = {}) {
       const done = spawnSync(join(checkout, "assay"), args, { env: { ...env, ...more }, encoding: "utf8" });
@@ -108,6 +109,15 @@ test("conda-forge supplies what is too old in the distribution", (t) => {
   assert.equal(debian.assay(["demo"]).status, 0);
   assert.match(debian.calls(), /micromamba .* openjdk=25\napt-get install .* maven\nmicromamba .* nodejs>=20\n/);
   assert.doesNotMatch(debian.calls(), /apt-get install .*(jdk|node)/);
+});
+
+test("a JDK from conda-forge trusts the authorities that the administrator added", (t) => {
+  const fresh = machine(t, { managers: ["micromamba"] });
+  fresh.file("usr/local/share/ca-certificates/proxy.crt", "");
+  fresh.file("stock/jdk/lib/security/cacerts", "");
+  fresh.file("stock/jdk/bin/keytool", 'echo "keytool $*" >>"$MACHINE/calls"');
+  assert.equal(fresh.assay(["demo"]).status, 0);
+  assert.match(fresh.calls(), /keytool -importcert .* -cacerts .* -file .*\/proxy\.crt\n/);
 });
 
 test("a failed installation is not used, and the next run starts again", (t) => {
