@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import network.assay.contracts.protocol.JobIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
  * Runs a step for each listed job once a round. Jobs run side by side, so a slow verification or a
@@ -25,6 +26,7 @@ public final class JobRounds implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JobRounds.class);
   private static final int JOBS_AT_ONCE = 16;
 
+  private final ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Semaphore places = new Semaphore(JOBS_AT_ONCE, true);
   private final Set<Long> running = ConcurrentHashMap.newKeySet();
@@ -32,16 +34,9 @@ public final class JobRounds implements AutoCloseable {
 
   /** Starts the rounds; at most once. */
   public void start(Duration round, Supplier<Collection<Long>> jobs, LongConsumer step) {
-    threads.execute(() -> {
-      try {
-        while (!threads.isShutdown()) {
-          startSteps(jobs, step);
-          Thread.sleep(round);
-        }
-      } catch (InterruptedException stopped) {
-        Thread.currentThread().interrupt();
-      }
-    });
+    scheduler.setVirtualThreads(true);
+    scheduler.initialize();
+    var _ = scheduler.scheduleWithFixedDelay(() -> startSteps(jobs, step), round);
   }
 
   private void startSteps(Supplier<Collection<Long>> jobs, LongConsumer step) {
@@ -84,6 +79,8 @@ public final class JobRounds implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
+    scheduler.setAwaitTerminationSeconds(10);
+    scheduler.shutdown();
     try {
       if (!threads.awaitTermination(10, TimeUnit.SECONDS)) {
         LOG.warn("A dispute step did not stop within 10 s.");

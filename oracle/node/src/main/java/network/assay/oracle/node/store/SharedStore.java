@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -21,6 +22,7 @@ import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.oracle.node.config.OracleConfig;
 import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
  * A PostgreSQL that two nodes of one oracle share. One of them holds the lease, and only it writes:
@@ -72,9 +74,9 @@ public final class SharedStore implements Store {
   private final long takeoverMs;
   private final ReentrantLock turn = new ReentrantLock(true);
   private final StoreThread thread = new StoreThread(name());
+  private final ThreadPoolTaskScheduler renewals = new ThreadPoolTaskScheduler();
   private long token;
   private volatile BooleanSupplier alive = () -> true;
-  private volatile boolean closed;
   private volatile boolean lost;
 
   private SharedStore(Connection connection, long takeoverMs) {
@@ -158,7 +160,12 @@ public final class SharedStore implements Store {
         locked(tx -> sql(tx, claim, self, takeoverMs).query(Long.class).optional());
     taken.ifPresent(mine -> {
       token = mine;
-      Thread.ofPlatform().daemon(true).name("assay-lease").start(this::renew);
+      renewals.setDaemon(true);
+      renewals.setThreadNamePrefix("assay-lease-");
+      renewals.setWaitForTasksToCompleteOnShutdown(true);
+      renewals.initialize();
+      var _ =
+          renewals.scheduleWithFixedDelay(this::renew, Duration.ofMillis(takeoverMs / RENEWALS));
     });
     return taken.isPresent();
   }
@@ -193,16 +200,11 @@ public final class SharedStore implements Store {
 
   private void renew() {
     try {
-      while (!closed) {
-        if (alive.getAsBoolean()) {
-          inTransaction(tx ->
-              sql(tx, "UPDATE oracle_lease SET renewed_at=clock_timestamp() WHERE token=?", token)
-                  .update());
-        }
-        Thread.sleep(takeoverMs / RENEWALS);
+      if (!lost && alive.getAsBoolean()) {
+        inTransaction(tx ->
+            sql(tx, "UPDATE oracle_lease SET renewed_at=clock_timestamp() WHERE token=?", token)
+                .update());
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (StoreException e) {
       lost = true; // whatever writes next meets the same
     }
@@ -283,7 +285,7 @@ public final class SharedStore implements Store {
   /** Gives the lease back where this node holds it: the other need not wait. */
   @Override
   public void close() {
-    closed = true;
+    renewals.shutdown();
     thread.close();
     try (connection) {
       locked(tx ->
