@@ -1,0 +1,36 @@
+package network.assay.contracts.protocol.telemetry;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The class files that ship with Assay. A network uses those that its governance published. */
+public final class DeviceClasses {
+  public static final List<String> NAMES =
+      List.of(
+          "gpu",
+          "weather",
+          "solar",
+          "vehicle",
+          "hotspot",
+          "bandwidth",
+          "storage",
+          "dashcam",
+          "labelling");
+
+  private DeviceClasses() {}
+
+  public static Optional<DeviceClass> builtIn(String name) {
+    if (!NAMES.contains(name)) {
+      return Optional.empty();
+    }
+    try (InputStream in = DeviceClasses.class.getResourceAsStream(name + ".json")) {
+      return Optional.of(DeviceClass.parse(Objects.requireNonNull(in, name).readAllBytes()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package network.assay.contracts.protocol.telemetry;
+
+import java.math.BigDecimal;
+import java.util.List;
+
+/**
+ * A plausibility rule of a class; see docs/DEVICE-CLASSES.md. Fields are positions in the class's
+ * list, and limits are scaled like the field.
+ *
+ * @param fields the first is the one that deductions name
+ */
+public record Rule(List<Integer> fields, Check check, Condition condition) {
+  public Rule {
+    fields = List.copyOf(fields);
+  }
+
+  public int field() {
+    return fields.getFirst();
+  }
+
+  /** Whether the row has the rule's field and meets its condition. */
+  public boolean appliesTo(Series series, int row) {
+    return series.has(field(), row) && condition.holds(series, row);
+  }
+
+  /** The kind of a rule, with its limits. */
+  public sealed interface Check {}
+
+  /** The value lies between two bounds, inclusive. */
+  public record Range(long min, long max) implements Check {}
+
+  /**
+   * The value changes by at most {@code max} plus {@code perMinute} for the time that passed, or by
+   * {@code timesPeak} times the past day's peak if that is more.
+   */
+  public record Step(long max, long perMinute, int timesPeak) implements Check {}
+
+  /**
+   * The fields do not stay constant for {@code readings} and {@code seconds}, and for {@code
+   * timesUsual} times as long as they recently did.
+   */
+  public record Flat(int readings, long seconds, int timesUsual) implements Check {}
+
+  /** The value only grows, at a bounded rate, or restarts from zero. */
+  public record Counter(long perMinute) implements Check {}
+
+  /** The first field is at most {@code factor} times the second, plus {@code offset}. */
+  public record Linear(BigDecimal factor, long offset) implements Check {}
+
+  /** The position in two fields moves at most {@code metres} plus {@code metresPerSecond}. */
+  public record Speed(long metres, long metresPerSecond) implements Check {}
+
+  /** No stretch with {@code distinct} different values repeats an earlier one. */
+  public record Copy(int distinct) implements Check {}
+
+  /** Holds where a field lies strictly between two bounds or, if negated, everywhere else. */
+  public record Condition(int field, long above, long below, boolean negated) {
+    public static final Condition ALWAYS = new Condition(0, 0, 0, true);
+
+    boolean holds(Series series, int row) {
+      long value = series.value(field, row);
+      return negated != (value != Series.ABSENT && value > above && value < below);
+    }
+  }
+}
