@@ -43,7 +43,6 @@ public record ContainerEvidence(
   /** With a {@link Blind} at the end. */
   private static final int BLIND_VERSION = 3;
 
-  private static final int PATH_BYTES_MAX = 256;
   private static final long UNKNOWN = -1;
   private static final Pattern DEVICE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._:/=-]{0,95}");
 
@@ -89,7 +88,7 @@ public record ContainerEvidence(
    */
   public record File(String path, long bytes, Bytes32 root) {
     public File {
-      ContainerJob.requirePath(path);
+      FileNames.require(path);
     }
   }
 
@@ -141,7 +140,7 @@ public record ContainerEvidence(
             .raw(logRoot)
             .u16(files.size());
     for (File file : files) {
-      byte[] path = file.path().getBytes(java.nio.charset.StandardCharsets.US_ASCII);
+      byte[] path = file.path().getBytes(java.nio.charset.StandardCharsets.UTF_8);
       out.u16(path.length).raw(path).u64(file.bytes()).raw(file.root());
     }
     out.u8(devices.size());
@@ -206,8 +205,8 @@ public record ContainerEvidence(
     int count = in.u16();
     List<File> out = new ArrayList<>();
     for (int i = 0; i < count && i <= FILES_MAX; i++) {
-      int length = (int) bounded(in.u16(), PATH_BYTES_MAX, "path");
-      String path = new String(in.raw(length), java.nio.charset.StandardCharsets.ISO_8859_1);
+      int length = (int) bounded(in.u16(), FileNames.PATH_BYTES_MAX, "path");
+      String path = FileNames.decode(in.raw(length));
       out.add(new File(path, in.u64(), in.bytes32()));
     }
     return out;
@@ -232,6 +231,9 @@ public record ContainerEvidence(
       if (job.outputs().stream().noneMatch(output -> output.holds(file.path()))) {
         return Optional.of(file.path() + " was not declared");
       }
+      if (!job.has(ContainerFeature.FILE_NAMES) && !FileNames.isPlain(file.path())) {
+        return Optional.of(file.path() + " needs the feature file-names");
+      }
     }
     for (ContainerJob.Output output : job.outputs()) {
       List<File> held = files.stream().filter(file -> output.holds(file.path())).toList();
@@ -242,7 +244,8 @@ public record ContainerEvidence(
         }
         bytes += file.bytes();
       }
-      if ((held.isEmpty() && !wasEnded()) || held.size() > output.filesMax()) {
+      boolean required = !wasEnded() && !job.has(ContainerFeature.OPTIONAL_OUTPUTS);
+      if ((held.isEmpty() && required) || held.size() > output.filesMax()) {
         return Optional.of(
             output.path() + " holds " + held.size() + " files of 1 to " + output.filesMax());
       }

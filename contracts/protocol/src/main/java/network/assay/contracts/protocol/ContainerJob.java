@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.content.InputKey;
 
@@ -24,6 +25,7 @@ import network.assay.contracts.protocol.content.InputKey;
  * @param workingDirectory absolute path where the command starts; empty for the image's own
  * @param sealedTo digest of the {@link InputKey} that the input is sealed to; zero where everybody
  *     may read it
+ * @param features the optional parts of the format that the job uses
  */
 public record ContainerJob(
     String image,
@@ -36,7 +38,8 @@ public record ContainerJob(
     int gpus,
     List<Integer> serve,
     String workingDirectory,
-    Bytes32 sealedTo) {
+    Bytes32 sealedTo,
+    Set<ContainerFeature> features) {
   /**
    * Stands where an embeddings job names its model, so that offers say that they run containers.
    */
@@ -54,20 +57,21 @@ public record ContainerJob(
   private static final Pattern FOLDER = Pattern.compile("(/[^\\p{Cntrl}]{0,255})?");
   private static final Pattern IMAGE = Pattern.compile("sha256:[0-9a-f]{64}");
 
-  /** At most 8 plain names; none of them hidden, none of them a way up. */
-  private static final Pattern PATH =
-      Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}(/[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}){0,7}");
-
   /** What is taken of one path: a file, or at most so many files of a folder. */
   public record Output(String path, int filesMax, long bytesMax) {
+    /** The path that stands for every file in the output folder. */
+    public static final String EVERYTHING = ".";
+
     public Output {
-      requirePath(path);
+      if (!path.equals(EVERYTHING)) {
+        FileNames.require(path);
+      }
       require(filesMax >= 1 && filesMax <= 10_000, "outputs.filesMax", "1 to 10000", filesMax);
       require(bytesMax >= 0, "outputs.bytesMax", "0 or more", bytesMax);
     }
 
     boolean holds(String file) {
-      return file.equals(path) || file.startsWith(path + "/");
+      return path.equals(EVERYTHING) || file.equals(path) || file.startsWith(path + "/");
     }
   }
 
@@ -127,7 +131,18 @@ public record ContainerJob(
   /** The same on another image. */
   public ContainerJob withImage(String digest, String name) {
     return new ContainerJob(
-        digest, name, argv, env, outputs, egress, limits, gpus, serve, workingDirectory, sealedTo);
+        digest,
+        name,
+        argv,
+        env,
+        outputs,
+        egress,
+        limits,
+        gpus,
+        serve,
+        workingDirectory,
+        sealedTo,
+        features);
   }
 
   /** The same on so many whole cards. */
@@ -143,7 +158,8 @@ public record ContainerJob(
         count,
         serve,
         workingDirectory,
-        sealedTo);
+        sealedTo,
+        features);
   }
 
   /** The same serving these ports. */
@@ -159,7 +175,8 @@ public record ContainerJob(
         gpus,
         ports,
         workingDirectory,
-        sealedTo);
+        sealedTo,
+        features);
   }
 
   public ContainerJob {
@@ -168,13 +185,14 @@ public record ContainerJob(
     outputs = List.copyOf(outputs);
     egress = List.copyOf(egress);
     serve = List.copyOf(serve);
-    require(IMAGE.matcher(image).matches(), "image", IMAGE.pattern(), image);
+    features = Collections.unmodifiableSet(new TreeSet<>(features));
+    require(IMAGE.matcher(image).matches(), "image", "sha256: and 64 hexadecimal digits", image);
     require(imageName.length() <= 256, "imageName", "at most 256 characters", imageName.length());
     require(argv.size() <= WORDS_MAX, "argv", "at most " + WORDS_MAX + " arguments", argv.size());
     require(
         FOLDER.matcher(workingDirectory).matches(),
         "workingDirectory",
-        FOLDER.pattern(),
+        "an absolute path of at most 256 characters",
         workingDirectory);
     require(env.size() <= 128, "env", "at most 128 variables", env.size());
     require(egress.size() <= EGRESS_MAX, "egress", "at most " + EGRESS_MAX, egress.size());
@@ -185,22 +203,84 @@ public record ContainerJob(
         "at most " + SERVE_MAX + " ports, each once",
         serve);
     require(gpus >= 0 && gpus <= GPUS_MAX, "gpus", "0 to " + GPUS_MAX, gpus);
+    requireOutputs(outputs, features);
+  }
+
+  private static void requireOutputs(List<Output> outputs, Set<ContainerFeature> features) {
     require(
-        !outputs.isEmpty() && outputs.size() <= OUTPUTS_MAX,
+        (!outputs.isEmpty() || features.contains(ContainerFeature.OPTIONAL_OUTPUTS))
+            && outputs.size() <= OUTPUTS_MAX,
         "outputs",
         "1 to " + OUTPUTS_MAX,
         outputs.size());
     Set<String> paths = new HashSet<>();
     for (Output output : outputs) {
+      if (!features.contains(ContainerFeature.FILE_NAMES)) {
+        FileNames.requirePlain(output.path());
+      }
       boolean apart = outputs.stream().filter(other -> other.holds(output.path())).count() == 1;
       require(apart && paths.add(output.path()), "outputs", "paths apart", output.path());
     }
   }
 
+  /** A job with only the features that its outputs need. */
+  public ContainerJob(
+      String image,
+      String imageName,
+      List<String> argv,
+      SortedMap<String, String> env,
+      List<Output> outputs,
+      List<String> egress,
+      Limits limits,
+      int gpus,
+      List<Integer> serve,
+      String workingDirectory,
+      Bytes32 sealedTo) {
+    this(
+        image,
+        imageName,
+        argv,
+        env,
+        outputs,
+        egress,
+        limits,
+        gpus,
+        serve,
+        workingDirectory,
+        sealedTo,
+        outputs.stream().allMatch(output -> FileNames.isPlain(output.path()))
+            ? Set.of()
+            : Set.of(ContainerFeature.FILE_NAMES));
+  }
+
+  /** The same job with one more feature. */
+  public ContainerJob with(ContainerFeature feature) {
+    Set<ContainerFeature> more = new TreeSet<>(features);
+    more.add(feature);
+    return new ContainerJob(
+        image,
+        imageName,
+        argv,
+        env,
+        outputs,
+        egress,
+        limits,
+        gpus,
+        serve,
+        workingDirectory,
+        sealedTo,
+        more);
+  }
+
+  public boolean has(ContainerFeature feature) {
+    return features.contains(feature);
+  }
+
   /** The same beginning in this folder. */
   public ContainerJob startedIn(String folder) {
     return new ContainerJob(
-        image, imageName, argv, env, outputs, egress, limits, gpus, serve, folder, sealedTo);
+        image, imageName, argv, env, outputs, egress, limits, gpus, serve, folder, sealedTo,
+        features);
   }
 
   /** The same with an input that only the holder of this key can open. */
@@ -216,15 +296,12 @@ public record ContainerJob(
         gpus,
         serve,
         workingDirectory,
-        inputKeyDigest);
+        inputKeyDigest,
+        features);
   }
 
   public boolean isSealed() {
     return !sealedTo.isZero();
-  }
-
-  static void requirePath(String path) {
-    require(path.length() <= 256 && PATH.matcher(path).matches(), "path", PATH.pattern(), path);
   }
 
   private static void require(boolean holds, String member, Object want, Object got) {

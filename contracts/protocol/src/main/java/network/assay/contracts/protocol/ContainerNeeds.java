@@ -12,17 +12,24 @@ import java.util.stream.Stream;
  * @param sealed opens inputs that are sealed to its key
  * @param egress lets containers reach the hosts that their jobs list
  * @param serve leads a port outside to what containers serve
+ * @param extended supports every {@link ContainerFeature}
  */
-public record ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
+public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, boolean extended) {
+
+  /** Without any {@link ContainerFeature}. */
+  public ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
+    this(sealed, egress, serve, false);
+  }
 
   /** What a job needs; whose key its input is sealed to names the device by itself. */
   public static ContainerNeeds of(ContainerJob job) {
-    return new ContainerNeeds(false, !job.egress().isEmpty(), !job.serve().isEmpty());
+    return new ContainerNeeds(
+        false, !job.egress().isEmpty(), !job.serve().isEmpty(), !job.features().isEmpty());
   }
 
   /** The same of a device that can open sealed inputs. */
   public ContainerNeeds ofSealed() {
-    return new ContainerNeeds(true, egress, serve);
+    return new ContainerNeeds(true, egress, serve, extended);
   }
 
   /** Stands in an offer, and in a request, where others name a model. */
@@ -32,6 +39,7 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
             + (sealed ? "/sealed" : "")
             + (egress ? "/egress" : "")
             + (serve ? "/serve" : "")
+            + (extended ? "/extended" : "")
             + "/v1");
   }
 
@@ -41,7 +49,9 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
     for (boolean withSeal : values(sealed)) {
       for (boolean withEgress : values(egress)) {
         for (boolean withServe : values(serve)) {
-          met.add(new ContainerNeeds(withSeal, withEgress, withServe));
+          for (boolean withFeatures : values(extended)) {
+            met.add(new ContainerNeeds(withSeal, withEgress, withServe, withFeatures));
+          }
         }
       }
     }
@@ -54,7 +64,7 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
 
   /** The meaning of a hash that is a container's and no model's. */
   public static Optional<String> meaning(Bytes32 capability) {
-    return new ContainerNeeds(true, true, true)
+    return new ContainerNeeds(true, true, true, true)
         .met().stream()
             .filter(needs -> needs.capability().equals(capability))
             .map(ContainerNeeds::toText)
@@ -66,7 +76,8 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
         Stream.of(
                 sealed ? "sealed inputs" : "",
                 egress ? "network.egress" : "",
-                serve ? "network.serve" : "")
+                serve ? "network.serve" : "",
+                extended ? "features of a newer agent" : "")
             .filter(part -> !part.isEmpty())
             .toList();
     return parts.isEmpty() ? "containers" : "containers with " + String.join(" and ", parts);

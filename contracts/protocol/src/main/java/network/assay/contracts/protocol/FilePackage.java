@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Files as one byte string: a container's input ({@code u16 n ‖ n × (u16 length ‖ path ‖ u32 length
@@ -17,10 +18,12 @@ import java.util.TreeSet;
 public final class FilePackage {
   public static final int FILES_MAX = 64;
 
+  /** The limit on input files with {@link ContainerFeature#FILE_NAMES}. */
+  public static final int FILES_MAX_EXTENDED = 1_000;
+
   /** Of a result that would be too long, files above this are stored. */
   public static final int SMALL_BYTES_MAX = 4 * 1024;
 
-  private static final int PATH_BYTES_MAX = 256;
   private static final long STORED = 0xffff_ffffL;
   private static final int REFERENCE_BYTES = 2 * Bytes32.SIZE;
 
@@ -43,13 +46,14 @@ public final class FilePackage {
     TreeSet<String> paths = new TreeSet<>(input.files().keySet());
     paths.addAll(input.stored().keySet());
     int count = input.count();
-    if (count > FILES_MAX || paths.size() != count) {
-      throw new ProtocolException("TOO_MANY", "at most " + FILES_MAX + " files, each once", count);
+    if (count > FILES_MAX_EXTENDED || paths.size() != count) {
+      throw new ProtocolException(
+          "TOO_MANY", "at most " + FILES_MAX_EXTENDED + " files, each once", count);
     }
     Bytes out = Bytes.start().u16(count);
     for (String path : paths) {
-      ContainerJob.requirePath(path);
-      byte[] name = path.getBytes(StandardCharsets.US_ASCII);
+      FileNames.require(path);
+      byte[] name = path.getBytes(StandardCharsets.UTF_8);
       out.u16(name.length).raw(name);
       StoredFile stored = input.stored().get(path);
       if (stored != null) {
@@ -62,23 +66,50 @@ public final class FilePackage {
     return out.toArray();
   }
 
+  /** Whether a job with this input must list {@link ContainerFeature#FILE_NAMES}. */
+  public static boolean needsFileNames(Input input) {
+    return input.count() > FILES_MAX
+        || !paths(ContainerSecrets.without(input)).allMatch(FileNames::isPlain);
+  }
+
+  private static Stream<String> paths(Input input) {
+    return Stream.concat(input.files().keySet().stream(), input.stored().keySet().stream());
+  }
+
+  /** Parses untrusted bytes, and refuses an input that needs a feature that the job lacks. */
+  public static Input readInput(byte[] bytes, ContainerJob job) {
+    Input input = readInput(bytes);
+    boolean secrets = job.has(ContainerFeature.SECRETS);
+    if (secrets && !job.isSealed()) {
+      throw new ProtocolException("INVALID_SPEC", "a sealed input for secrets", "a public one");
+    }
+    if (!job.has(ContainerFeature.FILE_NAMES)) {
+      if (input.count() > FILES_MAX) {
+        throw new ProtocolException("TOO_MANY", "at most " + FILES_MAX + " files", input.count());
+      }
+      paths(secrets ? ContainerSecrets.without(input) : input).forEach(FileNames::requirePlain);
+    }
+    return input;
+  }
+
   /** Parses hostile bytes. */
   public static Input readInput(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int count = in.u16();
-    if (count > FILES_MAX) {
-      throw new ProtocolException("TOO_MANY", "at most " + FILES_MAX + " files", count);
+    if (count > FILES_MAX_EXTENDED) {
+      throw new ProtocolException("TOO_MANY", "at most " + FILES_MAX_EXTENDED + " files", count);
     }
     TreeMap<String, byte[]> files = new TreeMap<>();
     TreeMap<String, StoredFile> stored = new TreeMap<>();
     String last = "";
     for (int i = 0; i < count; i++) {
       int length = in.u16();
-      if (length > PATH_BYTES_MAX) {
-        throw new ProtocolException("TOO_LONG", PATH_BYTES_MAX + " bytes of path", length);
+      if (length > FileNames.PATH_BYTES_MAX) {
+        throw new ProtocolException(
+            "TOO_LONG", FileNames.PATH_BYTES_MAX + " bytes of path", length);
       }
-      String path = new String(in.raw(length), StandardCharsets.ISO_8859_1);
-      ContainerJob.requirePath(path);
+      String path = FileNames.decode(in.raw(length));
+      FileNames.require(path);
       if (last.compareTo(path) >= 0) {
         throw new ProtocolException("NOT_ASCENDING", "paths above " + last, path);
       }

@@ -3,10 +3,12 @@ package network.assay.contracts.protocol;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
@@ -47,6 +49,7 @@ public record JobSpec(
 
   private static final String DELETE_AFTER = "deleteAfterS";
   private static final String REPLICAS = "replicas";
+  private static final String FEATURES = "features";
   public static final String CONTAINER = Workload.CONTAINER.text();
   private static final String NO_PRECISION = "none";
 
@@ -297,7 +300,7 @@ public record JobSpec(
       int resultBytesMax,
       String workingDirectory,
       String sealedTo) {
-    JobSpec spec() {
+    JobSpec spec(Set<ContainerFeature> features) {
       boolean whole =
           Stream.concat(argv.stream(), egress.stream()).allMatch(Objects::nonNull)
               && outputs.stream().allMatch(Objects::nonNull)
@@ -318,7 +321,8 @@ public record JobSpec(
               gpus,
               serve,
               workingDirectory,
-              Bytes32.fromHex(sealedTo)),
+              Bytes32.fromHex(sealedTo),
+              features),
           Bytes32.fromHex(inputRoot),
           inputBytes,
           resultBytesMax);
@@ -345,8 +349,12 @@ public record JobSpec(
           }
         });
         JsonNode several = members.remove(REPLICAS);
+        Set<ContainerFeature> features = takeFeatures(members);
         JobSpec spec =
-            MAPPER.treeToValue(tree, ContainerShape.class).spec().deletedAfter(deleteAfterS);
+            MAPPER
+                .treeToValue(tree, ContainerShape.class)
+                .spec(features)
+                .deletedAfter(deleteAfterS);
         return several == null ? spec : spec.replicated(Replicas.read(several));
       }
       shape = MAPPER.treeToValue(tree, Shape.class);
@@ -369,6 +377,19 @@ public record JobSpec(
         Optional.empty(),
         deleteAfterS,
         Optional.empty());
+  }
+
+  /** An empty list is refused, because software that knows no features refuses it too. */
+  private static Set<ContainerFeature> takeFeatures(ObjectNode members) {
+    JsonNode names = members.remove(FEATURES);
+    Set<ContainerFeature> features = EnumSet.noneOf(ContainerFeature.class);
+    if (names != null) {
+      require(names.isArray() && !names.isEmpty(), FEATURES, "a list of names", names);
+      for (JsonNode name : names) {
+        require(features.add(ContainerFeature.of(name.asString(""))), FEATURES, "each once", name);
+      }
+    }
+    return features;
   }
 
   /** The one member that may be absent; 0 would be a second way of writing that. */
@@ -432,6 +453,7 @@ public record JobSpec(
     if (deleteAfterS != 0) {
       tree.put(DELETE_AFTER, deleteAfterS);
     }
+    job.features().forEach(feature -> tree.withArrayProperty(FEATURES).add(feature.text()));
     replicas.ifPresent(several -> several.write(tree.putObject(REPLICAS)));
     byte[] bytes = MAPPER.writeValueAsBytes(tree);
     if (bytes.length > EvidenceBundle.SPEC_BYTES_MAX) {

@@ -37,7 +37,8 @@ final class ContainerRules implements WorkRules {
       return Finding.accepted("sealed to the device");
     }
     try {
-      return Finding.accepted(FilePackage.readInput(input).count() + " files");
+      return Finding.accepted(
+          FilePackage.readInput(input, spec.container().orElseThrow()).count() + " files");
     } catch (ProtocolException refused) {
       return Finding.refused(refused, "files that a container can be given");
     }

@@ -20,7 +20,7 @@ final class GivenFiles {
   static FilePackage.Input of(Ticket ticket, InputKeys keys, byte[] input) {
     ContainerJob job = ticket.spec().container().orElseThrow();
     if (!job.isSealed()) {
-      return FilePackage.readInput(input);
+      return FilePackage.readInput(input, job);
     }
     InputSealing.Purpose purpose =
         new InputSealing.Purpose(
@@ -29,7 +29,7 @@ final class GivenFiles {
             InputSealing.program(ticket.assignment().spec()));
     byte[] open = keys.open(job.sealedTo(), purpose, input);
     try {
-      return FilePackage.readInput(open);
+      return FilePackage.readInput(open, job);
     } catch (ProtocolException e) {
       throw new ProtocolException(e.reason(), "files in the sealed input", "something else");
     }

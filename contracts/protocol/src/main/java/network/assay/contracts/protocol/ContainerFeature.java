@@ -1,0 +1,33 @@
+package network.assay.contracts.protocol;
+
+import java.util.Arrays;
+import java.util.Locale;
+
+/**
+ * An optional part of the container format. A specification lists the features that it uses, and
+ * software that does not know one of them refuses the specification.
+ */
+public enum ContainerFeature {
+  /** Paths follow {@link FileNames#require}, and an input may have more files. */
+  FILE_NAMES,
+  /** The image has a Docker manifest, an index or zstd layers. */
+  IMAGE_FORMATS,
+  /** The arguments follow the image's ENTRYPOINT instead of replacing it. */
+  KEEP_ENTRYPOINT,
+  /** A declared output may be missing, and a job may declare none. */
+  OPTIONAL_OUTPUTS,
+  /** The sealed input carries {@link ContainerSecrets}. */
+  SECRETS;
+
+  /** The name in a specification, such as {@code file-names}. */
+  public String text() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  static ContainerFeature of(String text) {
+    return Arrays.stream(values())
+        .filter(feature -> feature.text().equals(text))
+        .findFirst()
+        .orElseThrow(() -> new ProtocolException("INVALID_SPEC", "features: known names", text));
+  }
+}
