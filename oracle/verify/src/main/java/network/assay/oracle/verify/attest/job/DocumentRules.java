@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.job;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.Bytes;
@@ -55,5 +56,12 @@ public final class DocumentRules implements HardwareRules {
     return composition
         .judge(evidence.evidence(), evidence.lookups(), binding, evidence.at())
         .finding();
+  }
+
+  @Override
+  public Optional<Bytes32> platform(EvidencePackage evidence, Bytes32 binding) {
+    Composition.Composed judged =
+        composition.judge(evidence.evidence(), evidence.lookups(), binding, evidence.at());
+    return judged.finding().holds() ? PlatformId.of(judged.host()) : Optional.empty();
   }
 }

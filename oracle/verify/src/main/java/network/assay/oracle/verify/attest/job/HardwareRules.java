@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.job;
 
+import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.verify.Finding;
 
@@ -19,4 +20,12 @@ public interface HardwareRules {
    * @param binding what the host's report data must begin with; devices carry what follows from it
    */
   Finding appraise(EvidencePackage evidence, Bytes32 binding);
+
+  /**
+   * Identifies the machine behind evidence that {@link #appraise} accepts. Empty if it is not
+   * accepted, or does not tell one machine from another.
+   */
+  default Optional<Bytes32> platform(EvidencePackage evidence, Bytes32 binding) {
+    return Optional.empty();
+  }
 }
