@@ -29,6 +29,7 @@ function contracts() {
 
 /** What OpenZeppelin's sources leave unsaid. */
 const FOREIGN = {
+  "CloneArgumentsTooLong()": "OpenZeppelin: the arguments of a minimal proxy are too long; cannot happen with the one byte of a feed.",
   "InvalidShortString()": "OpenZeppelin: a short string that is none; cannot happen with the names that we give.",
   "StringTooLong(string)": "OpenZeppelin: a name or version of an EIP-712 domain does not fit; cannot happen with ours.",
 };

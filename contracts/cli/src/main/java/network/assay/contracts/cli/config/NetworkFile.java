@@ -19,6 +19,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.RateParams;
+import network.assay.contracts.client.assay.TelemetryParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -54,6 +55,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param panel who judges appeals where no panel can be drawn, at most 31 addresses or "deployer";
  *     none: nobody
  * @param inference the inference market; none: defaults that suit {@code market}
+ * @param telemetry the schedule of device readings; none: five-minute slots and hourly reports
  */
 public record NetworkFile(
     long chainId,
@@ -76,7 +78,8 @@ public record NetworkFile(
     CourtParams court,
     OracleParams oracles,
     FundParams funds,
-    Optional<InferenceParams> inference) {
+    Optional<InferenceParams> inference,
+    Optional<Telemetry> telemetry) {
   private static final int FILE_BYTES_MAX = 1 << 20;
   private static final int RPC_MAX = 8;
   private static final int PANEL_MAX = 31;
@@ -104,7 +107,7 @@ public record NetworkFile(
 
   /**
    * Who decides what. An account that is left out is the deployer's; 0x00…00 where it says so means
-   * nobody.
+   * nobody. Without a publisher, the oracle committee publishes reward roots.
    *
    * @param timelockDelayS seconds that a proposal waits
    * @param rotationDelayS seconds that a rotation waits
@@ -127,7 +130,23 @@ public record NetworkFile(
           emergency.orElse(deployer),
           keeper.orElse(deployer),
           attester.orElse(deployer),
-          publisher.orElse(deployer));
+          publisher.orElse(Address.ZERO));
+    }
+  }
+
+  /**
+   * The schedule of device telemetry.
+   *
+   * @param slotS seconds that one batch of readings covers
+   * @param hourS seconds that one report covers
+   */
+  public record Telemetry(long slotS, long hourS) {
+    TelemetryParams params() {
+      try {
+        return new TelemetryParams(slotS, hourS);
+      } catch (IllegalArgumentException e) {
+        throw new ConfigProblem(String.valueOf(e.getMessage()), e);
+      }
     }
   }
 
@@ -256,7 +275,8 @@ public record NetworkFile(
             oracles,
             funds,
             label.orElse(""),
-            inference.orElseGet(() -> InferenceParams.defaults(market, committee.size())));
+            inference.orElseGet(() -> InferenceParams.defaults(market, committee.size())),
+            telemetry.map(Telemetry::params).orElseGet(TelemetryParams::defaults));
     requireSound(plan);
     return plan;
   }

@@ -1,6 +1,10 @@
 package network.assay.contracts.cli.governance;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -16,6 +20,9 @@ import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.DeviceClasses;
+import network.assay.contracts.service.ConfigProblem;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -142,9 +149,48 @@ public final class ProposeCommand implements Runnable {
 
   @Command(name = "veto-rewards", description = "Discard the pending reward root.")
   void vetoRewards(
-      @Mixin Proposing proposing, @Option(names = "--now", description = EMERGENCY) boolean now)
+      @Mixin Proposing proposing,
+      @Option(names = "--now", description = EMERGENCY) boolean now,
+      @Option(names = "--sponsored", description = "Veto sponsored rewards instead of fee rewards.")
+          boolean sponsored)
       throws InterruptedException {
-    proposing.run(subcommand(), now, session -> drafts(session).vetoRewards());
+    proposing.run(
+        subcommand(),
+        now,
+        session ->
+            sponsored ? drafts(session).vetoSponsoredRewards() : drafts(session).vetoRewards());
+  }
+
+  @Command(name = "fund-rewards", description = "Fund fee rewards from the treasury.")
+  void fundRewards(
+      @Mixin Proposing proposing,
+      @Parameters(paramLabel = "DOLLARS", description = "The amount.") String dollars)
+      throws InterruptedException {
+    BigInteger amount = Units.baseUnits(dollars);
+    proposing.run(subcommand(), session -> drafts(session).fundRewards(amount));
+  }
+
+  @Command(name = "publish-class", description = "Publish a device class, or a new version of one.")
+  void publishClass(
+      @Mixin Proposing proposing,
+      @Parameters(
+              paramLabel = "FILE|NAME",
+              description = "A class file, or a class that ships with Assay.")
+          String source)
+      throws InterruptedException {
+    DeviceClass deviceClass = DeviceClasses.builtIn(source).orElseGet(() -> readClass(source));
+    proposing.run(subcommand(), session -> drafts(session).publishClass(deviceClass));
+  }
+
+  private static DeviceClass readClass(String file) {
+    try (InputStream in = Files.newInputStream(Path.of(file))) {
+      return DeviceClass.parse(in.readNBytes(DeviceClass.BYTES_MAX + 1));
+    } catch (IOException e) {
+      throw new ConfigProblem(
+          "%s is neither a readable file nor one of the classes %s."
+              .formatted(file, String.join(", ", DeviceClasses.NAMES)),
+          e);
+    }
   }
 
   @Command(name = "pause", description = "Pause new jobs and sessions for seven days.")

@@ -35,7 +35,8 @@ public record DeploymentPlan(
     OracleParams oracles,
     FundParams funds,
     String label,
-    InferenceParams inference) {
+    InferenceParams inference,
+    TelemetryParams telemetry) {
   /** An existing token with its EIP-712 name and version. */
   public record Token(Address address, String name, String version) {}
 
@@ -43,6 +44,44 @@ public record DeploymentPlan(
     keys = List.copyOf(keys);
     pins = List.copyOf(pins);
     panel = List.copyOf(panel);
+  }
+
+  /** A plan with the default telemetry. */
+  public DeploymentPlan(
+      Optional<Token> token,
+      Address permit2,
+      Governors governors,
+      Address insurance,
+      Address treasury,
+      List<Address> keys,
+      List<Bytes32> pins,
+      List<Address> panel,
+      long unbondingDelayS,
+      MarketParams params,
+      RateParams rate,
+      CourtParams court,
+      OracleParams oracles,
+      FundParams funds,
+      String label,
+      InferenceParams inference) {
+    this(
+        token,
+        permit2,
+        governors,
+        insurance,
+        treasury,
+        keys,
+        pins,
+        panel,
+        unbondingDelayS,
+        params,
+        rate,
+        court,
+        oracles,
+        funds,
+        label,
+        inference,
+        TelemetryParams.defaults());
   }
 
   /** A plan with the default parameters of the inference market. */
@@ -84,7 +123,7 @@ public record DeploymentPlan(
   /**
    * For development chains: one account in every governing role, windows of seconds, no panel.
    *
-   * @param account proposes, rotates, stops new jobs, attests, publishes
+   * @param account proposes, rotates, stops new jobs, attests
    */
   public DeploymentPlan(
       Optional<Token> token,
@@ -131,7 +170,8 @@ public record DeploymentPlan(
         oracles,
         funds,
         label,
-        inference);
+        inference,
+        telemetry);
   }
 
   /** The same plan with another named panel and court. */
@@ -152,6 +192,51 @@ public record DeploymentPlan(
         oracles,
         funds,
         label,
-        inference);
+        inference,
+        telemetry);
+  }
+
+  /** The same plan with other fees and rewards. */
+  public DeploymentPlan withFunds(FundParams others) {
+    return new DeploymentPlan(
+        token,
+        permit2,
+        governors,
+        insurance,
+        treasury,
+        keys,
+        pins,
+        panel,
+        unbondingDelayS,
+        params,
+        rate,
+        court,
+        oracles,
+        others,
+        label,
+        inference,
+        telemetry);
+  }
+
+  /** The same plan with another telemetry schedule or other classes. */
+  public DeploymentPlan withTelemetry(TelemetryParams other) {
+    return new DeploymentPlan(
+        token,
+        permit2,
+        governors,
+        insurance,
+        treasury,
+        keys,
+        pins,
+        panel,
+        unbondingDelayS,
+        params,
+        rate,
+        court,
+        oracles,
+        funds,
+        label,
+        inference,
+        other);
   }
 }

@@ -48,4 +48,20 @@ public record FundParams(
         30 * DAY_S,
         14 * DAY_S);
   }
+
+  /** The same with another length of the reward week and of the veto window. */
+  public FundParams withRewardTimes(long weekS, long vetoS) {
+    return new FundParams(
+        oracleBps,
+        insuranceBps,
+        treasuryBps,
+        weekS,
+        emissionBps,
+        vetoS,
+        coverTermS,
+        challengerRewardMax,
+        modelBond,
+        modelBondS,
+        moduleDelayS);
+  }
 }

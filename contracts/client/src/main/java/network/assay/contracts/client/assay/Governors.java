@@ -16,7 +16,8 @@ import network.assay.contracts.protocol.Address;
  *     timelock
  * @param keeper may stop new jobs; zero: nobody
  * @param attester may confirm that a platform is a device's
- * @param publisher publishes roots of rewards, which {@code emergency} may veto
+ * @param publisher publishes roots of rewards, which {@code emergency} may veto; zero: the oracle
+ *     committee, through NetworkReports
  */
 public record Governors(
     long timelockDelayS,
@@ -31,8 +32,11 @@ public record Governors(
     proposers = List.copyOf(proposers);
   }
 
-  /** One account in every role, which waits for a second: for development chains. */
+  /**
+   * One account in every role but the publisher's, which waits for a second: for development
+   * chains.
+   */
   public static Governors development(Address account) {
-    return new Governors(1, 1, List.of(account), account, account, account, account, account);
+    return new Governors(1, 1, List.of(account), account, account, account, account, Address.ZERO);
   }
 }

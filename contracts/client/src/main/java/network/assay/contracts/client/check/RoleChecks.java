@@ -239,7 +239,8 @@ final class RoleChecks {
   /** The addresses that a constructor was given, and those that an upgrade added later. */
   private List<Address> withUpgrade(List<Address> first, List<String> addedNames) {
     return at.isUpgraded()
-        ? Stream.concat(first.stream(), addedNames.stream().map(at::place)).toList()
+        ? Stream.concat(first.stream(), addedNames.stream().flatMap(name -> at.find(name).stream()))
+            .toList()
         : first;
   }
 

@@ -18,14 +18,18 @@ import network.assay.contracts.bindings.JobMarket;
 import network.assay.contracts.bindings.Lens;
 import network.assay.contracts.bindings.ModelCatalog;
 import network.assay.contracts.bindings.ModelRegistry;
+import network.assay.contracts.bindings.NetworkReports;
 import network.assay.contracts.bindings.OpeningDemands;
 import network.assay.contracts.bindings.OracleCommittee;
 import network.assay.contracts.bindings.OracleStake;
 import network.assay.contracts.bindings.PanelDraw;
 import network.assay.contracts.bindings.RateExits;
 import network.assay.contracts.bindings.RateMarket;
+import network.assay.contracts.bindings.ReportFeed;
 import network.assay.contracts.bindings.RewardDistributor;
 import network.assay.contracts.bindings.Settlement;
+import network.assay.contracts.bindings.SponsorDistributor;
+import network.assay.contracts.bindings.SponsorPool;
 import network.assay.contracts.bindings.StakeManager;
 import network.assay.contracts.bindings.TestDollar;
 import network.assay.contracts.bindings.TimelockController;
@@ -81,6 +85,10 @@ public final class Bytecode {
     all.put("AccessManager", AccessManager.BINARY);
     all.put("TimelockController", TimelockController.BINARY);
     all.put("Guardian", Guardian.BINARY);
+    all.put("NetworkReports", NetworkReports.BINARY);
+    all.put("ReportFeed", ReportFeed.BINARY);
+    all.put("SponsorPool", SponsorPool.BINARY);
+    all.put("SponsorDistributor", SponsorDistributor.BINARY);
     return all;
   }
 }

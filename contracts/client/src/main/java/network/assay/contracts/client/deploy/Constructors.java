@@ -17,6 +17,7 @@ import network.assay.contracts.bindings.abi.JobMarketAbi;
 import network.assay.contracts.bindings.abi.LensAbi;
 import network.assay.contracts.bindings.abi.ModelCatalogAbi;
 import network.assay.contracts.bindings.abi.ModelRegistryAbi;
+import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.OpeningDemandsAbi;
 import network.assay.contracts.bindings.abi.OracleCommitteeAbi;
 import network.assay.contracts.bindings.abi.OracleStakeAbi;
@@ -25,11 +26,15 @@ import network.assay.contracts.bindings.abi.RateExitsAbi;
 import network.assay.contracts.bindings.abi.RateMarketAbi;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.bindings.abi.SettlementAbi;
+import network.assay.contracts.bindings.abi.SponsorDistributorAbi;
+import network.assay.contracts.bindings.abi.SponsorPoolAbi;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
 import network.assay.contracts.bindings.abi.Structs;
 import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.bindings.abi.TokenVaultAbi;
 import network.assay.contracts.client.assay.DeploymentPlan;
+import network.assay.contracts.client.assay.TelemetryParams;
+import network.assay.contracts.client.reports.NetworkFeeds;
 import network.assay.contracts.protocol.Address;
 
 /** The encoded constructor arguments of each contract. An instance serves one contract. */
@@ -44,7 +49,9 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
           "DisputeCourt",
           "OracleStake",
           "ModelRegistry",
-          "InferenceMarket");
+          "InferenceMarket",
+          "SponsorPool",
+          "SponsorDistributor");
 
   /** An argument that is the address of another part of the deployment. */
   private Address link(String argument) {
@@ -65,6 +72,11 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
       case "oracleStake", "oraclePay" -> steps.at("OracleStake");
       case "feeRouter", "feeReceiver" -> steps.at("FeeRouter");
       case "registry" -> steps.at("ModelRegistry");
+      case "reports" -> steps.at("NetworkReports");
+      case "rewards" -> steps.at("RewardDistributor");
+      case "distributor" -> steps.at("SponsorDistributor");
+      case "publisher" ->
+          plan.governors().publisher().isZero() ? address("reports") : plan.governors().publisher();
       case "guardian" -> steps.at("Guardian");
       // The access manager, which Governance creates first.
       case "governor" -> CreationAddresses.made(steps.at("Governance"), 1);
@@ -265,8 +277,41 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("vault"),
         link("governor"),
         link("feeRouter"),
-        a.add("publisher", plan.governors().publisher()),
+        link("publisher"),
         a.add("emissionBps", plan.funds().emissionBps(), "1/10,000 of fees"),
+        a.add("rootDelayS", plan.funds().rootDelayS(), "seconds to a veto"));
+  }
+
+  String networkReports() {
+    TelemetryParams telemetry = plan.telemetry();
+    String words =
+        NetworkReportsAbi.constructor(
+            link("committee"),
+            link("governor"),
+            a.add("slotS", telemetry.slotS(), "seconds that a batch of readings covers"),
+            a.add("hourS", telemetry.hourS(), "seconds that a report covers"),
+            NetworkFeeds.network(),
+            telemetry.classes().stream().map(NetworkFeeds::spec).toList());
+    var _ =
+        a.add("classes", telemetry.classIds(), "device classes, with the hashes of their files");
+    return words;
+  }
+
+  String sponsorPool() {
+    return SponsorPoolAbi.constructor(
+        link("vault"),
+        link("governor"),
+        link("feeRouter"),
+        link("reports"),
+        link("rewards"),
+        link("distributor"));
+  }
+
+  String sponsorDistributor() {
+    return SponsorDistributorAbi.constructor(
+        link("vault"),
+        a.add("pool", steps.at("SponsorPool"), "", "governor"),
+        a.add("firstPublisher", address("reports"), "", ""),
         a.add("rootDelayS", plan.funds().rootDelayS(), "seconds to a veto"));
   }
 

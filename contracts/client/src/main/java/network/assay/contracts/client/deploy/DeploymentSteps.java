@@ -50,6 +50,7 @@ public final class DeploymentSteps {
     }
     addMarkets();
     addServices();
+    addTelemetry();
   }
 
   /** The steps of this plan when this account carries it out. */
@@ -157,6 +158,13 @@ public final class DeploymentSteps {
     addMade("AccessManager", "Governance", 1, Constructors::accessManager);
     addMade("TimelockController", "Governance", 2, Constructors::timelockController);
     add("Guardian", Constructors::guardian);
+  }
+
+  private void addTelemetry() {
+    add("NetworkReports", Constructors::networkReports);
+    addMade("ReportFeed", "NetworkReports", 1, _ -> "");
+    add("SponsorPool", Constructors::sponsorPool);
+    add("SponsorDistributor", Constructors::sponsorDistributor);
   }
 
   private void add(String name, Function<Constructors, String> constructor) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.bindings.abi.Bounds;
+import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
 import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.bindings.abi.TokenVaultAbi;
@@ -28,7 +29,7 @@ import network.assay.contracts.protocol.Bytes32;
  * window. All progress is read from the chain, so any run continues where the last one ended.
  */
 public final class Upgrade {
-  /** The fixed contracts, those that are immutably wired to them, and the inference market. */
+  /** The fixed contracts, those that are immutably wired to them, and all newer ones. */
   static final Set<String> CREATED =
       Set.of(
           "JobMarket",
@@ -42,7 +43,11 @@ public final class Upgrade {
           "CallbackRouter",
           "Lens",
           CatalogCalls.CONTRACT,
-          InferenceCalls.CONTRACT);
+          InferenceCalls.CONTRACT,
+          "NetworkReports",
+          "ReportFeed",
+          "SponsorPool",
+          "SponsorDistributor");
 
   /** The timelock's timestamp of an operation that was executed. */
   private static final long EXECUTED_MARK = 1;
@@ -88,7 +93,8 @@ public final class Upgrade {
    * Plans the upgrade, and sends nothing.
    *
    * @param account creates the contracts; their addresses depend on it
-   * @param plan only its markets, court, panel and label are used
+   * @param plan only its markets, court, panel, telemetry, veto window, publisher and label are
+   *     used
    * @throws IllegalArgumentException if this deployment cannot be upgraded with this plan
    */
   public Upgrade(RpcEndpoints rpc, Address account, Deployment old, DeploymentPlan plan) {
@@ -102,7 +108,22 @@ public final class Upgrade {
     this.fitted = UpgradeLimits.read(contracts, reader).fit(plan);
     this.warnings = UpgradeLimits.changes(plan, fitted);
     this.steps = DeploymentSteps.upgrading(account, fitted, old);
-    this.proposals = new UpgradeProposals(old, steps);
+    this.proposals = new UpgradeProposals(old, steps, plan.governors().publisher().isZero());
+    if (proposals.replacesPublisher()) {
+      requireNoForeignRoot();
+    }
+  }
+
+  /** The oracles cannot continue a root whose leaves they do not have. */
+  private void requireNoForeignRoot() {
+    Address rewards = old.place("RewardDistributor");
+    Address publisher = reader.read(rewards, RewardDistributorAbi.publisher());
+    if (!publisher.equals(steps.at("NetworkReports"))
+        && reader.read(rewards, RewardDistributorAbi.currentRoot()).total().signum() > 0) {
+      throw new IllegalArgumentException(
+          "%s has published reward roots, which the oracles cannot continue. Name it as governance.publisher."
+              .formatted(publisher));
+    }
   }
 
   private void requireUpgradable() {

@@ -16,15 +16,26 @@ import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.governance.TimelockBatch;
 import network.assay.contracts.protocol.Address;
 
-/** The two governance proposals of an upgrade. */
-public record UpgradeProposals(Deployment old, DeploymentSteps steps) {
+/**
+ * The two governance proposals of an upgrade.
+ *
+ * @param replacesPublisher whether the oracle committee takes over the publishing of reward roots
+ */
+public record UpgradeProposals(Deployment old, DeploymentSteps steps, boolean replacesPublisher) {
   /** The new contracts that take jobs or sessions. */
   public static final List<String> MARKETS =
       List.of("JobMarket", "RateMarket", InferenceCalls.CONTRACT);
 
   /** The new contracts that have a ledger in the vault. */
   public static final List<String> VAULT_MODULES =
-      List.of("JobMarket", "RateMarket", InferenceCalls.CONTRACT, "Settlement", "DisputeCourt");
+      List.of(
+          "JobMarket",
+          "RateMarket",
+          InferenceCalls.CONTRACT,
+          "Settlement",
+          "DisputeCourt",
+          "SponsorPool",
+          "SponsorDistributor");
 
   /** The new contracts that lock, free or slash stake. */
   public static final List<String> STAKE_MODULES =
@@ -93,6 +104,13 @@ public record UpgradeProposals(Deployment old, DeploymentSteps steps) {
       Call<?> retire = TokenVaultAbi.retireModule(market);
       calls.add(asGovernor("Pause the old " + name + ".", market, JobMarketAbi.pauseNewJobs()));
       calls.add(asGovernor("Retire the old " + name + " in the vault.", old.vault(), retire));
+    }
+    if (replacesPublisher) {
+      calls.add(
+          asGovernor(
+              "Let the oracle committee publish reward roots.",
+              old.place("RewardDistributor"),
+              RewardDistributorAbi.setPublisher(steps.at("NetworkReports"))));
     }
     return batch("activate", calls);
   }

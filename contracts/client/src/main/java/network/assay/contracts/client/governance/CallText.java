@@ -20,6 +20,7 @@ import network.assay.contracts.bindings.abi.InsurancePoolAbi;
 import network.assay.contracts.bindings.abi.JobMarketAbi;
 import network.assay.contracts.bindings.abi.ModelCatalogAbi;
 import network.assay.contracts.bindings.abi.ModelRegistryAbi;
+import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.OracleCommitteeAbi;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
@@ -59,6 +60,7 @@ public final class CallText {
     addModels();
     addModules();
     addMarkets();
+    addTelemetry();
   }
 
   public String of(ContractCall outer) {
@@ -113,6 +115,20 @@ public final class CallText {
         "InsurancePool",
         InsurancePoolAbi.BurnSurplusCall.TYPE,
         _ -> "Burn the insurance pool's surplus.");
+  }
+
+  private void addTelemetry() {
+    rule("SponsorPool", VETO, _ -> "Veto the pending root of sponsored rewards.");
+    rule(
+        "RewardDistributor",
+        RewardDistributorAbi.FundCall.TYPE,
+        c -> "Fund rewards with %s from the treasury.".formatted(Units.dollars(c.amount())));
+    rule(
+        "NetworkReports",
+        NetworkReportsAbi.PublishClassCall.TYPE,
+        c ->
+            "Publish the device class \"%s\" with the file hash %s."
+                .formatted(Units.printable(c.spec().name()), Keccak.hash(c.spec().file())));
   }
 
   private static String split(Structs.FeeRouterSplit split) {

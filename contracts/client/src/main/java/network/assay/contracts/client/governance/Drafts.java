@@ -9,15 +9,20 @@ import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.Call;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.bindings.abi.JobMarketAbi;
+import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.RateMarketAbi;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
+import network.assay.contracts.bindings.abi.SponsorPoolAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.reports.NetworkFeeds;
+import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
 
 /** Drafts proposals about the committee, the markets and the treasury. */
 public final class Drafts {
@@ -111,13 +116,56 @@ public final class Drafts {
         List.of(new ContractCall(at.place("RewardDistributor"), RewardDistributorAbi.veto())));
   }
 
+  /** Discards the pending root of sponsored rewards. */
+  public Draft vetoSponsoredRewards() {
+    requireTelemetry();
+    return Draft.of(List.of(new ContractCall(at.place("SponsorPool"), SponsorPoolAbi.veto())));
+  }
+
+  /** Funds fee rewards from the governor's vault credit, which is the default treasury. */
+  public Draft fundRewards(BigInteger amount) {
+    ContractCall fund =
+        new ContractCall(at.place("RewardDistributor"), RewardDistributorAbi.fund(amount));
+    return new Draft(List.of(fund), List.of(treasuryAfter(amount)), List.of());
+  }
+
+  /** Publishes a device class, or a new version of one, from the hour after its execution. */
+  public Draft publishClass(DeviceClass deviceClass) {
+    ReportCalls reports = requireTelemetry();
+    Optional<DeviceClass> current =
+        reports.classes(Long.MAX_VALUE).stream()
+            .filter(each -> each.name().equals(deviceClass.name()))
+            .findFirst();
+    if (current.equals(Optional.of(deviceClass))) {
+      return Draft.of(List.of());
+    }
+    Call<?> publish = NetworkReportsAbi.publishClass(NetworkFeeds.spec(deviceClass), 0);
+    String before = current.map(each -> each.fileHash().hex()).orElse("none");
+    return new Draft(
+        List.of(new ContractCall(reports.address(), publish)),
+        List.of(
+            new Draft.Change("class " + deviceClass.name(), before, deviceClass.fileHash().hex())),
+        List.of());
+  }
+
+  private ReportCalls requireTelemetry() {
+    return ReportCalls.of(contracts)
+        .orElseThrow(() ->
+            new GovernanceException(
+                "This deployment has no telemetry contracts. Add them with assay deploy --upgrade."));
+  }
+
+  private Draft.Change treasuryAfter(BigInteger amount) {
+    BigInteger credit = contracts.money().credit(contracts.governance().manager());
+    return new Draft.Change(
+        "treasury", Units.dollars(credit), Units.dollars(credit.subtract(amount)));
+  }
+
   /** Pays from the governor's vault credit, which is the default treasury. */
   public Draft spend(Address recipient, BigInteger amount) {
-    BigInteger credit = contracts.money().credit(contracts.governance().manager());
     String data = contracts.money().withdraw("-", recipient, amount).data();
-    Draft.Change change =
-        new Draft.Change("treasury", Units.dollars(credit), Units.dollars(credit.subtract(amount)));
-    return new Draft(List.of(new ContractCall(at.vault(), data)), List.of(change), List.of());
+    return new Draft(
+        List.of(new ContractCall(at.vault(), data)), List.of(treasuryAfter(amount)), List.of());
   }
 
   /** Any call to a contract of the address book. */

@@ -105,6 +105,9 @@ public final class Governor {
     if (JobMarketAbi.PauseNewJobsCall.TYPE.matches(first.data())) {
       call = new ContractCall(at.place("Guardian"), GuardianAbi.stopAll());
       requirePausable(account, call);
+    } else if (at.find("SponsorPool").equals(Optional.of(first.target()))) {
+      call = first; // The pool asks the access manager itself.
+      simulate(account, call);
     } else if (draft.calls().size() == 1 && governance.access(account, first).immediate()) {
       call = first.through(governance.manager());
       simulate(account, call);

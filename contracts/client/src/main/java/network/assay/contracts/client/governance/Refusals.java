@@ -28,6 +28,10 @@ final class Refusals {
           "The treasury has %s, but this needs %s.".formatted(dollars.apply(1), dollars.apply(2));
       case "RemovedKey/1" -> "The key " + args.get(0) + " was removed and cannot be seated again.";
       case "NothingPending/0" -> "No reward root is pending.";
+      case "MayNotVeto/1" -> args.get(0) + " does not have the emergency role.";
+      case "FeedDecimalsChanged/3" ->
+          "The feed %s has %s decimals, which cannot change. Give it another name."
+              .formatted(args.get(0), args.get(2));
       case "TimelockUnexecutedPredecessor/1" -> "Execute the proposal " + args.get(0) + " first.";
       case "AccessControlUnauthorizedAccount/2", "AccessManagerUnauthorizedCancel/4" ->
           args.get(0) + " does not have the role for this.";

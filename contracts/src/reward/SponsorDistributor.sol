@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+pragma solidity 0.8.37;
+
+import {RewardDistributor} from "./RewardDistributor.sol";
+
+/// @title The RewardDistributor of a SponsorPool, which is its governor and its source of fees
+contract SponsorDistributor is RewardDistributor {
+    constructor(address vault_, address pool, address publisher_, uint32 rootDelayS_)
+        RewardDistributor(vault_, pool, pool, publisher_, EMISSION_BPS_MAX, rootDelayS_)
+    {}
+}
