@@ -1,0 +1,77 @@
+package network.assay.contracts.protocol.telemetry.agreement;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.LongFunction;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.telemetry.SignedBatch;
+
+/**
+ * A manifest and the batches that count under it.
+ *
+ * @param batches ordered by device, slot and digest; both batches of a conflict are included
+ */
+public record HourInputs(Manifest manifest, List<SignedBatch> batches) {
+  public HourInputs {
+    batches = List.copyOf(batches);
+  }
+
+  /**
+   * Fetches an hour's inputs, and checks every hash and signature.
+   *
+   * @throws ProtocolException if an input is unavailable or the manifest is invalid
+   */
+  public static HourInputs load(
+      InputSource source,
+      Bytes32 manifestHash,
+      Eip712Domain domain,
+      LongFunction<Committee> committeeOfEpoch) {
+    BiPredicate<Bytes32, byte[]> hashes = (hash, bytes) -> Keccak.hash(bytes).equals(hash);
+    Manifest manifest =
+        Manifest.decode(require(source, "manifest", List.of(manifestHash), hashes).getFirst());
+    List<BatchList> lists =
+        require(source, "list", manifest.lists(), hashes).stream()
+            .map(bytes -> BatchList.decode(bytes, domain))
+            .toList();
+    List<BatchId> counted = manifest.count(committeeOfEpoch.apply(manifest.epoch()), lists);
+    return new HourInputs(manifest, batches(source, counted, domain));
+  }
+
+  /** Fetches and checks the given batches, such as a part of a large hour. */
+  public static List<SignedBatch> batches(
+      InputSource source, List<BatchId> ids, Eip712Domain domain) {
+    List<Bytes32> digests = ids.stream().map(BatchId::digest).toList();
+    return require(source, "batch", digests, (hash, bytes) -> isBatch(hash, bytes, domain)).stream()
+        .map(SignedBatch::decode)
+        .toList();
+  }
+
+  private static boolean isBatch(Bytes32 digest, byte[] bytes, Eip712Domain domain) {
+    try {
+      SignedBatch batch = SignedBatch.decode(bytes);
+      return batch.digest(domain).equals(digest) && batch.signedByDevice(domain);
+    } catch (ProtocolException _) {
+      return false;
+    }
+  }
+
+  private static List<byte[]> require(
+      InputSource source, String kind, List<Bytes32> hashes, BiPredicate<Bytes32, byte[]> valid) {
+    Map<Bytes32, byte[]> found = source.fetch(hashes, valid);
+    return hashes.stream()
+        .map(hash -> {
+          byte[] bytes = found.get(hash);
+          if (bytes == null) {
+            throw new ProtocolException(
+                "INPUT_UNAVAILABLE", "the " + kind + " " + hash, "it from no oracle");
+          }
+          return bytes;
+        })
+        .toList();
+  }
+}

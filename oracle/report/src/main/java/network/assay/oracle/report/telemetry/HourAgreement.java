@@ -1,0 +1,159 @@
+package network.assay.oracle.report.telemetry;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.telemetry.agreement.BatchList;
+import network.assay.contracts.protocol.telemetry.agreement.Manifest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One hour at one oracle: publish a list, propose in turn, sign, and post in turn.
+ *
+ * <p>Member {@code hour mod n} has rank 0 and proposes first. A faulty proposer can choose the
+ * lists, stay silent or show its manifest to only a few. The first changes nothing for a batch that
+ * every honest oracle holds, and the others cost one turn.
+ */
+final class HourAgreement {
+  private static final long NEVER = -1;
+
+  /** A report that this oracle has signed, and the rank of its manifest's proposer. */
+  private record Signed(Reporter.Draft draft, int rank) {}
+
+  private final Agreement.Parts parts;
+  private final long hour;
+  private final Reporter.Anchor anchor;
+  private final Committee committee;
+  private final Address self;
+  private final int ownRank;
+  private final Proposals proposals;
+  private final Map<Manifest, Signed> signed = new LinkedHashMap<>();
+  private volatile @Nullable HourStatus status;
+  private volatile boolean skipped;
+  private Reporter.@Nullable Latest previous;
+  private long startedS;
+  private long quorumSinceS = NEVER;
+
+  HourAgreement(Agreement.Parts parts, long hour, Reporter.Anchor anchor) {
+    this.parts = parts;
+    this.hour = hour;
+    this.anchor = anchor;
+    this.committee = anchor.committee();
+    this.self = parts.signer().self();
+    this.ownRank = Math.floorMod(committee.indexOf(self) - hour, committee.n());
+    this.proposals = new Proposals(parts, hour, anchor);
+    this.skipped = committee.indexOf(self) < 0;
+    if (!skipped) {
+      BatchList own =
+          BatchList.sign(
+              hour, parts.reporter().accepted(hour), parts.domain(), parts.signer()::sign);
+      parts.reporter().keep(own.hash(), own.encode());
+      proposals.add(own);
+      status = new HourStatus(hour, own.hash(), Bytes32.ZERO);
+    }
+  }
+
+  Reporter.Anchor anchor() {
+    return anchor;
+  }
+
+  Optional<HourStatus> status() {
+    return Optional.ofNullable(status);
+  }
+
+  /** Whether no batch has to count in this hour, or another committee reports it. */
+  boolean isSkipped() {
+    return skipped;
+  }
+
+  void step(Map<Address, HourStatus> statuses, Reporter.Latest latest, long nowS) {
+    if (skipped) {
+      return;
+    }
+    if (!latest.equals(previous)) {
+      previous = latest;
+      startedS = nowS;
+      quorumSinceS = NEVER;
+      signed.clear();
+    }
+    proposals.fetchLists(statuses);
+    proposals.fetchManifests(statuses);
+    propose(nowS - startedS);
+    Optional<Proposal> empty = proposals.empty();
+    if (empty.isPresent()) {
+      // Oracles that hold other lists must skip the hour too, or neither side has a quorum.
+      publish(empty.get());
+      skipped = true;
+    } else if (!post(nowS) && signNext(latest, nowS - startedS)) {
+      boolean _ = post(nowS);
+    }
+  }
+
+  /** Waits half a turn for the last lists, because each one can only add batches. */
+  private void propose(long elapsedS) {
+    int lists = proposals.listCount();
+    if (lists < committee.quorum() || proposals.firstOf(self).isPresent()) {
+      return;
+    }
+    boolean complete = lists == committee.n() || elapsedS >= parts.turnS() / 2;
+    if (complete && elapsedS >= ownRank * parts.turnS()) {
+      Proposal own = proposals.draft();
+      publish(own);
+      proposals.add(self, own);
+    }
+  }
+
+  private void publish(Proposal proposal) {
+    keep(proposal);
+    status =
+        status().map(s -> new HourStatus(hour, s.list(), proposal.manifest().hash())).orElse(null);
+  }
+
+  private void keep(Proposal proposal) {
+    proposal.lists().forEach(list -> parts.reporter().keep(list.hash(), list.encode()));
+    parts.reporter().keep(proposal.manifest().hash(), proposal.manifest().encode());
+  }
+
+  /** Scores one more manifest whose turn has come. Scoring is the expensive step. */
+  private boolean signNext(Reporter.Latest latest, long elapsedS) {
+    for (int rank = 0; rank < committee.n() && rank * parts.turnS() <= elapsedS; rank++) {
+      Address proposer = committee.keys().get(Math.floorMod(hour + rank, committee.n()));
+      Proposal proposal = proposals.firstOf(proposer).orElse(null);
+      if (proposal == null || signed.containsKey(proposal.manifest())) {
+        continue;
+      }
+      keep(proposal);
+      Optional<Reporter.Draft> draft =
+          parts.reporter().score(proposal.manifest(), proposal.counted(), latest);
+      if (draft.isPresent()) {
+        signed.put(proposal.manifest(), new Signed(draft.get(), rank));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Returns true if a report has a quorum. Its proposer posts it at once, and each further member
+   * half a turn later.
+   */
+  private boolean post(long nowS) {
+    for (Signed report : signed.values()) {
+      Optional<QuorumSignatures> quorum =
+          parts.signer().collect(committee, report.draft().digest());
+      if (quorum.isPresent()) {
+        quorumSinceS = quorumSinceS == NEVER ? nowS : quorumSinceS;
+        long waitS = Math.floorMod(ownRank - report.rank(), committee.n()) * parts.turnS() / 2;
+        if (nowS - quorumSinceS >= waitS) {
+          report.draft().post().accept(quorum.get());
+        }
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,11 @@
+package network.assay.oracle.report.telemetry;
+
+import network.assay.contracts.protocol.Bytes32;
+
+/**
+ * What an oracle tells its peers about an unreported hour.
+ *
+ * @param list the hash of its signed list
+ * @param manifest the hash of the manifest that it proposes, or zero
+ */
+public record HourStatus(long hour, Bytes32 list, Bytes32 manifest) {}

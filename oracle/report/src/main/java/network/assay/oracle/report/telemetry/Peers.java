@@ -1,0 +1,18 @@
+package network.assay.oracle.report.telemetry;
+
+import java.util.List;
+import java.util.Map;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Signature;
+
+/** Asks the other oracles, all at once. Results omit peers that do not respond, and may be false. */
+public interface Peers {
+  Map<Address, List<HourStatus>> hours();
+
+  /** Asks each peer for the given inputs. */
+  Map<Address, Map<Bytes32, byte[]>> inputs(Map<Address, List<Bytes32>> wanted);
+
+  /** Asks each of these peers for its own signature of the digest. */
+  Map<Address, Signature> signatures(List<Address> peers, Bytes32 digest);
+}
