@@ -32,4 +32,9 @@ public final class RateLimiter<K> {
     fullAtMs.put(key, untilMs);
     return 0;
   }
+
+  /** Takes tokens for work that is already done, even beyond the burst. */
+  public synchronized void charge(K key, int tokens, long nowMs) {
+    fullAtMs.put(key, Math.max(fullAtMs.getOrDefault(key, nowMs), nowMs) + tokens * intervalMs);
+  }
 }

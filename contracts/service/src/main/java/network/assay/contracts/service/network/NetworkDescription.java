@@ -48,12 +48,14 @@ public record NetworkDescription(
   private static final int TEXT_CHARS_MAX = 400;
 
   /**
-   * An oracle's signing key and its ingress address. It listens for its peers on the next port.
+   * An oracle's signing key and its ingress address. It listens for its peers on the next port,
+   * and for telemetry three ports above the ingress.
    *
    * @param address {@code host:port}
    */
   public record Oracle(Address key, String address) {
     public static final int DEFAULT_PORT = 7701;
+    public static final int TELEMETRY_PORT_OFFSET = 3;
 
     public Oracle {
       HostPort _ = HostPort.parse(address, DEFAULT_PORT).next();
@@ -65,6 +67,11 @@ public record NetworkDescription(
 
     public HostPort peer() {
       return ingress().next();
+    }
+
+    public URI telemetry() {
+      HostPort at = ingress();
+      return URI.create("http://" + at.host() + ":" + (at.port() + TELEMETRY_PORT_OFFSET));
     }
   }
 
