@@ -13,6 +13,7 @@ import network.assay.testchain.bench.oracle.OracleBenchCommand;
 import network.assay.testchain.bench.pay.PayBenchCommand;
 import network.assay.testchain.bench.rpc.RpcBenchCommand;
 import network.assay.testchain.bench.scheduler.SchedulerBenchCommand;
+import network.assay.testchain.bench.telemetry.TelemetryBenchCommand;
 import network.assay.testchain.bench.work.WorkBenchCommand;
 import network.assay.testchain.devnet.DevnetException;
 import picocli.CommandLine;
@@ -37,6 +38,7 @@ public final class BenchCommand {
         PayBenchCommand.class,
         RpcBenchCommand.class,
         SchedulerBenchCommand.class,
+        TelemetryBenchCommand.class,
         WorkBenchCommand.class
       })
   static final class Bench {}

@@ -48,8 +48,8 @@ public record NetworkDescription(
   private static final int TEXT_CHARS_MAX = 400;
 
   /**
-   * An oracle's signing key and its ingress address. It listens for its peers on the next port,
-   * and for telemetry three ports above the ingress.
+   * An oracle's signing key and its ingress address. It listens for its peers on the next port, and
+   * for telemetry three ports above the ingress.
    *
    * @param address {@code host:port}
    */

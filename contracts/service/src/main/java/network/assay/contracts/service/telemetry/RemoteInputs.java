@@ -60,6 +60,8 @@ public final class RemoteInputs implements InputSource {
   /** A slow or faulty oracle goes to the back, so it delays one request and not all. */
   private List<URI> fastestFirst() {
     Map<URI, Long> took = Map.copyOf(lastFetchNanos);
-    return oracles.get().stream().sorted(Comparator.comparing(o -> took.getOrDefault(o, 0L))).toList();
+    return oracles.get().stream()
+        .sorted(Comparator.comparing(o -> took.getOrDefault(o, 0L)))
+        .toList();
   }
 }

@@ -6,7 +6,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 
-/** Asks the other oracles, all at once. Results omit peers that do not respond, and may be false. */
+/**
+ * Asks the other oracles, all at once. Results omit peers that do not respond, and may be false.
+ */
 public interface Peers {
   Map<Address, List<HourStatus>> hours();
 

@@ -78,10 +78,11 @@ final class Proposals {
         wanted.put(member, List.of(status.list()));
       }
     });
-    fetch(wanted, this::list).forEach((member, lists) ->
-        lists.stream()
-            .filter(list -> list.signer().equals(member) && list.hour() == hour)
-            .forEach(this::add));
+    fetch(wanted, this::list)
+        .forEach((member, lists) ->
+            lists.stream()
+                .filter(list -> list.signer().equals(member) && list.hour() == hour)
+                .forEach(this::add));
   }
 
   void fetchManifests(Map<Address, HourStatus> statuses) {
@@ -98,10 +99,11 @@ final class Proposals {
       }
     });
     Map<Address, Manifest> manifests = new HashMap<>();
-    fetch(wanted, Manifest::decode).forEach((member, found) ->
-        found.stream()
-            .filter(manifest -> manifest.equals(manifest(manifest.lists())))
-            .forEach(manifest -> manifests.put(member, manifest)));
+    fetch(wanted, Manifest::decode)
+        .forEach((member, found) ->
+            found.stream()
+                .filter(manifest -> manifest.equals(manifest(manifest.lists())))
+                .forEach(manifest -> manifests.put(member, manifest)));
     resolve(manifests);
   }
 
@@ -142,16 +144,19 @@ final class Proposals {
       Map<Address, List<Bytes32>> wanted, Function<byte[], T> decode) {
     wanted.values().removeIf(List::isEmpty);
     Map<Address, List<T>> decoded = new HashMap<>();
-    parts.peers().inputs(wanted).forEach((member, inputs) -> {
-      List<T> valid = new ArrayList<>();
-      for (Bytes32 hash : wanted.getOrDefault(member, List.of())) {
-        byte[] bytes = inputs.get(hash);
-        if (bytes != null && Keccak.hash(bytes).equals(hash)) {
-          attempt(decode, bytes).ifPresent(valid::add);
-        }
-      }
-      decoded.put(member, valid);
-    });
+    parts
+        .peers()
+        .inputs(wanted)
+        .forEach((member, inputs) -> {
+          List<T> valid = new ArrayList<>();
+          for (Bytes32 hash : wanted.getOrDefault(member, List.of())) {
+            byte[] bytes = inputs.get(hash);
+            if (bytes != null && Keccak.hash(bytes).equals(hash)) {
+              attempt(decode, bytes).ifPresent(valid::add);
+            }
+          }
+          decoded.put(member, valid);
+        });
     return decoded;
   }
 

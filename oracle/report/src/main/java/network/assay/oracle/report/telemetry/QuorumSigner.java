@@ -54,11 +54,13 @@ public final class QuorumSigner {
     if (pack(committee, signatures).isEmpty()) {
       List<Address> missing =
           committee.keys().stream().filter(member -> !signatures.containsKey(member)).toList();
-      peers.signatures(missing, digest).forEach((peer, signature) -> {
-        if (Secp256k1.recover(digest, signature).equals(Optional.of(peer))) {
-          signatures.put(peer, signature);
-        }
-      });
+      peers
+          .signatures(missing, digest)
+          .forEach((peer, signature) -> {
+            if (Secp256k1.recover(digest, signature).equals(Optional.of(peer))) {
+              signatures.put(peer, signature);
+            }
+          });
     }
     return pack(committee, signatures);
   }

@@ -1,0 +1,66 @@
+package network.assay.testchain.bench.telemetry;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import network.assay.testchain.bench.report.BenchReport;
+import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.PartResults;
+import network.assay.testchain.bench.telemetry.agreement.AgreementBench;
+import network.assay.testchain.devnet.DevnetLogging;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code assay bench telemetry}. */
+@Command(
+    name = "telemetry",
+    description = "Measure device telemetry, from the intake of readings to the hourly report.")
+public final class TelemetryBenchCommand extends BenchmarkCommand {
+  enum Part {
+    AGREEMENT,
+  }
+
+  @Option(
+      names = "--part",
+      split = ",",
+      paramLabel = "PART",
+      description = "Measure only these parts: ${COMPLETION-CANDIDATES}.")
+  private Set<Part> parts = EnumSet.allOf(Part.class);
+
+  @Option(names = "--quick", description = "Use small sizes, which take seconds.")
+  private boolean quick;
+
+  @Option(
+      names = "--seed",
+      defaultValue = "1",
+      description = "Seed of the simulations. Default: ${DEFAULT-VALUE}.")
+  private long seed = 1;
+
+  @Override
+  protected BenchReport measure(Path folder) throws Exception {
+    DevnetLogging.to(folder.resolve("assay.log"));
+    PartResults results = new PartResults();
+    for (Part part : parts) {
+      Path own = Files.createDirectory(folder.resolve(part.name().toLowerCase(Locale.ROOT)));
+      measure(part, own, results);
+    }
+    Map<String, String> settings = Map.of("sizes", quick ? "quick" : "full", "seed", "" + seed);
+    return new BenchReport(
+        "telemetry",
+        BenchReport.machine(settings),
+        Map.of(),
+        results.figures(),
+        Map.of(),
+        results.goals());
+  }
+
+  @SuppressWarnings("UnusedVariable")
+  private void measure(Part part, Path folder, PartResults results) throws Exception {
+    switch (part) {
+      case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
+    }
+  }
+}
