@@ -37,6 +37,11 @@ public interface Gpu {
     return "";
   }
 
+  /** The error state of each card, in the order of {@link #read}; empty if the driver has none. */
+  default List<GpuErrors> errors() {
+    return List.of();
+  }
+
   /** One line for people: which cards, or why there are none. */
   String describe();
 

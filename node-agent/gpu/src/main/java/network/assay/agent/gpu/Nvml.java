@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import network.assay.agent.execute.DeviceReports;
 import network.assay.agent.execute.Gpu;
+import network.assay.agent.execute.GpuErrors;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -52,9 +53,11 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
 
   private final NvmlFunctions nvml;
   private final List<Card> cards;
+  private final NvmlErrors errors;
   private boolean closed;
 
-  private Nvml(NvmlFunctions nvml, List<Card> cards) {
+  private Nvml(NvmlFunctions nvml, List<Card> cards, SymbolLookup library) {
+    this.errors = new NvmlErrors(library, cards.stream().map(Card::handle).toList());
     this.nvml = nvml;
     this.cards = cards;
   }
@@ -94,7 +97,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
       int ignored = functions.shutdown();
       return new NoGpu("the NVIDIA driver reports no GPU");
     }
-    return new Nvml(functions, cards);
+    return new Nvml(functions, cards, lookup);
   }
 
   private static List<Card> enumerate(NvmlFunctions nvml) {
@@ -188,6 +191,11 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   }
 
   @Override
+  public synchronized List<GpuErrors> errors() {
+    return closed ? List.of() : errors.read();
+  }
+
+  @Override
   public synchronized List<Report> reports(Bytes32 nonce) throws PortException {
     if (closed) {
       throw new PortException("the NVIDIA driver's library has been closed");
@@ -236,6 +244,7 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      errors.close();
       int ignored = nvml.shutdown();
     }
   }
