@@ -13,4 +13,8 @@ import java.math.BigInteger;
  */
 public record DeviceSales(long soldS, BigInteger paid, long paidS) {
   public static final DeviceSales NONE = new DeviceSales(0, BigInteger.ZERO, 0);
+
+  DeviceSales plus(DeviceSales other) {
+    return new DeviceSales(soldS + other.soldS, paid.add(other.paid), paidS + other.paidS);
+  }
 }

@@ -11,7 +11,7 @@ import network.assay.contracts.protocol.Address;
 final class JobHistory {
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
 
-  private record Step(long block, AssayEvent event) {}
+  private record Step(long block, AssayEvent event, String tx) {}
 
   /** The settlement's immutable terms. */
   record FeeTerms(int feeBps, long bucketS) {
@@ -33,8 +33,8 @@ final class JobHistory {
     this.jobId = jobId;
   }
 
-  void add(long block, AssayEvent event) {
-    steps.add(new Step(block, event));
+  void add(long block, AssayEvent event, String tx) {
+    steps.add(new Step(block, event, tx));
     ended = ended || hasEnded();
   }
 
@@ -60,7 +60,8 @@ final class JobHistory {
 
   JobTally tally(long block, LongUnaryOperator timeOf) {
     JobTally tally = new JobTally(jobId);
-    upTo(block).forEach(step -> tally.add(step.event(), timeOf.applyAsLong(step.block()), ""));
+    upTo(block)
+        .forEach(step -> tally.add(step.event(), timeOf.applyAsLong(step.block()), step.tx()));
     return tally;
   }
 

@@ -150,7 +150,10 @@ public final class JobLedger {
 
   private void add(ChainLog log) {
     long block = log.blockNumber();
-    contracts.events().decode(log).ifPresent(event -> events.add(block, event));
+    contracts
+        .events()
+        .decode(log)
+        .ifPresent(event -> events.add(block, event, log.transactionHash()));
     log.decode(InferenceMarketAbi.WindowCommitted.TYPE)
         .ifPresent(e -> events.windowCommitted(e.id(), e.device()));
     log.decode(InferenceMarketAbi.WindowReleased.TYPE)

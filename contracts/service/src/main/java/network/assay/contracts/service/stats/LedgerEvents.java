@@ -25,10 +25,10 @@ final class LedgerEvents {
   private final Map<Bytes32, Address> windowDevices = new HashMap<>();
   private final List<InferenceFee> inferenceFees = new ArrayList<>();
 
-  void add(long block, AssayEvent event) {
+  void add(long block, AssayEvent event, String tx) {
     switch (event) {
       case AssayEvent.AboutJob job ->
-          jobs.computeIfAbsent(job.jobId(), JobHistory::new).add(block, event);
+          jobs.computeIfAbsent(job.jobId(), JobHistory::new).add(block, event, tx);
       case AssayEvent.DeviceRegistered _, AssayEvent.DeviceDeactivated _ ->
           deviceChanges.add(new DeviceChange(block, event));
       default -> {}

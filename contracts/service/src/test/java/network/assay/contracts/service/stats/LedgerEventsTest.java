@@ -27,15 +27,19 @@ class LedgerEventsTest {
     return BigInteger.valueOf(value);
   }
 
+  private void add(long block, AssayEvent event) {
+    events.add(block, event, ANY.hex());
+  }
+
   private void open(long atS, long job, long price, long runUntilS) {
-    events.add(
+    add(
         atS,
         new AssayEvent.JobOpened(
             job, ANY, PROVIDER, ANY, DEVICE, PROVIDER, 1, n(price), 1, runUntilS, ANY));
   }
 
   private void openMetered(long atS, long job, int unit, long price, long runUntilS) {
-    events.add(
+    add(
         atS,
         new AssayEvent.RateJobOpened(
             job, ANY, PROVIDER, ANY, DEVICE, PROVIDER, 1, unit, n(price), n(0), n(0), 1, runUntilS,
@@ -43,11 +47,11 @@ class LedgerEventsTest {
   }
 
   private void report(long atS, long job, VerdictCode code, long paid) {
-    events.add(atS, new AssayEvent.JobReported(job, code.code(), n(paid), atS + 50, ANY));
+    add(atS, new AssayEvent.JobReported(job, code.code(), n(paid), atS + 50, ANY));
   }
 
   private void meter(long atS, long job, VerdictCode code, long paid, long cumulative) {
-    events.add(
+    add(
         atS,
         new AssayEvent.RateVerdict(job, code.code(), n(paid), n(0), atS + 50, ANY, n(cumulative)));
   }
@@ -118,10 +122,10 @@ class LedgerEventsTest {
     for (long job = 1; job <= 2; job++) {
       open(100, job, 1_000, 900);
       report(150, job, VerdictCode.OK, 1_000);
-      events.add(160, new AssayEvent.DisputeOpened(job, 900));
+      add(160, new AssayEvent.DisputeOpened(job, 900));
     }
-    events.add(450, new AssayEvent.DisputeResolved(1, VerdictCode.OK.code(), n(1_000), true));
-    events.add(450, new AssayEvent.DisputeResolved(2, VerdictCode.FRAUD.code(), n(0), false));
+    add(450, new AssayEvent.DisputeResolved(1, VerdictCode.OK.code(), n(1_000), true));
+    add(450, new AssayEvent.DisputeResolved(2, VerdictCode.FRAUD.code(), n(0), false));
     assertThat(fees(0, 400)).isEmpty();
     assertThat(fees(400, 900)).containsExactly(new FinalFee(PROVIDER, DEVICE, n(10), 501));
   }
@@ -129,7 +133,7 @@ class LedgerEventsTest {
   @Test
   void vouchersAndInferenceAreFinalAtOnceAndSellNoTime() {
     openMetered(100, 1, 2, 10, 900);
-    events.add(110, new AssayEvent.VoucherPaid(1, PROVIDER, n(700), n(7), n(700)));
+    add(110, new AssayEvent.VoucherPaid(1, PROVIDER, n(700), n(7), n(700)));
     events.windowCommitted(ANY, DEVICE);
     events.windowReleased(120, ANY, PROVIDER, n(4));
     assertThat(fees(100, 200))
@@ -141,11 +145,11 @@ class LedgerEventsTest {
 
   @Test
   void droppedBlocksLeaveNoTrace() {
-    events.add(10, new AssayEvent.DeviceRegistered(DEVICE, PROVIDER, 1, ANY, ANY));
+    add(10, new AssayEvent.DeviceRegistered(DEVICE, PROVIDER, 1, ANY, ANY));
     open(100, 1, 500, 900);
     report(140, 1, VerdictCode.OK, 500);
     open(145, 2, 500, 900);
-    events.add(150, new AssayEvent.DeviceDeactivated(DEVICE, PROVIDER, 1));
+    add(150, new AssayEvent.DeviceDeactivated(DEVICE, PROVIDER, 1));
     assertThat(events.devices(149).values()).allMatch(RegisteredDevice::active);
     assertThat(events.devices(150).values()).noneMatch(RegisteredDevice::active);
     events.dropAbove(120);
