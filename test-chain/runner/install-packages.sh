@@ -19,6 +19,7 @@ if [[ $1 == all ]]; then
   has runc || packages+=(runc)
   has bwrap || packages+=(bubblewrap)
   [[ -x /bin/busybox ]] || packages+=(busybox-static)
+  has docker-registry || packages+=(docker-registry)
   has softhsm2-util || packages+=(softhsm2)
   # promtool checks the alert rules and the dashboard's queries.
   has promtool || packages+=(prometheus)

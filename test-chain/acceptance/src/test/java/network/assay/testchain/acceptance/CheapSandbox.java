@@ -37,7 +37,8 @@ record CheapSandbox(Sandbox real, Predicate<ContainerSpec> when, List<String> in
         spec.network(),
         spec.devices(),
         spec.workingDirectory(),
-        spec.serve());
+        spec.serve(),
+        spec.options());
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,11 +26,13 @@ import network.assay.agent.execute.container.InputFile;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.PublicPorts;
 import network.assay.agent.execute.container.RunId;
+import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Merkle;
@@ -100,7 +103,9 @@ final class ContainerWork implements JobWork {
     FilePackage.Input files =
         GivenFiles.of(ticket, here.keys(), journal.artifact(jobId, Artifact.INPUT).orElseThrow());
     Lent lent = new Lent(allocator.cards(jobId, job.gpus(), here.cards()), served(here));
-    try (LogTail _ = new LogTail(sandbox, run, log)) {
+    try (LogTail _ = new LogTail(sandbox, run, log);
+        StagingReports _ =
+            new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
       ContainerOutcome outcome = sandbox.run(spec(files, lent), input -> content(files, input));
       if (!outcome.delivered()) {
         String exit = outcome.exitCode().isPresent() ? " " + outcome.exitCode().getAsInt() : "";
@@ -138,12 +143,20 @@ final class ContainerWork implements JobWork {
         here.ports()
             .orElseThrow(() -> new WorkRefusedException("this agent serves no ports any more"));
     SortedMap<Integer, Integer> served = allocator.ports(ticket.jobId(), job.serve(), range);
+    coordinator.progress(ticket.jobId(), "EXECUTING", ready(here, served));
+    return served;
+  }
+
+  /** The job's state once it has its image. */
+  private static String ready(Containers here, SortedMap<Integer, Integer> served) {
+    if (served.isEmpty()) {
+      return "The image is ready.";
+    }
     String places =
         served.entrySet().stream()
             .map(port -> port.getKey() + " as " + port.getValue())
             .collect(Collectors.joining(", "));
-    coordinator.progress(ticket.jobId(), "EXECUTING", "serves at " + range.host() + ": " + places);
-    return served;
+    return "serves at " + here.ports().orElseThrow().host() + ": " + places;
   }
 
   private InputStream content(FilePackage.Input files, InputFile input) throws IOException {
@@ -158,7 +171,9 @@ final class ContainerWork implements JobWork {
     return new ByteArrayInputStream(content);
   }
 
-  private ContainerSpec spec(FilePackage.Input files, Lent lent) {
+  private ContainerSpec spec(FilePackage.Input given, Lent lent) {
+    Map<String, String> secrets = GivenFiles.secrets(job, given);
+    FilePackage.Input files = secrets.isEmpty() ? given : ContainerSecrets.without(given);
     List<InputFile> inputs = new ArrayList<>();
     files
         .files()
@@ -171,7 +186,8 @@ final class ContainerWork implements JobWork {
     return plain
         .withFiles(inputs, plain.outputs())
         .withDevices(lent.cards().stream().map(CardPool.Card::device).toList())
-        .withServe(lent.ports());
+        .withServe(lent.ports())
+        .withOptions(new RunOptions(job.features(), secrets));
   }
 
   private void keep(Sandbox sandbox, ContainerOutcome outcome, Lent lent)
@@ -184,6 +200,10 @@ final class ContainerWork implements JobWork {
               + ContainerEvidence.FILES_MAX);
     }
     ContainerEvidence evidence = RunEvidence.of(ticket, outcome, lent.cards());
+    if (evidence.encode().length > ContainerEvidence.BYTES_MAX) {
+      throw new WorkRefusedException(
+          "RESULT_TOO_LARGE: the list of output files exceeds 64 KiB; write an archive instead");
+    }
     int sealedBytesMax = ticket.spec().resultBytesMax();
     long sealed = FilePackage.resultBytes(evidence, sealedBytesMax) + ResultSealing.OVERHEAD_BYTES;
     if (sealed > sealedBytesMax) {

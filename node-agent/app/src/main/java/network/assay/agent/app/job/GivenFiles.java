@@ -1,8 +1,11 @@
 package network.assay.agent.app.job;
 
+import java.util.Map;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.container.InputKeys;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.InputSealing;
@@ -29,9 +32,16 @@ final class GivenFiles {
             InputSealing.program(ticket.assignment().spec()));
     byte[] open = keys.open(job.sealedTo(), purpose, input);
     try {
-      return FilePackage.readInput(open, job);
+      FilePackage.Input files = FilePackage.readInput(open, job);
+      var _ = secrets(job, files);
+      return files;
     } catch (ProtocolException e) {
       throw new ProtocolException(e.reason(), "files in the sealed input", "something else");
     }
+  }
+
+  /** The secrets among the files, by name. */
+  static Map<String, String> secrets(ContainerJob job, FilePackage.Input files) {
+    return job.has(ContainerFeature.SECRETS) ? ContainerSecrets.of(files) : Map.of();
   }
 }

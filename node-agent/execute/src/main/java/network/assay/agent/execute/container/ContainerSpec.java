@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.FilePackage;
+import network.assay.contracts.protocol.image.ImageReference;
 
 /**
  * A container to run. Its files are: the image, read-only; {@code /assay/in}, read-only; {@code
@@ -36,13 +38,12 @@ public record ContainerSpec(
     NetworkRule network,
     List<String> devices,
     String workingDirectory,
-    SortedMap<Integer, Integer> serve) {
+    SortedMap<Integer, Integer> serve,
+    RunOptions options) {
   private static final int LIST_MAX = 256;
   private static final int FILES_MAX = 64;
   private static final int TEXT_MAX = 32 * 1024;
   private static final Pattern ENV_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
-  private static final Pattern IMAGE_NAME =
-      Pattern.compile("[a-z0-9][a-z0-9.-]*(:[0-9]{1,5})?(/[a-z0-9][a-z0-9._-]*){1,8}");
   private static final Pattern CDI_NAME =
       Pattern.compile("[a-z0-9][a-z0-9.-]{0,99}/[A-Za-z0-9._-]{1,99}=[A-Za-z0-9._:-]{1,99}");
 
@@ -55,7 +56,7 @@ public record ContainerSpec(
     serve = Collections.unmodifiableSortedMap(new TreeMap<>(serve));
     atMost("command arguments", argv.size(), LIST_MAX);
     atMost("environment variables", env.size(), LIST_MAX);
-    atMost("inputs", inputs.size(), FILES_MAX);
+    atMost("inputs", inputs.size(), FilePackage.FILES_MAX_EXTENDED);
     atMost("outputs", outputs.size(), FILES_MAX);
     atMost("devices", devices.size(), FILES_MAX);
     argv.forEach(word -> Texts.requireNoNul("a command argument", word, TEXT_MAX));
@@ -63,7 +64,12 @@ public record ContainerSpec(
       matches("an environment variable's name", ENV_NAME, name);
       Texts.requireNoNul("an environment variable", value, TEXT_MAX);
     });
-    imageName.ifPresent(name -> matches("an image's name", IMAGE_NAME, name));
+    if (imageName.isPresent() && !ImageReference.isName(imageName.get())) {
+      throw new IllegalArgumentException(
+          "want an image's name such as docker.io/library/busybox, got \""
+              + Texts.cut(imageName.get())
+              + "\"");
+    }
     devices.forEach(name -> matches("a CDI device", CDI_NAME, name));
     Texts.requireNoNul("a working directory", workingDirectory, TEXT_MAX);
     apart(inputs.stream().map(InputFile::path).toList(), "inputs");
@@ -94,7 +100,8 @@ public record ContainerSpec(
         network,
         devices,
         "",
-        new TreeMap<>());
+        new TreeMap<>(),
+        RunOptions.NONE);
   }
 
   /** A container of this image and command, with nothing else. */
@@ -126,7 +133,8 @@ public record ContainerSpec(
         network,
         devices,
         workingDirectory,
-        serve);
+        serve,
+        options);
   }
 
   public ContainerSpec withNetwork(NetworkRule rule) {
@@ -142,7 +150,8 @@ public record ContainerSpec(
         rule,
         devices,
         workingDirectory,
-        serve);
+        serve,
+        options);
   }
 
   public ContainerSpec withDevices(List<String> names) {
@@ -158,7 +167,8 @@ public record ContainerSpec(
         network,
         names,
         workingDirectory,
-        serve);
+        serve,
+        options);
   }
 
   public ContainerSpec withServe(SortedMap<Integer, Integer> ports) {
@@ -174,7 +184,8 @@ public record ContainerSpec(
         network,
         devices,
         workingDirectory,
-        ports);
+        ports,
+        options);
   }
 
   /** Whether something must be done between its making and its first instruction. */
@@ -195,7 +206,8 @@ public record ContainerSpec(
         network,
         devices,
         workingDirectory,
-        serve);
+        serve,
+        options);
   }
 
   /**
@@ -205,7 +217,35 @@ public record ContainerSpec(
    */
   public ContainerSpec startedIn(String folder) {
     return new ContainerSpec(
-        run, image, imageName, argv, env, inputs, outputs, limits, network, devices, folder, serve);
+        run, image, imageName, argv, env, inputs, outputs, limits, network, devices, folder, serve,
+        options);
+  }
+
+  public ContainerSpec withOptions(RunOptions other) {
+    return new ContainerSpec(
+        run,
+        image,
+        imageName,
+        argv,
+        env,
+        inputs,
+        outputs,
+        limits,
+        network,
+        devices,
+        workingDirectory,
+        serve,
+        other);
+  }
+
+  /**
+   * Text that is equal only for the same run. Without options it is what earlier versions stored,
+   * so an upgraded agent resumes their containers.
+   */
+  public String identity() {
+    String suffix = ", options=" + RunOptions.NONE + "]";
+    String text = toString();
+    return text.endsWith(suffix) ? text.substring(0, text.length() - suffix.length()) + "]" : text;
   }
 
   private static void atMost(String what, int got, int max) {

@@ -1,6 +1,7 @@
 package network.assay.agent.execute.container;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -54,7 +55,7 @@ public record Containers(
     ContainerSpec reaching =
         ContainerSpec.of(ASKED, new ImageDigest("sha256:" + "0".repeat(64)), most)
             .withNetwork(new NetworkRule.Egress(List.of("example.org:443")));
-    return new ContainerNeeds(true, sandbox.refusal(reaching).isEmpty(), ports.isPresent());
+    return new ContainerNeeds(true, sandbox.refusal(reaching).isEmpty(), ports.isPresent(), true);
   }
 
   /** Why a job of this specification is not taken here; empty where it is. */
@@ -126,6 +127,7 @@ public record Containers(
                 limits.logBytesMax()),
             job.egress().isEmpty() ? new NetworkRule.None() : new NetworkRule.Egress(job.egress()),
             List.of());
-    return spec.startedIn(job.workingDirectory());
+    return spec.startedIn(job.workingDirectory())
+        .withOptions(new RunOptions(job.features(), Map.of()));
   }
 }

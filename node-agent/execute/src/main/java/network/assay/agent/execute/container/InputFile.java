@@ -5,7 +5,7 @@ import network.assay.contracts.protocol.Bytes32;
 /**
  * A file that a container finds below {@code /assay/in}, read-only.
  *
- * @param path relative, at most 8 plain names
+ * @param path relative to that folder
  * @param root content root (docs/PROTOCOL.md §3); checked while it is copied
  */
 public record InputFile(String path, long bytes, Bytes32 root) {

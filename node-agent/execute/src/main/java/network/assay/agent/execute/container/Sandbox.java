@@ -44,6 +44,11 @@ public interface Sandbox {
   /** What the kernel counted so far for a run that is under way; unknown for any other. */
   Counters counters(RunId run);
 
+  /** What a run that still waits for its image is doing, in a sentence; empty for any other. */
+  default Optional<String> staging(RunId run) {
+    return Optional.empty();
+  }
+
   /** Opens a file that a successful run left; it stays until {@link #forget}. */
   InputStream output(RunId run, OutputFile file) throws IOException;
 

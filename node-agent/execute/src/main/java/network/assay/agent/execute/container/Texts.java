@@ -1,13 +1,11 @@
 package network.assay.agent.execute.container;
 
-import java.util.regex.Pattern;
+import java.util.Optional;
+import network.assay.contracts.protocol.FileNames;
 
 /** What a stranger's words must look like before they become part of a command or a path. */
 final class Texts {
   private static final int SHOWN_MAX = 80;
-  private static final Pattern SEGMENT = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,99}");
-  private static final int PATH_MAX = 200;
-  private static final int DEPTH_MAX = 8;
 
   private Texts() {}
 
@@ -17,22 +15,12 @@ final class Texts {
     return shown.replaceAll("\\p{Cntrl}", "�");
   }
 
-  /** Refuses a path that is not relative, short and plain. */
+  /** Refuses a path that no job may use. */
   static void requirePath(String what, String path) {
-    String[] segments = path.split("/", -1);
-    boolean plain = path.length() <= PATH_MAX && segments.length <= DEPTH_MAX;
-    for (String segment : segments) {
-      plain &= SEGMENT.matcher(segment).matches();
-    }
-    if (!plain) {
+    Optional<String> rule = FileNames.violation(path);
+    if (rule.isPresent()) {
       throw new IllegalArgumentException(
-          "want "
-              + what
-              + " as a relative path of at most "
-              + DEPTH_MAX
-              + " plain names (letters, digits, . _ -), got \""
-              + cut(path)
-              + "\"");
+          "want " + what + " as " + rule.get() + ", got " + FileNames.quoted(path));
     }
   }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContentRoot;
@@ -31,16 +33,13 @@ class ContainerSpecTest {
         "a//b",
         "a/",
         "",
-        ".",
-        "-rf",
-        "a b",
+        "./a",
         "a\nb",
         "a\0",
-        "1/2/3/4/5/6/7/8/9",
-        ".hidden",
-        "a:b"
+        "1/2/3/4/5/6/7/8/9/10/11/12/13/14/15/16/17",
+        "a\\b"
       })
-  void aPathThatIsNotPlainIsRefused(String path) {
+  void aPathThatNoJobMayUseIsRefused(String path) {
     assertThatThrownBy(() -> new OutputRule(path, 1, 1)).hasMessageContaining("want an output");
     assertThatThrownBy(() -> new InputFile(path, 1, Bytes32.ZERO))
         .hasMessageContaining("want an input");
@@ -64,6 +63,14 @@ class ContainerSpecTest {
       strings = {"gpu", "nvidia.com/gpu", "nvidia.com/gpu=all --privileged", "/dev/kvm", "--x/y=z"})
   void aDeviceIsNamedAsCdiDoes(String name) {
     assertThatThrownBy(() -> spec().withDevices(List.of(name))).hasMessageContaining("CDI device");
+  }
+
+  @Test
+  void aRunWithoutOptionsKeepsTheIdentityThatEarlierVersionsStored() {
+    assertThat(spec("true").identity()).endsWith("devices=[], workingDirectory=, serve={}]");
+    ContainerSpec secret =
+        spec("true").withOptions(new RunOptions(Set.of(), Map.of("A", "hunter2")));
+    assertThat(secret.identity()).isNotEqualTo(spec("true").identity()).doesNotContain("hunter2");
   }
 
   @Test

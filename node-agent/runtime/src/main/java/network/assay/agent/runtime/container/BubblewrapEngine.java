@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
@@ -27,7 +28,7 @@ import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.agent.runtime.image.RootFs;
-import network.assay.agent.runtime.proxy.EgressPlan;
+import network.assay.contracts.protocol.ContainerFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -45,7 +46,6 @@ final class BubblewrapEngine implements Engine {
   private static final Pattern CHILD = Pattern.compile("\"child-pid\"\\s*:\\s*(\\d+)");
 
   private final ContainerHome home;
-  private final ImageSource images;
   private final ImageCache cache;
   private final Optional<String> unfit;
   private final String description;
@@ -54,7 +54,6 @@ final class BubblewrapEngine implements Engine {
     this.home = home;
     this.unfit = unfit;
     this.description = description;
-    this.images = new ImageSource(home);
     this.cache = new ImageCache(home.state().resolve("bubblewrap-images"), home.cacheBytesMax());
   }
 
@@ -160,27 +159,31 @@ final class BubblewrapEngine implements Engine {
   }
 
   @Override
-  public String image(ContainerSpec spec)
+  public Optional<String> cached(ImageDigest digest) throws IOException {
+    return cache.use(digest).map(ImageCache.Entry::handle).filter(this::isUnpacked);
+  }
+
+  private boolean isUnpacked(String handle) {
+    return Files.isDirectory(rootFs(handle));
+  }
+
+  @Override
+  public String load(ImageDigest digest, OciImage image)
       throws ImageRefusedException, SandboxException, IOException, InterruptedException {
-    Optional<ImageCache.Entry> known = cache.use(spec.image());
-    if (known.isPresent() && Files.isDirectory(rootFs(known.get().handle()))) {
-      return known.get().handle();
-    }
-    OciImage image = images.fetch(spec);
     String handle = image.config().hex();
-    try {
-      Path part = rootFs(handle + ".part");
-      StateFiles.removeAll(part);
-      RootFs.unpack(image, part.resolve("root"), OWNER);
-      Files.writeString(
-          part.resolve(CONFIGURATION),
-          JsonMapper.shared().writeValueAsString(image.configuration()));
-      StateFiles.removeAll(rootFs(handle));
-      Path _ = Files.move(part, rootFs(handle));
-    } finally {
-      StateFiles.removeAll(image.folder());
+    Path part = image.folder().resolve("unpacked");
+    StateFiles.removeAll(part);
+    RootFs.unpack(image, part.resolve("root"), OWNER);
+    Files.writeString(
+        part.resolve(CONFIGURATION), JsonMapper.shared().writeValueAsString(image.configuration()));
+    synchronized (cache) {
+      // Several digests can name one image, and a container may be running on it.
+      if (!isUnpacked(handle)) {
+        Files.createDirectories(rootFs(handle).getParent());
+        Files.move(part, rootFs(handle));
+      }
+      cache.add(digest, handle, image.unpackedBytes(), this::evict);
     }
-    cache.add(spec.image(), handle, image.unpackedBytes(), this::evict);
     return handle;
   }
 
@@ -218,11 +221,11 @@ final class BubblewrapEngine implements Engine {
             .path("config");
     SortedMap<String, String> env = environment(config, spec);
     List<String> argv = command(config, spec);
-    Optional<String> program = program(rootFs(image).resolve("root"), argv, env);
-    if (program.isEmpty()) {
-      return new Launch.NotStarted("the command cannot be started: it is not in the image");
-    }
     String begin = begin(config, spec);
+    Optional<String> program = program(rootFs(image).resolve("root"), begin, argv, env);
+    if (program.isEmpty()) {
+      return new Launch.NotStarted(Details.notFound(spec));
+    }
     if (!isMounted(begin) && !RootFs.hasFolder(rootFs(image).resolve("root"), begin)) {
       return new Launch.NotStarted("the working directory " + begin + " is not in the image");
     }
@@ -235,14 +238,15 @@ final class BubblewrapEngine implements Engine {
     inner.add(home.state().resolve("seccomp.bpf").toString());
     boolean gated = spec.waitsForUs();
     inner.add(gated ? gateFile(folder).toString() : "/dev/null");
+    inner.add(RunEnvironment.write(folder, setenv(env)).toString());
     List<Path> groups = group.folders();
     inner.add(Integer.toString(groups.size()));
     groups.forEach(path -> inner.add(path.toString()));
-    inner.addAll(bwrap(image, folder, begin, env, spec));
+    inner.addAll(bwrap(image, folder, begin, spec));
     inner.add(program.get());
     inner.addAll(argv.subList(1, argv.size()));
     Process _ =
-        new ProcessBuilder(Logs.piped(folder, spec.limits().logBytesMax(), inner))
+        new ProcessBuilder(Commands.inUtf8(Logs.piped(folder, spec.limits().logBytesMax(), inner)))
             .redirectInput(new java.io.File("/dev/null"))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -289,13 +293,13 @@ final class BubblewrapEngine implements Engine {
   }
 
   /**
-   * Arguments: file for its own id, file for the exit code, file for the status, filter, gate, n, n
-   * control groups, command. The container joins the groups before it becomes anything else; the
-   * shell stays outside.
+   * Arguments: file for its own id, file for the exit code, file for the status, filter, gate,
+   * environment, n, n control groups, command. The container joins the groups before it becomes
+   * anything else; the shell stays outside.
    */
   private static final String SUPERVISOR =
       """
-      echo $$ >"$1"; exit=$2; status=$3; filter=$4; gate=$5; n=$6; shift 6
+      echo $$ >"$1"; exit=$2; status=$3; filter=$4; gate=$5; vars=$6; n=$7; shift 7
       [ "$gate" = /dev/null ] || mkfifo -m 600 "$gate" || exit 125
       (
         while [ "$n" -gt 0 ]; do
@@ -303,17 +307,12 @@ final class BubblewrapEngine implements Engine {
           n=$((n - 1)); shift
         done
         ulimit -c 0
-        exec "$@" 7<>"$gate" 8>"$status" 9<"$filter"
+        exec "$@" 6<"$vars" 7<>"$gate" 8>"$status" 9<"$filter"
       )
       echo $? >"$exit.part"; mv "$exit.part" "$exit"
       """;
 
-  private List<String> bwrap(
-      String image,
-      RunFolder folder,
-      String begin,
-      SortedMap<String, String> env,
-      ContainerSpec spec) {
+  private List<String> bwrap(String image, RunFolder folder, String begin, ContainerSpec spec) {
     List<String> words =
         new ArrayList<>(
             List.of(
@@ -336,8 +335,9 @@ final class BubblewrapEngine implements Engine {
                 "9",
                 "--json-status-fd",
                 "8",
-                "--clearenv"));
-    env.forEach((name, value) -> words.addAll(List.of("--setenv", name, value)));
+                "--clearenv",
+                "--args",
+                "6"));
     words.addAll(List.of("--ro-bind", rootFs(image).resolve("root").toString(), "/"));
     words.addAll(List.of("--proc", "/proc", "--dev", "/dev"));
     words.addAll(List.of("--bind", folder.tmp().toString(), "/tmp"));
@@ -352,6 +352,13 @@ final class BubblewrapEngine implements Engine {
     words.addAll(List.of("--remount-ro", "/"));
     words.addAll(List.of("--chdir", begin, "--"));
     return words;
+  }
+
+  /** Options for bubblewrap's {@code --args}, each ended by NUL. */
+  private static String setenv(SortedMap<String, String> env) {
+    StringBuilder words = new StringBuilder();
+    env.forEach((name, value) -> words.append(String.join("\0", "--setenv", name, value, "")));
+    return words.toString();
   }
 
   /** Where the command starts: as the job says, or its image. */
@@ -373,38 +380,40 @@ final class BubblewrapEngine implements Engine {
     for (JsonNode entry : config.path("Env")) {
       String text = entry.asString("");
       int split = text.indexOf('=');
-      if (split > 0) {
+      // A NUL would end the value, and the rest would be options for bubblewrap.
+      if (split > 0 && text.indexOf('\0') < 0) {
         env.put(text.substring(0, split), text.substring(split + 1));
       }
     }
-    env.put("HOME", "/tmp");
-    env.put("ASSAY_IN", "/assay/in");
-    env.put("ASSAY_OUT", "/assay/out");
-    if (spec.network() instanceof NetworkRule.Egress) {
-      env.putAll(EgressPlan.environment());
-    }
-    env.putAll(spec.env());
+    env.putAll(RunEnvironment.of(spec, "root"));
     return env;
   }
 
   private static List<String> command(JsonNode config, ContainerSpec spec) {
-    if (!spec.argv().isEmpty()) {
+    if (!spec.argv().isEmpty() && !spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
       return spec.argv();
     }
     List<String> words = new ArrayList<>();
     config.path("Entrypoint").forEach(word -> words.add(word.asString("")));
-    config.path("Cmd").forEach(word -> words.add(word.asString("")));
+    if (spec.argv().isEmpty()) {
+      config.path("Cmd").forEach(word -> words.add(word.asString("")));
+    }
+    words.addAll(spec.argv());
     return words;
   }
 
   private static Optional<String> program(
-      Path root, List<String> argv, SortedMap<String, String> env) throws IOException {
+      Path root, String begin, List<String> argv, SortedMap<String, String> env)
+      throws IOException {
     if (argv.isEmpty()) {
       return Optional.empty();
     }
     String name = argv.getFirst();
     if (name.contains("/")) {
-      return RootFs.has(root, name) ? Optional.of(name) : Optional.empty();
+      String path = name.startsWith("/") ? name : begin + "/" + name;
+      return path.startsWith("/assay/in/") || RootFs.has(root, path)
+          ? Optional.of(name)
+          : Optional.empty();
     }
     for (String folder : env.getOrDefault("PATH", "").split(":", -1)) {
       if (RootFs.has(root, folder + "/" + name)) {

@@ -8,17 +8,23 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.files.Utf8Paths;
 
 /** Runs programs of this machine, with a bound on time and on what they may say. */
 final class Commands {
   private static final int OUTPUT_MAX = 4 << 20;
   private static final int SHOWN_MAX = 500;
+
+  /** The final x keeps a word's trailing line breaks. */
+  private static final String UNESCAPE =
+      "for w; do w=$(printf '%bx' \"$w\"); shift; set -- \"$@\" \"${w%x}\"; done; exec \"$@\"";
 
   private Commands() {}
 
@@ -43,7 +49,7 @@ final class Commands {
   /** Runs it and waits; an exit code other than 0 is an answer, too. */
   static Answer run(Map<String, String> env, Duration patience, List<String> command)
       throws SandboxException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder(command);
+    ProcessBuilder builder = new ProcessBuilder(inUtf8(command));
     builder.environment().putAll(env);
     Process process;
     try {
@@ -62,6 +68,26 @@ final class Commands {
     } finally {
       process.destroyForcibly();
     }
+  }
+
+  /**
+   * The same command with its arguments in UTF-8. Java encodes them in the locale's character set,
+   * so in any other locale they are escaped here and restored by a shell.
+   */
+  static List<String> inUtf8(List<String> command) {
+    if (UTF_8.name().equals(System.getProperty("sun.jnu.encoding"))
+        || command.stream().allMatch(Utf8Paths::isAscii)) {
+      return command;
+    }
+    List<String> words = new ArrayList<>(List.of("sh", "-c", UNESCAPE, "sh"));
+    for (String word : command) {
+      StringBuilder escaped = new StringBuilder();
+      for (byte b : word.getBytes(UTF_8)) {
+        escaped.append(b < 0 || b == '\\' ? "\\0" + Integer.toOctalString(b & 0xff) : (char) b);
+      }
+      words.add(escaped.toString());
+    }
+    return words;
   }
 
   /** Runs it and wants exit code 0. */

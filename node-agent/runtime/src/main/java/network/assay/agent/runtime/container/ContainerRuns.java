@@ -3,7 +3,6 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -24,14 +23,15 @@ import network.assay.agent.execute.container.Counters;
 import network.assay.agent.execute.container.EndFacts;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.OutputFile;
-import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageRefusedException;
+import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /**
  * The life of a run, the same for every engine: lay out, start, watch, judge, take the outputs,
@@ -41,7 +41,8 @@ public final class ContainerRuns implements Sandbox {
   private final ContainerHome home;
   private final Engine engine;
   private final Optional<EgressPolicy> egress;
-  private final Object images = new Object();
+  private final ImageSource images;
+  private final Map<RunId, StagingProgress> staging = new ConcurrentHashMap<>();
   private final Set<RunId> busy = ConcurrentHashMap.newKeySet();
   private final Map<RunId, List<Path>> groups = new ConcurrentHashMap<>();
 
@@ -58,6 +59,7 @@ public final class ContainerRuns implements Sandbox {
     this.home = home;
     this.engine = engine;
     this.egress = egress;
+    this.images = new ImageSource(home);
   }
 
   @Override
@@ -96,6 +98,7 @@ public final class ContainerRuns implements Sandbox {
     } finally {
       busy.remove(spec.run());
       groups.remove(spec.run());
+      staging.remove(spec.run());
     }
   }
 
@@ -130,22 +133,40 @@ public final class ContainerRuns implements Sandbox {
     if (refusal.isPresent()) {
       return ContainerOutcome.notRun(EndReason.UNSUPPORTED, refusal.get());
     }
+    StagingProgress progress = new StagingProgress();
+    staging.put(spec.run(), progress);
     String image;
     try {
-      synchronized (images) { // two first runs of one image would take its files from each other
-        image = engine.image(spec);
-      }
+      image = images.prepare(spec, engine, progress);
+      folder.make();
+      Begun.write(folder, mark);
+      progress.check();
     } catch (ImageRefusedException e) {
       return ContainerOutcome.notRun(e.reason(), String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException(String.valueOf(e.getMessage()));
+      }
+      if (progress.isCancelled()) {
+        return notRun(folder, EndReason.KILLED, "it was stopped before its image was ready");
+      }
+      throw new SandboxException("the image cannot be staged: " + e.getMessage(), e);
     }
-    folder.make();
-    Begun.write(folder, mark);
+    staging.remove(spec.run());
+    return launch(spec, inputs, folder, image);
+  }
+
+  private ContainerOutcome launch(
+      ContainerSpec spec, InputSource inputs, RunFolder folder, String image)
+      throws SandboxException, IOException, InterruptedException {
     Optional<String> wrong = Inputs.lay(spec, inputs, folder.inputs());
     if (wrong.isPresent()) {
       discard(folder);
       return ContainerOutcome.notRun(EndReason.INPUT_MISMATCH, wrong.get());
     }
     Disk.mount(folder, spec.limits(), engine.owner());
+    // The run time starts here, also for an agent that resumes the run.
+    Begun.write(folder, mark(spec));
     Watch watch = Watch.begun();
     try (Doors doors = new Doors(spec, egress)) {
       doors.lay(folder);
@@ -169,6 +190,8 @@ public final class ContainerRuns implements Sandbox {
         e.addSuppressed(again);
       }
       throw e;
+    } finally {
+      Files.deleteIfExists(folder.environment());
     }
   }
 
@@ -206,7 +229,8 @@ public final class ContainerRuns implements Sandbox {
     String detail = Details.of(reason, ended.exitCode(), spec.limits());
     if ((reason == EndReason.EXITED && ended.exitCode() == 0) || reason == EndReason.ENDED) {
       try {
-        outputs = Outputs.collect(folder.out(), due(spec, folder, reason), folder.kept());
+        outputs =
+            Outputs.collect(folder.out(), spec.outputs(), features(spec, reason), folder.kept());
       } catch (Outputs.RefusedException e) {
         reason = EndReason.OUTPUT_REFUSED;
         detail = String.valueOf(e.getMessage());
@@ -223,14 +247,13 @@ public final class ContainerRuns implements Sandbox {
         wallMs);
   }
 
-  /** Who was ended before he was ready need not have left everything. */
-  private static List<OutputRule> due(ContainerSpec spec, RunFolder folder, EndReason reason) {
-    return reason != EndReason.ENDED
-        ? spec.outputs()
-        : spec.outputs().stream()
-            .filter(
-                rule -> Files.exists(folder.out().resolve(rule.path()), LinkOption.NOFOLLOW_LINKS))
-            .toList();
+  /** A container whose paid time ran out need not have left every output. */
+  private static Set<ContainerFeature> features(ContainerSpec spec, EndReason reason) {
+    Set<ContainerFeature> features = new TreeSet<>(spec.options().features());
+    if (reason == EndReason.ENDED) {
+      features.add(ContainerFeature.OPTIONAL_OUTPUTS);
+    }
+    return features;
   }
 
   @Override
@@ -245,6 +268,7 @@ public final class ContainerRuns implements Sandbox {
 
   private void stop(RunId run, EndReason reason) throws SandboxException {
     RunFolder folder = folder(run);
+    Optional.ofNullable(staging.get(run)).ifPresent(StagingProgress::cancel);
     try {
       if (Begun.read(folder).isPresent() && StateFiles.read(folder.stopped()).isEmpty()) {
         StateFiles.write(folder.stopped(), reason.name());
@@ -256,6 +280,11 @@ public final class ContainerRuns implements Sandbox {
       Thread.currentThread().interrupt();
       throw new SandboxException("interrupted while stopping run " + run, e);
     }
+  }
+
+  @Override
+  public Optional<String> staging(RunId run) {
+    return Optional.ofNullable(staging.get(run)).flatMap(StagingProgress::state);
   }
 
   @Override
@@ -349,7 +378,7 @@ public final class ContainerRuns implements Sandbox {
   /** What makes two specifications the same run: everything that they say. */
   private static String mark(ContainerSpec spec) {
     try {
-      byte[] text = spec.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8);
+      byte[] text = spec.identity().getBytes(java.nio.charset.StandardCharsets.UTF_8);
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java has SHA-256", e);

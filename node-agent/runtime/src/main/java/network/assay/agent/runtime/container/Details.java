@@ -1,11 +1,33 @@
 package network.assay.agent.runtime.container;
 
 import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.FileNames;
 
 /** A sentence about an end, with the limit that was hit. */
 final class Details {
   private Details() {}
+
+  /** Why a container did not start, from what its engine said. */
+  static String notStarted(ContainerSpec spec, String complaint) {
+    boolean notFound =
+        complaint.contains("executable file not found")
+            || complaint.matches("(?s).*exec: .*no such file or directory.*");
+    return notFound ? notFound(spec) : "the command cannot be started: " + complaint;
+  }
+
+  static String notFound(ContainerSpec spec) {
+    if (spec.argv().isEmpty() || spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
+      return "the image's ENTRYPOINT or command was not found in the image";
+    }
+    String program = spec.argv().getFirst();
+    return "the program "
+        + FileNames.quoted(program)
+        + " was not found in the image"
+        + (program.startsWith("-") ? "; these arguments replaced the image's ENTRYPOINT" : "");
+  }
 
   static String of(EndReason reason, int exitCode, ContainerLimits limits) {
     return switch (reason) {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
+import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
@@ -32,6 +33,7 @@ import network.assay.agent.runtime.image.DockerArchive;
 import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /**
  * Containers by a Docker engine's own interface. It cannot make a container and hold it before its
@@ -48,7 +50,6 @@ final class DockerEngine implements Engine {
   private final ContainerHome home;
   private final DockerSetup setup;
   private final DockerClient docker;
-  private final ImageSource images;
   private final ImageCache cache;
   private final Cdi cdi;
   private final Map<RunId, DockerAttendant> attendants = new ConcurrentHashMap<>();
@@ -57,7 +58,6 @@ final class DockerEngine implements Engine {
     this.home = home;
     this.setup = setup;
     this.docker = setup.client();
-    this.images = new ImageSource(home);
     this.cache = new ImageCache(home.state().resolve("docker-images"), home.cacheBytesMax());
     this.cdi = cdi;
   }
@@ -96,18 +96,20 @@ final class DockerEngine implements Engine {
   }
 
   @Override
-  public String image(ContainerSpec spec)
-      throws ImageRefusedException, SandboxException, IOException, InterruptedException {
-    Optional<ImageCache.Entry> known = cache.use(spec.image());
-    if (known.isPresent()) {
-      if (inspected(known.get().handle()).isPresent()) {
-        return known.get().handle();
-      }
-      cache.drop(spec.image());
+  public Optional<String> cached(ImageDigest digest) throws IOException {
+    Optional<String> name = cache.use(digest).map(ImageCache.Entry::handle);
+    if (name.isPresent() && inspected(name.get()).isEmpty()) {
+      cache.drop(digest);
+      return Optional.empty();
     }
-    OciImage image = images.fetch(spec);
+    return name;
+  }
+
+  @Override
+  public String load(ImageDigest digest, OciImage image)
+      throws ImageRefusedException, SandboxException, IOException, InterruptedException {
     String name = "assay/" + home.journalId() + ":" + image.config().hex();
-    Path archive = home.state().resolve("docker-load.tar");
+    Path archive = image.folder().resolve("docker-load.tar");
     try {
       DockerArchive.write(image, name, archive);
       try (InputStream in = Files.newInputStream(archive)) {
@@ -116,11 +118,8 @@ final class DockerEngine implements Engine {
       requireSame(image, name);
     } catch (DockerException e) {
       throw failed("loading an image", e);
-    } finally {
-      Files.deleteIfExists(archive);
-      StateFiles.removeAll(image.folder());
     }
-    cache.add(spec.image(), name, image.unpackedBytes(), this::evict);
+    cache.add(digest, name, image.unpackedBytes(), this::evict);
     return name;
   }
 
@@ -170,21 +169,21 @@ final class DockerEngine implements Engine {
       Optional<String> missing = missing(spec, pid);
       return missing.isPresent() ? new Launch.DeviceMissing(missing.get()) : new Launch.Started();
     } catch (BadRequestException | NotFoundException e) {
-      return notStarted(e);
+      return notStarted(spec, e);
     } catch (DockerException e) {
       int status = e.getHttpStatus();
       if (status == 500 && isAboutTheCommand(e)) {
-        return notStarted(e);
+        return notStarted(spec, e);
       }
       throw failed("starting a container", e);
     }
   }
 
-  private static Launch notStarted(DockerException e) throws SandboxException {
+  private static Launch notStarted(ContainerSpec spec, DockerException e) throws SandboxException {
     if (!isAboutTheCommand(e)) {
       throw failed("starting a container", e);
     }
-    return new Launch.NotStarted("the command cannot be started: " + DockerSetup.said(e));
+    return new Launch.NotStarted(Details.notStarted(spec, DockerSetup.said(e)));
   }
 
   private static boolean isAboutTheCommand(DockerException e) {
@@ -206,6 +205,7 @@ final class DockerEngine implements Engine {
   }
 
   private String created(ContainerSpec spec, String image, RunFolder folder) throws IOException {
+    DockerSetup.writePasswd(folder);
     CreateContainerCmd command =
         docker
             .createContainerCmd(image)
@@ -217,7 +217,9 @@ final class DockerEngine implements Engine {
             .withAttachStdin(false)
             .withEnv(DockerSetup.environment(spec))
             .withHostConfig(DockerSetup.limits(spec, folder));
-    if (!spec.argv().isEmpty()) {
+    if (!spec.argv().isEmpty() && spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
+      command.withCmd(spec.argv());
+    } else if (!spec.argv().isEmpty()) {
       command.withEntrypoint(spec.argv());
     }
     if (!spec.workingDirectory().isEmpty()) {

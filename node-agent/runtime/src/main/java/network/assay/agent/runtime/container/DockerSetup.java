@@ -15,8 +15,9 @@ import com.github.dockerjava.core.DockerClientImpl;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ import network.assay.agent.execute.container.ContainerSpec;
  */
 record DockerSetup(DockerClient client, Optional<String> unfit, String describe) {
   private static final URI STANDARD = URI.create("unix:///var/run/docker.sock");
-  private static final long SHM_BYTES_MAX = 64 << 20;
+  private static final String USER = "assay";
   private static final long OPEN_FILES_MAX = 1_024;
 
   /** The kernel counts these by user, over all our containers: the control group is what limits. */
@@ -96,17 +97,22 @@ record DockerSetup(DockerClient client, Optional<String> unfit, String describe)
   }
 
   static List<String> environment(ContainerSpec spec) {
-    List<String> env =
-        new ArrayList<>(List.of("HOME=/tmp", "ASSAY_IN=/assay/in", "ASSAY_OUT=/assay/out"));
-    spec.env().forEach((name, value) -> env.add(name + "=" + value));
-    return env;
+    return RunEnvironment.of(spec, USER).entrySet().stream()
+        .map(variable -> variable.getKey() + "=" + variable.getValue())
+        .toList();
+  }
+
+  /** Docker runs containers as a user that no image lists. */
+  static void writePasswd(RunFolder folder) throws IOException {
+    String entry = USER + ":x:" + PodmanSetup.OWNER + ":" + PodmanSetup.OWNER + "::/tmp:/bin/sh\n";
+    Files.writeString(folder.passwd(), "root:x:0:0:root:/root:/bin/sh\n" + entry);
+    Files.setPosixFilePermissions(folder.passwd(), PosixFilePermissions.fromString("rw-r--r--"));
   }
 
   /** Every limit and every right, given explicitly: the engine's own defaults are for friends. */
   static HostConfig limits(ContainerSpec spec, RunFolder folder) throws IOException {
     ContainerLimits limits = spec.limits();
     long processes = PodmanSetup.hardLimit("Max processes", PROCESSES_MAX);
-    long shm = Math.min(SHM_BYTES_MAX, limits.memoryBytes() / 2);
     return HostConfig.newHostConfig()
         .withNetworkMode("none")
         .withReadonlyRootfs(true)
@@ -117,7 +123,8 @@ record DockerSetup(DockerClient client, Optional<String> unfit, String describe)
         .withPidsLimit((long) limits.pidsMax())
         .withNanoCPUs(limits.cpuMillis() * 1_000_000L)
         .withIpcMode("none")
-        .withTmpFs(Map.of("/dev/shm", "rw,nosuid,nodev,noexec,mode=1777,size=" + shm))
+        .withTmpFs(
+            Map.of("/dev/shm", "rw,nosuid,nodev,noexec,mode=1777,size=" + limits.memoryBytes()))
         .withUlimits(
             List.of(
                 new Ulimit("nofile", OPEN_FILES_MAX, OPEN_FILES_MAX),
@@ -131,6 +138,7 @@ record DockerSetup(DockerClient client, Optional<String> unfit, String describe)
         .withBinds(
             Arrays.asList(
                 new Bind(folder.inputs().toString(), new Volume("/assay/in"), AccessMode.ro),
+                new Bind(folder.passwd().toString(), new Volume("/etc/passwd"), AccessMode.ro),
                 new Bind(folder.out().toString(), new Volume("/assay/out"), AccessMode.rw),
                 new Bind(folder.tmp().toString(), new Volume("/tmp"), AccessMode.rw)));
   }

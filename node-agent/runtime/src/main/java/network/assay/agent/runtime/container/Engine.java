@@ -6,9 +6,11 @@ import java.util.OptionalLong;
 import java.util.Set;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
+import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.image.ImageRefusedException;
+import network.assay.agent.runtime.image.OciImage;
 
 /**
  * What differs between podman, Docker and bubblewrap. A container, once started, lives without us:
@@ -25,8 +27,15 @@ interface Engine {
   /** The user, outside, that a container's root is. */
   int owner();
 
-  /** Has the image ready, and answers with what the engine calls it. */
-  String image(ContainerSpec spec)
+  /** The engine's name for an image that it has loaded already. */
+  Optional<String> cached(ImageDigest digest)
+      throws SandboxException, IOException, InterruptedException;
+
+  /**
+   * Loads a verified image, and returns the engine's name for it. The image's folder is on disk and
+   * takes temporary files too.
+   */
+  String load(ImageDigest digest, OciImage image)
       throws ImageRefusedException, SandboxException, IOException, InterruptedException;
 
   /**

@@ -1,174 +1,177 @@
 package network.assay.agent.runtime.container;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerSpec;
-import network.assay.agent.execute.container.ImageDigest;
+import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageRefusedException;
+import network.assay.agent.runtime.image.LocalImages;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.agent.runtime.image.Registry;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import network.assay.agent.runtime.image.StagingProgress;
+import network.assay.contracts.protocol.image.ImageException;
+import network.assay.contracts.protocol.image.ImageManifest;
 
 /**
- * Finds images where the operator put them, as OCI layouts in folders or tar archives, or in a
- * registry, and hands out checked copies.
+ * Stages images on disk, from the provider's image folders or a registry, and has an engine load
+ * them. Only runs of the same image wait for each other.
  */
 final class ImageSource {
-  private static final int ENTRIES_MAX = 10_000;
-  private static final String BLOBS = "blobs/sha256/";
+  private static final long WAIT_MS = 100;
 
   private final ContainerHome home;
-  private final Registry registry;
-  private final Map<Path, Known> archives = new HashMap<>();
+  private final Path staged;
+  private final LocalImages local;
 
-  /** What an archive held when it was last looked at. */
-  private record Known(long bytes, long modifiedMs, List<ImageDigest> names) {}
+  /** The folders of the images that are being prepared. Guarded by this. */
+  private final Set<Path> active = new HashSet<>();
 
   ImageSource(ContainerHome home) {
     this.home = home;
-    this.registry = new Registry();
+    this.staged = home.state().resolve("staged");
+    this.local = new LocalImages(home.imageFolders(), home.state().resolve("archive-peek"));
   }
 
-  /** A checked copy of the image, in a folder that the caller removes. */
-  synchronized OciImage fetch(ContainerSpec spec)
-      throws IOException, ImageRefusedException, InterruptedException {
-    Path staged = home.state().resolve("staged").resolve(spec.image().hex());
-    StateFiles.removeAll(staged);
-    Files.createDirectories(OciImage.blob(staged, spec.image()).getParent());
+  /** Makes the image ready to run, and returns the engine's name for it. */
+  String prepare(ContainerSpec spec, Engine engine, StagingProgress progress)
+      throws IOException, ImageRefusedException, SandboxException, InterruptedException {
+    claim(folder(spec), progress);
     try {
-      Optional<Path> local = find(spec.image());
-      if (local.isPresent()) {
-        copy(local.get(), staged);
-      } else if (spec.imageName().isPresent()) {
-        registry.pull(spec.imageName().get(), spec.image(), staged, home.imageBytesMax());
-      } else {
-        throw ImageRefusedException.missing(
-            "want image "
-                + spec.image()
-                + " in one of "
-                + home.imageFolders()
-                + " or a name to pull it by, got neither");
+      Optional<String> cached = engine.cached(spec.image());
+      if (cached.isPresent()) {
+        authorize(spec, progress);
+        return cached.get();
       }
-      return OciImage.check(staged, spec.image(), home.imageBytesMax());
-    } catch (IOException | ImageRefusedException | InterruptedException | RuntimeException e) {
-      StateFiles.removeAll(staged);
-      throw e;
-    }
-  }
-
-  private Optional<Path> find(ImageDigest want) throws IOException {
-    for (Path folder : home.imageFolders()) {
-      if (!Files.isDirectory(folder)) {
-        continue;
+      OciImage image = fetch(spec, progress);
+      try {
+        progress.begin("Unpacking the image");
+        return engine.load(spec.image(), image);
+      } finally {
+        StateFiles.removeAll(image.folder());
       }
-      try (Stream<Path> children = Files.list(folder).sorted()) {
-        for (Path child : children.toList()) {
-          if (names(child).contains(want)) {
-            return Optional.of(child);
-          }
-        }
-      }
-    }
-    return Optional.empty();
-  }
-
-  private List<ImageDigest> names(Path child) throws IOException {
-    if (Files.isDirectory(child)) {
-      return OciImage.names(child);
-    }
-    if (!child.toString().endsWith(".tar")) {
-      return List.of();
-    }
-    long bytes = Files.size(child);
-    long modifiedMs = Files.getLastModifiedTime(child).toMillis();
-    Known known = archives.get(child);
-    if (known == null || known.bytes() != bytes || known.modifiedMs() != modifiedMs) {
-      known = new Known(bytes, modifiedMs, archiveNames(child));
-      archives.put(child, known);
-    }
-    return known.names();
-  }
-
-  private List<ImageDigest> archiveNames(Path archive) throws IOException {
-    Path peek = home.state().resolve("staged").resolve("peek");
-    StateFiles.removeAll(peek);
-    Files.createDirectories(peek.resolve("blobs/sha256"));
-    try {
-      // Small entries only: the documents are among them, the layers mostly not.
-      extract(archive, peek, OciImage.DOCUMENT_BYTES_MAX);
-      return OciImage.names(peek);
-    } catch (ImageRefusedException e) {
-      return List.of();
     } finally {
-      StateFiles.removeAll(peek);
+      release(folder(spec));
     }
   }
 
-  private void copy(Path source, Path staged) throws IOException, ImageRefusedException {
-    if (Files.isRegularFile(source)) {
-      extract(source, staged, home.imageBytesMax());
-      return;
-    }
-    try (Stream<Path> blobs = Files.list(source.resolve(BLOBS))) {
-      long left = home.imageBytesMax();
-      for (Path blob : blobs.toList()) {
-        if (Files.isRegularFile(blob, LinkOption.NOFOLLOW_LINKS)) {
-          left -= Files.size(blob);
-          requireRoom(left);
-          Path _ = Files.copy(blob, staged.resolve(BLOBS + blob.getFileName()));
-        }
-      }
-    }
-    Path _ = Files.copy(source.resolve("index.json"), staged.resolve("index.json"));
-    OciImage.marker(staged);
+  private Path folder(ContainerSpec spec) {
+    return staged.resolve(spec.image().hex());
   }
 
-  private static void requireRoom(long left) throws ImageRefusedException {
-    if (left < 0) {
-      throw ImageRefusedException.mismatch(
-          "want an image within the bound of this machine, got a larger one");
+  private synchronized void claim(Path folder, StagingProgress progress)
+      throws IOException, InterruptedException {
+    while (!active.add(folder)) {
+      progress.begin("Waiting for another job that prepares the same image");
+      wait(WAIT_MS);
     }
   }
 
-  /** Unpacks documents and blobs; whatever else is in the archive stays there. */
-  private static void extract(Path archive, Path into, long bytesMax)
+  private synchronized void release(Path folder) {
+    active.remove(folder);
+    notifyAll();
+  }
+
+  /** Exists for an image that was pulled with a consumer's login. */
+  private Path privateMark(ContainerSpec spec) {
+    return home.state().resolve("private-images").resolve(spec.image().hex());
+  }
+
+  /**
+   * A job's digest is public, so the cache serves a private image only to a job that can pull it.
+   */
+  private void authorize(ContainerSpec spec, StagingProgress progress)
       throws IOException, ImageRefusedException {
-    boolean peeking = bytesMax == OciImage.DOCUMENT_BYTES_MAX;
-    long left = bytesMax;
-    try (InputStream raw = Files.newInputStream(archive);
-        TarArchiveInputStream tar = new TarArchiveInputStream(raw, StandardCharsets.UTF_8.name())) {
-      int entries = 0;
-      for (TarArchiveEntry entry = tar.getNextEntry();
-          entry != null && entries < ENTRIES_MAX;
-          entry = tar.getNextEntry()) {
-        entries++;
-        String name =
-            entry.getName().startsWith("./") ? entry.getName().substring(2) : entry.getName();
-        boolean wanted = name.equals("index.json") || name.matches("blobs/sha256/[0-9a-f]{64}");
-        if (!entry.isFile() || !wanted || (peeking && entry.getSize() > bytesMax)) {
-          continue;
-        }
-        if (!peeking) {
-          left -= entry.getSize();
-          requireRoom(left);
-        }
-        try (OutputStream out = Files.newOutputStream(into.resolve(name))) {
-          long _ = tar.transferTo(out);
+    if (Files.exists(privateMark(spec)) && local.find(spec.image()).isEmpty()) {
+      try {
+        ImageManifest _ = registry(spec, progress).manifest();
+      } catch (ImageException e) {
+        throw ImageRefusedException.of(e);
+      }
+    }
+  }
+
+  /** A verified copy of the image, in a folder that the caller removes. */
+  OciImage fetch(ContainerSpec spec)
+      throws IOException, ImageRefusedException, InterruptedException {
+    return fetch(spec, new StagingProgress());
+  }
+
+  /** A download that fails for a passing reason stays, so that the next attempt resumes it. */
+  private OciImage fetch(ContainerSpec spec, StagingProgress progress)
+      throws IOException, ImageRefusedException, InterruptedException {
+    Path layout = folder(spec);
+    try {
+      Optional<LocalImages.Found> found = local.find(spec.image());
+      if (found.isEmpty()) {
+        return pull(spec, layout, progress);
+      }
+      open(layout, "", found.get().manifest());
+      progress.begin("Copying the image");
+      found.get().copyTo(layout);
+      return OciImage.check(layout, found.get().manifest(), home.imageBytesMax(), progress);
+    } catch (ImageException e) {
+      StateFiles.removeAll(layout);
+      throw ImageRefusedException.of(e);
+    }
+  }
+
+  private OciImage pull(ContainerSpec spec, Path layout, StagingProgress progress)
+      throws IOException, InterruptedException {
+    Registry registry = registry(spec, progress);
+    ImageManifest manifest = registry.manifest();
+    open(layout, spec.imageName().orElseThrow(), manifest);
+    registry.pull(manifest, layout);
+    OciImage image = OciImage.check(layout, manifest, home.imageBytesMax(), progress);
+    if (spec.options().registryLogin().isPresent()) {
+      Files.createDirectories(privateMark(spec).getParent());
+      StateFiles.write(privateMark(spec), "");
+    }
+    return image;
+  }
+
+  private Registry registry(ContainerSpec spec, StagingProgress progress) throws ImageException {
+    if (spec.imageName().isEmpty()) {
+      throw ImageException.missing(
+          "want image %s in one of %s or a name to pull it by, got neither"
+              .formatted(spec.image(), home.imageFolders()));
+    }
+    return new Registry(
+        spec.imageName().get(), spec.image(), spec.options().registryLogin(), progress);
+  }
+
+  /** Prepares the folder. Blobs from another source go, because they may be wrong on purpose. */
+  private void open(Path layout, String source, ImageManifest manifest) throws IOException {
+    if (manifest.downloadBytes() > home.imageBytesMax()) {
+      throw ImageException.invalid(
+          "want an image within the bound of this machine, %s bytes, got one of %s"
+              .formatted(home.imageBytesMax(), manifest.downloadBytes()));
+    }
+    Files.createDirectories(staged);
+    removeAbandoned(layout);
+    Path sourceFile = layout.resolve("source");
+    if (!StateFiles.read(sourceFile).equals(Optional.of(source))) {
+      StateFiles.removeAll(layout);
+      if (Files.getFileStore(staged).getUsableSpace() / 2 < manifest.downloadBytes()) {
+        throw ImageException.missing("This machine has too little free disk for the image.");
+      }
+      Files.createDirectories(layout.resolve("blobs/sha256"));
+      StateFiles.write(sourceFile, source);
+    }
+  }
+
+  private synchronized void removeAbandoned(Path except) throws IOException {
+    try (Stream<Path> folders = Files.list(staged)) {
+      for (Path folder : folders.toList()) {
+        if (!folder.equals(except) && !active.contains(folder)) {
+          StateFiles.removeAll(folder);
         }
       }
     }
-    OciImage.marker(into);
   }
 }

@@ -11,6 +11,7 @@ import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.InputFile;
 import network.assay.agent.execute.container.Sandbox.InputSource;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.protocol.content.ContentHasher;
 
 /** Lays a run's inputs out, each checked against its content root on the way. */
@@ -24,7 +25,7 @@ final class Inputs {
     Files.createDirectories(into);
     readable(into);
     for (InputFile input : spec.inputs()) {
-      Path file = into.resolve(input.path());
+      Path file = into.resolve(Utf8Paths.of(input.path()));
       Path parent = file.getParent();
       if (parent != null) {
         Files.createDirectories(parent);

@@ -17,12 +17,16 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.agent.runtime.files.Utf8Paths;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.FileNames;
 import network.assay.contracts.protocol.content.ContentHasher;
 
 /**
@@ -31,9 +35,6 @@ import network.assay.contracts.protocol.content.ContentHasher;
  * result.
  */
 final class Outputs {
-  private static final int DEPTH_MAX = 8;
-  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9._-]{0,99}");
-
   /** What was left is not what was declared; the message says what. */
   static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -44,9 +45,11 @@ final class Outputs {
   }
 
   private final Path into;
+  private final Set<ContainerFeature> features;
   private final List<OutputFile> taken = new ArrayList<>();
 
-  private Outputs(Path into) {
+  private Outputs(Path into, Set<ContainerFeature> features) {
+    this.features = features;
     this.into = into;
   }
 
@@ -55,20 +58,24 @@ final class Outputs {
    *
    * @return the files by path, ascending
    */
-  static List<OutputFile> collect(Path out, List<OutputRule> rules, Path into)
+  static List<OutputFile> collect(
+      Path out, List<OutputRule> rules, Set<ContainerFeature> features, Path into)
       throws IOException, RefusedException {
     StateFiles.removeAll(into);
     Files.createDirectories(into);
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(out)) {
-      return collect(secure(stream), rules, into);
+      return collect(secure(stream), rules, features, into);
     }
   }
 
   /** The same from an open folder, into one that is there. */
   static List<OutputFile> collect(
-      SecureDirectoryStream<Path> root, List<OutputRule> rules, Path into)
+      SecureDirectoryStream<Path> root,
+      List<OutputRule> rules,
+      Set<ContainerFeature> features,
+      Path into)
       throws IOException, RefusedException {
-    Outputs outputs = new Outputs(into);
+    Outputs outputs = new Outputs(into, features);
     List<OutputRule> ordered =
         rules.stream().sorted(Comparator.comparing(OutputRule::path)).toList();
     for (OutputRule rule : ordered) {
@@ -100,15 +107,25 @@ final class Outputs {
 
   private void take(SecureDirectoryStream<Path> root, OutputRule rule)
       throws IOException, RefusedException {
-    String[] names = rule.path().split("/", -1);
-    descend(root, names, 0, new Budget(rule));
+    int before = taken.size();
+    if (rule.path().equals(ContainerJob.Output.EVERYTHING)) {
+      below(root, "", new Budget(rule));
+    } else {
+      descend(root, rule.path().split("/", -1), 0, new Budget(rule));
+    }
+    if (taken.size() == before && !features.contains(ContainerFeature.OPTIONAL_OUTPUTS)) {
+      throw new RefusedException("want the declared output " + rule.path() + ", got nothing there");
+    }
   }
 
   private void descend(SecureDirectoryStream<Path> folder, String[] names, int at, Budget budget)
       throws IOException, RefusedException {
-    Path name = Path.of(names[at]);
+    Path name = Utf8Paths.of(names[at]);
+    if (isMissing(folder, name)) {
+      return;
+    }
     if (at == names.length - 1) {
-      entry(folder, name, budget.rule.path(), names.length, budget);
+      entry(folder, name, budget.rule.path(), budget);
       return;
     }
     if (!attributes(folder, name, budget.rule.path()).isDirectory()) {
@@ -117,6 +134,16 @@ final class Outputs {
     }
     try (SecureDirectoryStream<Path> next = open(folder, name, budget.rule.path())) {
       descend(next, names, at + 1, budget);
+    }
+  }
+
+  private static boolean isMissing(SecureDirectoryStream<Path> folder, Path name)
+      throws IOException {
+    try {
+      BasicFileAttributes _ = attributes(folder, name, "");
+      return false;
+    } catch (RefusedException _) {
+      return true;
     }
   }
 
@@ -163,46 +190,52 @@ final class Outputs {
     }
   }
 
-  private void entry(
-      SecureDirectoryStream<Path> folder, Path name, String shown, int depth, Budget budget)
+  private void entry(SecureDirectoryStream<Path> folder, Path name, String shown, Budget budget)
       throws IOException, RefusedException {
     BasicFileAttributes attributes = attributes(folder, name, shown);
     if (attributes.isRegularFile()) {
       file(folder, name, shown, attributes.size(), budget);
-    } else if (attributes.isDirectory() && depth < DEPTH_MAX) {
+    } else if (attributes.isDirectory()) {
       try (SecureDirectoryStream<Path> next = open(folder, name, shown)) {
-        below(next, shown, depth, budget);
+        below(next, shown + "/", budget);
       }
     } else {
       String got = attributes.isSymbolicLink() ? "a symbolic link" : "neither file nor folder";
       throw new RefusedException(
-          "want regular files in output "
-              + budget.rule.path()
-              + ", got "
-              + (attributes.isDirectory() ? "folders deeper than " + DEPTH_MAX : got)
-              + " at "
-              + shown);
+          "want regular files in output " + budget.rule.path() + ", got " + got + " at " + shown);
     }
   }
 
-  private void below(SecureDirectoryStream<Path> folder, String shown, int depth, Budget budget)
+  private void below(SecureDirectoryStream<Path> folder, String prefix, Budget budget)
       throws IOException, RefusedException {
     // Sorted, so that the same work gives the same list.
-    TreeMap<String, Path> names = new TreeMap<>();
+    TreeMap<String, Path> paths = new TreeMap<>();
     for (Path child : folder) {
-      String name = child.getFileName().toString();
-      if (!NAME.matcher(name).matches()) {
-        throw new RefusedException(
-            "want plain names (letters, digits, . _ -) in output " + shown + ", got another");
-      }
-      if (names.size() > budget.rule.filesMax() + DEPTH_MAX) {
+      if (paths.size() > budget.rule.filesMax() + FileNames.DEPTH_MAX) {
         throw tooMany(budget);
       }
-      names.put(name, Path.of(name));
+      paths.put(validPath(prefix, child.getFileName()), child.getFileName());
     }
-    for (var child : names.entrySet()) {
-      entry(folder, child.getValue(), shown + "/" + child.getKey(), depth + 1, budget);
+    for (var child : paths.entrySet()) {
+      entry(folder, child.getValue(), child.getKey(), budget);
     }
+  }
+
+  /** The rules for paths also bound the depth of the walk. */
+  private String validPath(String prefix, Path name) throws RefusedException {
+    String text = Utf8Paths.text(name);
+    String path = prefix + text;
+    Optional<String> rule = FileNames.violation(path);
+    if (!features.contains(ContainerFeature.FILE_NAMES) && !FileNames.isPlain(path)) {
+      rule = Optional.of("plain names (letters, digits, . _ -), at most 8 deep");
+    } else if (rule.isEmpty() && !Utf8Paths.of(text).equals(name)) {
+      rule = Optional.of("names in UTF-8");
+    }
+    if (rule.isPresent()) {
+      throw new RefusedException(
+          "want " + rule.get() + " in the outputs, got " + FileNames.quoted(path));
+    }
+    return path;
   }
 
   private static RefusedException tooMany(Budget budget) {

@@ -9,12 +9,15 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
+import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
@@ -23,7 +26,7 @@ import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
-import network.assay.agent.runtime.proxy.EgressPlan;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /**
  * Containers by podman's command line with runc, in a store of our own. The command line, for the
@@ -38,18 +41,21 @@ final class PodmanEngine implements Engine {
   private static final String RUN_LABEL = "network.assay.run";
   private static final int NO_COMMAND = 127;
   private static final int NOT_EXECUTABLE = 126;
-  private static final long SHM_BYTES_MAX = 64 << 20;
+
+  /** The slowest loading that does not count as stalled. */
+  private static final long LOAD_BYTES_PER_S = 2 << 20;
 
   private final ContainerHome home;
   private final PodmanSetup setup;
-  private final ImageSource images;
   private final ImageCache cache;
   private final Cdi cdi;
+
+  /** The name of each image's user, by the image's id. */
+  private final Map<String, String> users = new ConcurrentHashMap<>();
 
   PodmanEngine(ContainerHome home, PodmanSetup setup, Cdi cdi) {
     this.home = home;
     this.setup = setup;
-    this.images = new ImageSource(home);
     this.cache = new ImageCache(home.state().resolve("podman-images"), home.cacheBytesMax());
     this.cdi = cdi;
   }
@@ -100,38 +106,47 @@ final class PodmanEngine implements Engine {
   }
 
   @Override
-  public String image(ContainerSpec spec)
-      throws ImageRefusedException, SandboxException, IOException, InterruptedException {
-    Optional<ImageCache.Entry> known = cache.use(spec.image());
-    if (known.isPresent()) {
-      if (podman("image", "exists", known.get().handle()).ok()) {
-        return known.get().handle();
-      }
-      cache.drop(spec.image());
+  public Optional<String> cached(ImageDigest digest)
+      throws SandboxException, IOException, InterruptedException {
+    Optional<String> id = cache.use(digest).map(ImageCache.Entry::handle);
+    if (id.isPresent() && !inspect(id.get())) {
+      cache.drop(digest);
+      return Optional.empty();
     }
-    OciImage image = images.fetch(spec);
-    try {
-      load(image.folder());
-    } finally {
-      StateFiles.removeAll(image.folder());
-    }
-    String id = image.config().hex();
-    String loaded = must("image", "inspect", "--format", "{{.Id}}", id);
-    if (!loaded.equals(id)) {
-      throw ImageRefusedException.mismatch("want image id " + id + " after loading, got " + loaded);
-    }
-    cache.add(spec.image(), id, image.unpackedBytes(), handle -> podman("rmi", handle).ok());
     return id;
   }
 
+  /** Whether podman has the image of this id. Notes the name of its user. */
+  private boolean inspect(String id) throws SandboxException, InterruptedException {
+    Commands.Answer answer = podman("image", "inspect", "--format={{.Id}} {{.Config.User}}", id);
+    if (!answer.ok() || !answer.out().startsWith(id + " ")) {
+      return false;
+    }
+    String user = answer.out().substring(id.length()).strip().split(":", -1)[0];
+    users.put(id, user.matches("[\\w.-]{1,32}") && !user.equals("0") ? user : "root");
+    return true;
+  }
+
   /**
-   * Podman makes an image's name of the path that it is given, and names have no capitals and begin
-   * with no dot: so it is told the last part alone, which is a digest.
+   * Podman names an image after the path that it is given, and names have no capitals and no
+   * leading dot, so it gets only the last part, which is a digest. It copies every layer to TMPDIR,
+   * which therefore must not be in memory.
    */
-  private void load(Path folder) throws SandboxException, InterruptedException {
-    List<String> words = new ArrayList<>(List.of("env", "--chdir=" + folder.getParent()));
+  @Override
+  public String load(ImageDigest digest, OciImage image)
+      throws ImageRefusedException, SandboxException, IOException, InterruptedException {
+    Path folder = image.folder();
+    List<String> words =
+        new ArrayList<>(List.of("env", "--chdir=" + folder.getParent(), "TMPDIR=" + folder));
     words.addAll(setup.command(List.of("pull", "--quiet", "oci:" + folder.getFileName())));
-    String _ = must("pull", Commands.run(setup.environment(), PATIENCE, words));
+    Duration timeout = PATIENCE.plusSeconds(image.unpackedBytes() / LOAD_BYTES_PER_S);
+    String _ = must("pull", Commands.run(setup.environment(), timeout, words));
+    String id = image.config().hex();
+    if (!inspect(id)) {
+      throw ImageRefusedException.mismatch("want image id " + id + " after loading, got another");
+    }
+    cache.add(digest, id, image.unpackedBytes(), handle -> podman("rmi", handle).ok());
+    return id;
   }
 
   private String name(RunFolder folder) {
@@ -143,10 +158,10 @@ final class PodmanEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     if (!spec.waitsForUs()) {
       List<String> words = new ArrayList<>(List.of("run", "--detach"));
-      words.addAll(options(spec, folder));
+      words.addAll(options(spec, image, folder));
       words.add(image);
       words.addAll(spec.argv());
-      return launched(piped(spec, folder, words), folder);
+      return launched(spec, piped(spec, folder, words), folder);
     }
     return startThroughGate(spec, image, folder, gate);
   }
@@ -158,7 +173,7 @@ final class PodmanEngine implements Engine {
   private Launch startThroughGate(ContainerSpec spec, String image, RunFolder folder, Gate gate)
       throws SandboxException, IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("create"));
-    words.addAll(options(spec, folder));
+    words.addAll(options(spec, image, folder));
     spec.devices().forEach(device -> words.addAll(List.of("--device", device)));
     words.add(image);
     words.addAll(spec.argv());
@@ -174,7 +189,7 @@ final class PodmanEngine implements Engine {
                 folder,
                 spec.limits().logBytesMax() + announced,
                 setup.command(List.of("init", id))));
-    Launch made = launched(answer, folder);
+    Launch made = launched(spec, answer, folder);
     if (!(made instanceof Launch.Started)) {
       return made;
     }
@@ -211,7 +226,7 @@ final class PodmanEngine implements Engine {
   }
 
   /** What podman says goes where the container would have written: nothing else has. */
-  private static Launch launched(Commands.Answer answer, RunFolder folder)
+  private static Launch launched(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
       throws SandboxException, IOException {
     if (answer.ok()) {
       return new Launch.Started();
@@ -224,13 +239,14 @@ final class PodmanEngine implements Engine {
             || complaint.contains("workdir")
             || complaint.contains("permission denied");
     if (notThere) {
-      return new Launch.NotStarted("the command cannot be started: " + complaint);
+      return new Launch.NotStarted(Details.notStarted(spec, complaint));
     }
     throw new SandboxException(
         "podman failed with " + answer.exitCode() + ": " + complaint + answer.complaint());
   }
 
-  private List<String> options(ContainerSpec spec, RunFolder folder) throws IOException {
+  private List<String> options(ContainerSpec spec, String image, RunFolder folder)
+      throws IOException {
     ContainerLimits limits = spec.limits();
     List<String> words =
         new ArrayList<>(
@@ -267,24 +283,37 @@ final class PodmanEngine implements Engine {
             "--cpus=" + String.format(Locale.ROOT, "%.3f", limits.cpuMillis() / 1_000.0),
             // Podman's own /dev/shm is mounted outside and stands in the way of a quick removal.
             "--ipc=none",
-            "--tmpfs=/dev/shm:rw,nosuid,nodev,noexec,mode=1777,size="
-                + Math.min(SHM_BYTES_MAX, limits.memoryBytes() / 2),
+            "--tmpfs=/dev/shm:rw,nosuid,nodev,noexec,mode=1777,size=" + limits.memoryBytes(),
             "--volume=" + folder.inputs() + ":/assay/in:ro",
             "--volume=" + folder.out() + ":/assay/out",
-            "--volume=" + folder.tmp() + ":/tmp",
-            "--env=HOME=/tmp",
-            "--env=ASSAY_IN=/assay/in",
-            "--env=ASSAY_OUT=/assay/out"));
+            "--volume=" + folder.tmp() + ":/tmp"));
     if (spec.network() instanceof NetworkRule.Egress) {
       words.add("--volume=" + folder.hosts() + ":/etc/hosts:ro");
-      EgressPlan.environment().forEach((name, value) -> words.add("--env=" + name + "=" + value));
     }
-    spec.env().forEach((name, value) -> words.add("--env=" + name + "=" + value));
+    words.addAll(environment(spec, image, folder));
     if (!spec.workingDirectory().isEmpty()) {
       words.add("--workdir=" + spec.workingDirectory());
     }
-    if (!spec.argv().isEmpty()) {
+    if (!spec.argv().isEmpty() && !spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
       words.add("--entrypoint=");
+    }
+    return words;
+  }
+
+  private List<String> environment(ContainerSpec spec, String image, RunFolder folder)
+      throws IOException {
+    List<String> words = new ArrayList<>();
+    StringBuilder secrets = new StringBuilder();
+    RunEnvironment.of(spec, users.getOrDefault(image, "root"))
+        .forEach((name, value) -> {
+          if (spec.options().secrets().containsKey(name)) {
+            secrets.append(name).append('=').append(value).append('\n');
+          } else {
+            words.add("--env=" + name + "=" + value);
+          }
+        });
+    if (!secrets.isEmpty()) {
+      words.add("--env-file=" + RunEnvironment.write(folder, secrets.toString()));
     }
     return words;
   }

@@ -28,6 +28,16 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("hosts");
   }
 
+  /** Environment variables on their way to the engine; removed once the container has started. */
+  Path environment() {
+    return path.resolve("environment");
+  }
+
+  /** The user database of a container whose user is not in its image. */
+  Path passwd() {
+    return path.resolve("passwd");
+  }
+
   Path diskImage() {
     return path.resolve("disk.img");
   }

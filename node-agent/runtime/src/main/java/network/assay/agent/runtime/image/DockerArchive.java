@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.container.ImageDigest;
+import network.assay.contracts.protocol.image.ImageManifest;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,9 +30,12 @@ public final class DockerArchive {
     try (OutputStream out = Files.newOutputStream(file);
         TarArchiveOutputStream tar = new TarArchiveOutputStream(out, UTF_8.name())) {
       tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
-      put(tar, image.config().hex() + ".json", OciImage.blob(image.folder(), image.config()));
-      for (ImageDigest layer :
-          image.layers().stream().map(OciImage.Layer::digest).distinct().toList()) {
+      put(
+          tar,
+          image.config().hex() + ".json",
+          OciImage.blob(image.folder(), image.config().text()));
+      for (String layer :
+          image.layers().stream().map(ImageManifest.Blob::digest).distinct().toList()) {
         put(tar, place(layer), OciImage.blob(image.folder(), layer));
       }
       byte[] bytes = JsonMapper.shared().writeValueAsBytes(List.of(manifest));
@@ -43,8 +47,8 @@ public final class DockerArchive {
     }
   }
 
-  private static String place(ImageDigest layer) {
-    return layer.hex() + "/layer.tar";
+  private static String place(String layer) {
+    return new ImageDigest(layer).hex() + "/layer.tar";
   }
 
   private static void put(TarArchiveOutputStream tar, String name, Path blob) throws IOException {

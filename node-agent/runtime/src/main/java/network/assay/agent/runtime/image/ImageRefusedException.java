@@ -1,6 +1,7 @@
 package network.assay.agent.runtime.image;
 
 import network.assay.agent.execute.container.EndReason;
+import network.assay.contracts.protocol.image.ImageException;
 
 /** An image is not to be had, or is not what it is called; the message is a sentence. */
 public final class ImageRefusedException extends Exception {
@@ -13,8 +14,10 @@ public final class ImageRefusedException extends Exception {
     this.reason = reason;
   }
 
-  public static ImageRefusedException missing(String message) {
-    return new ImageRefusedException(EndReason.IMAGE_MISSING, message);
+  public static ImageRefusedException of(ImageException cause) {
+    return new ImageRefusedException(
+        cause.isMissing() ? EndReason.IMAGE_MISSING : EndReason.IMAGE_MISMATCH,
+        String.valueOf(cause.getMessage()));
   }
 
   public static ImageRefusedException mismatch(String message) {

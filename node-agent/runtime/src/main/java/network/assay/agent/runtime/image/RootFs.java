@@ -18,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.agent.runtime.files.Utf8Paths;
+import network.assay.contracts.protocol.image.ImageManifest;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
@@ -46,7 +48,7 @@ public final class RootFs {
     Files.createDirectories(root);
     RootFs target = new RootFs(root.toRealPath(), owner);
     target.give(target.root);
-    for (OciImage.Layer layer : image.layers()) {
+    for (ImageManifest.Blob layer : image.layers()) {
       try (InputStream in = OciImage.open(image.folder(), layer);
           TarArchiveInputStream tar =
               new TarArchiveInputStream(in, StandardCharsets.UTF_8.name())) {
@@ -57,6 +59,7 @@ public final class RootFs {
       target.folder(target.within(place));
     }
     target.hosts();
+    target.passwd();
   }
 
   /** Every engine mounts a file of its own there: a link must not lead it elsewhere. */
@@ -66,6 +69,14 @@ public final class RootFs {
     if (!Files.isRegularFile(place, LinkOption.NOFOLLOW_LINKS)) {
       StateFiles.removeAll(place);
       give(Files.createFile(place));
+    }
+  }
+
+  /** Gives the user a name and a home in an image that has no users. */
+  private void passwd() throws IOException, ImageRefusedException {
+    Path place = within("etc/passwd");
+    if (!Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+      give(Files.writeString(place, "root:x:0:0:root:/tmp:/bin/sh\n"));
     }
   }
 
@@ -87,16 +98,25 @@ public final class RootFs {
     if (place.equals(root)) {
       return;
     }
-    String name = place.getFileName().toString();
+    String name = Utf8Paths.text(place.getFileName());
     Path parent = above(place);
     if (name.equals(OPAQUE)) {
       empty(parent);
     } else if (name.startsWith(WHITEOUT)) {
-      StateFiles.removeAll(parent.resolve(name.substring(WHITEOUT.length())));
+      StateFiles.removeAll(whiteout(parent, name));
     } else {
       folder(parent);
       put(tar, entry, place);
     }
+  }
+
+  /** The file that a whiteout removes. "." and ".." would reach outside the root. */
+  private static Path whiteout(Path parent, String name) throws ImageRefusedException {
+    String target = name.substring(WHITEOUT.length());
+    if (target.isEmpty() || target.equals(".") || target.equals("..")) {
+      throw ImageRefusedException.mismatch("A layer has a whiteout that names no file.");
+    }
+    return parent.resolve(Utf8Paths.of(target));
   }
 
   private void put(TarArchiveInputStream tar, TarArchiveEntry entry, Path place)
@@ -109,7 +129,7 @@ public final class RootFs {
       folder(place);
       mode(place, entry.getMode());
     } else if (entry.isSymbolicLink()) {
-      Path _ = Files.createSymbolicLink(place, Path.of(entry.getLinkName()));
+      Path _ = Files.createSymbolicLink(place, Utf8Paths.of(entry.getLinkName()));
       give(place);
     } else if (entry.isLink()) {
       Path target = within(entry.getLinkName());
@@ -199,7 +219,7 @@ public final class RootFs {
         at = at.equals(root) ? root : above(at);
         continue;
       }
-      Path next = at.resolve(part);
+      Path next = at.resolve(Utf8Paths.of(part));
       boolean last = left.stream().allMatch(rest -> rest.isEmpty() || rest.equals("."));
       if (last || !Files.isSymbolicLink(next)) {
         at = next;
@@ -209,7 +229,7 @@ public final class RootFs {
       if (hops > HOPS_MAX) {
         throw ImageRefusedException.mismatch("want layers without circles of links, got one");
       }
-      String target = Files.readSymbolicLink(next).toString();
+      String target = Utf8Paths.text(Files.readSymbolicLink(next));
       at = target.startsWith("/") ? root : at;
       List<String> parts = Arrays.asList(target.split("/", -1)).reversed();
       parts.forEach(left::push);

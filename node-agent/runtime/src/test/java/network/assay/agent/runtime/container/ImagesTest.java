@@ -152,6 +152,16 @@ class ImagesTest {
     assertThat(root.resolve("gone")).doesNotExist();
   }
 
+  @Test
+  void aWhiteoutCannotRemoveWhatIsAboveTheRoot() throws Exception {
+    ImageDigest digest = TestImage.layout(folder.resolve("images/hostile"), tar(".wh..."));
+    OciImage image = shelf(MIB).fetch(spec(digest));
+    Path beside = Files.createDirectories(folder.resolve("parent/beside"));
+    assertThatThrownBy(() -> RootFs.unpack(image, folder.resolve("parent/root"), owner()))
+        .isInstanceOf(ImageRefusedException.class);
+    assertThat(beside).exists();
+  }
+
   /** Whoever is not root can give nothing away. */
   private int owner() throws IOException {
     return (int) Files.getAttribute(folder, "unix:uid");

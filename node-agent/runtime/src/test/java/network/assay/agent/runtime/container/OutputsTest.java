@@ -1,22 +1,28 @@
 package network.assay.agent.runtime.container;
 
+import static network.assay.contracts.protocol.ContainerFeature.FILE_NAMES;
+import static network.assay.contracts.protocol.ContainerFeature.OPTIONAL_OUTPUTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.net.URI;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.OutputRule;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * No link is ever followed: neither one that lies there, nor one that takes a file's or a folder's
@@ -43,7 +49,7 @@ class OutputsTest {
   }
 
   private void assertRefused(String path, String why) throws IOException {
-    assertThatThrownBy(() -> Outputs.collect(out, rule(path), into))
+    assertThatThrownBy(() -> Outputs.collect(out, rule(path), Set.of(), into))
         .isInstanceOf(Outputs.RefusedException.class)
         .hasMessageContaining(why);
     assertNothingLeaked();
@@ -61,9 +67,26 @@ class OutputsTest {
   void whatWasDeclaredIsTaken() throws Exception {
     Files.createDirectories(out.resolve("a/b"));
     Files.writeString(out.resolve("a/b/file"), "computed");
-    assertThat(Outputs.collect(out, rule("a"), into))
+    assertThat(Outputs.collect(out, rule("a"), Set.of(), into))
         .extracting(OutputFile::path)
         .containsExactly("a/b/file");
+  }
+
+  @Test
+  void anEmptyFolderCountsAsAMissingOutput() throws Exception {
+    Files.createDirectory(out.resolve("empty"));
+    assertRefused("empty", "got nothing there");
+    for (String path : List.of("empty", "absent", "absent/below", ".")) {
+      assertThat(Outputs.collect(out, rule(path), Set.of(OPTIONAL_OUTPUTS), into)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a%0Ab, control characters", "caf%E9, UTF-8", "a%5Cb, backslashes"})
+  void aNameThatTheConsumerCouldNotStoreIsRefused(String escaped, String why) throws Exception {
+    Files.createFile(Path.of(URI.create(out.toUri() + escaped)));
+    assertThatThrownBy(() -> Outputs.collect(out, rule("."), Set.of(FILE_NAMES), into))
+        .hasMessageContaining(why);
   }
 
   @Test
@@ -100,7 +123,7 @@ class OutputsTest {
     try (DirectoryStream<Path> stream = Files.newDirectoryStream(out)) {
       SecureDirectoryStream<Path> root =
           swapping((SecureDirectoryStream<Path>) stream, out.resolve(victim), target);
-      assertThatThrownBy(() -> Outputs.collect(root, rule(path), into))
+      assertThatThrownBy(() -> Outputs.collect(root, rule(path), Set.of(), into))
           .isInstanceOf(Outputs.RefusedException.class)
           .hasMessageContaining("to stay what it was");
     }

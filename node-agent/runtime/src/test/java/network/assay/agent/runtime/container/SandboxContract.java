@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerLimits;
@@ -26,9 +28,12 @@ import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.RunId;
+import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.ContentRoot;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +42,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What every sandbox must do, and what the hostile must not get out of it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -130,6 +137,80 @@ abstract class SandboxContract {
     assertThat(sandbox.run(spec, Sandbox.InputSource.none())).isEqualTo(outcome);
   }
 
+  private static RunOptions with(ContainerFeature... features) {
+    return new RunOptions(Set.of(features), Map.of());
+  }
+
+  private String printed(ContainerSpec spec) throws Exception {
+    ContainerOutcome outcome = sandbox.run(spec, Sandbox.InputSource.none());
+    assertThat(outcome.succeeded()).as(outcome.detail()).isTrue();
+    return log(spec);
+  }
+
+  @ParameterizedTest
+  @EnumSource(MadeImage.Format.class)
+  void anImageAsBuildToolsPublishItRunsWithANamedUser(MadeImage.Format format) throws Exception {
+    ImageDigest made =
+        MadeImage.of(format, format + "\n").writeTo(folder.resolve("images/" + format));
+    String script =
+        "cat " + MadeImage.FILE + "; grep -c \"^$USER:.:$(id -u):\" /etc/passwd; touch $HOME/x";
+    assertThat(printed(ContainerSpec.of(nextRun(), made, small(), "sh", "-c", script)))
+        .isEqualTo(format + "\n1\n");
+  }
+
+  @Test
+  void argumentsFollowTheEntrypointOnlyOnRequest() throws Exception {
+    ImageDigest made =
+        MadeImage.of(MadeImage.Format.DOCKER_GZIP, "entry").writeTo(folder.resolve("images/entry"));
+    ContainerSpec spec = ContainerSpec.of(nextRun(), made, small(), "--frames", "é \\n 100%");
+    ContainerOutcome replaced = sandbox.run(spec, Sandbox.InputSource.none());
+    assertThat(replaced.detail())
+        .isEqualTo(
+            "the program \"--frames\" was not found in the image;"
+                + " these arguments replaced the image's ENTRYPOINT");
+    assertThat(printed(spec.withOptions(with(ContainerFeature.KEEP_ENTRYPOINT))))
+        .isEqualTo("entry --frames é \\n 100%\n");
+  }
+
+  @Test
+  void foldersWithSpacesAndAccentsGoInAndOut() throws Exception {
+    InputFile input = new InputFile("my data/Übung 1.txt", 1, ContentRoot.of(new byte[1]));
+    ContainerSpec spec =
+        shell(small(), "cp -r /assay/in/* /assay/out; echo >/assay/out/.résumé")
+            .withFiles(List.of(input), List.of(new OutputRule(".", 5, 100)))
+            .withOptions(with(ContainerFeature.FILE_NAMES));
+    ContainerOutcome outcome = sandbox.run(spec, _ -> new ByteArrayInputStream(new byte[1]));
+    assertThat(outcome.outputs())
+        .as(outcome.detail())
+        .extracting(OutputFile::path)
+        .containsExactly(".résumé", input.path());
+  }
+
+  @Test
+  void sharedMemoryFollowsTheMemoryLimitAndOutputsMayBeOptional() throws Exception {
+    ContainerSpec spec =
+        shell(small(), "dd if=/dev/zero of=/dev/shm/x bs=1M count=150 2>/dev/null && echo fits")
+            .withFiles(List.of(), List.of(new OutputRule("result", 1, 100)))
+            .withOptions(with(ContainerFeature.OPTIONAL_OUTPUTS));
+    assertThat(printed(spec)).isEqualTo("fits\n");
+  }
+
+  @Test
+  void aSecretIsAVariableThatNoCommandLineShows() throws Exception {
+    String secret = " pä$$ \"w#=' " + UUID.randomUUID();
+    Map<String, String> secrets = Map.of("TOKEN", secret, ContainerSecrets.REGISTRY_LOGIN, "a:b");
+    ContainerSpec spec =
+        shell(small(), "echo \"[$TOKEN$ASSAY_REGISTRY_LOGIN]\"; cat /proc/1/cmdline >/assay/out/a")
+            .withFiles(List.of(), List.of(new OutputRule("a", 1, 100_000)))
+            .withOptions(new RunOptions(Set.of(ContainerFeature.SECRETS), secrets));
+    ContainerOutcome outcome = sandbox.run(spec, Sandbox.InputSource.none());
+    assertThat(log(spec)).isEqualTo("[" + secret + "]\n");
+    try (InputStream line = sandbox.output(spec.run(), outcome.outputs().getFirst())) {
+      assertThat(new String(line.readAllBytes(), UTF_8)).doesNotContain(secret);
+    }
+    assertThat(RunFolder.of(home.runs(), spec.run()).environment()).doesNotExist();
+  }
+
   @Test
   void anExitCodeIsTheProgramsOwn() throws Exception {
     ContainerOutcome outcome = run(small(), "exit 42");
@@ -143,6 +224,8 @@ abstract class SandboxContract {
     ContainerSpec spec = ContainerSpec.of(nextRun(), image, small(), "/bin/nothing");
     ContainerOutcome outcome = sandbox.run(spec, Sandbox.InputSource.none());
     assertThat(outcome.reason()).isEqualTo(EndReason.NOT_STARTED);
+    assertThat(outcome.detail())
+        .isEqualTo("the program \"/bin/nothing\" was not found in the image");
   }
 
   @Test

@@ -1,0 +1,51 @@
+package network.assay.agent.execute.container;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerSecrets;
+
+/**
+ * The optional features of a run, and its secrets.
+ *
+ * @param secrets by name; they must never appear in a command line, a log or a message
+ */
+public record RunOptions(Set<ContainerFeature> features, Map<String, String> secrets) {
+  public static final RunOptions NONE = new RunOptions(Set.of(), Map.of());
+
+  public RunOptions {
+    features = Collections.unmodifiableSet(new TreeSet<>(features));
+    secrets = Map.copyOf(secrets);
+    // Engines read them from a file of lines, so a line break would add a variable.
+    secrets.forEach((name, value) -> {
+      String _ = ContainerSecrets.path(name);
+      byte[] _ = ContainerSecrets.encode(name, value);
+    });
+  }
+
+  public boolean has(ContainerFeature feature) {
+    return features.contains(feature);
+  }
+
+  /** {@code user:password} for the image's registry. */
+  public Optional<String> registryLogin() {
+    return Optional.ofNullable(secrets.get(ContainerSecrets.REGISTRY_LOGIN));
+  }
+
+  /** The secrets that the container gets as environment variables. */
+  public SortedMap<String, String> secretEnv() {
+    SortedMap<String, String> env = new TreeMap<>(secrets);
+    env.remove(ContainerSecrets.REGISTRY_LOGIN);
+    return env;
+  }
+
+  @Override
+  public String toString() {
+    return features + " with " + secrets.size() + " secrets";
+  }
+}
