@@ -1,10 +1,11 @@
 package network.assay.oracle.cli.device;
 
+import network.assay.oracle.cli.device.trace.CheckCommand;
 import picocli.CommandLine.Command;
 
 /** {@code assay device}. */
 @Command(
     name = "device",
     description = "Register a device, send its signed readings and see how they were scored.",
-    subcommands = {})
+    subcommands = {CheckCommand.class})
 public final class DeviceCommand {}
