@@ -34,6 +34,7 @@ import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PinnedTls;
 import network.assay.oracle.node.store.GasStore;
 import network.assay.oracle.node.store.SharedStore;
+import network.assay.oracle.node.telemetry.TelemetryParts;
 import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.verify.EvidenceVerifier;
 import network.assay.oracle.verify.attest.job.HardwareRules;
@@ -54,6 +55,7 @@ public record NodeResources(
     AppealMonitor appeals,
     Optional<InferenceResources> inference,
     Optional<Disputes> disputes,
+    Optional<TelemetryParts> telemetry,
     Optional<Keeper> keeper)
     implements AutoCloseable {
   /** Opens it all; throws {@link ConfigProblem} with a sentence where something is not as named. */
@@ -137,6 +139,7 @@ public record NodeResources(
           appeals,
           InferenceResources.open(config, contracts, sender, watch),
           deployment.find("DisputeCourt").map(_ -> new Disputes(parts, disputes)),
+          TelemetryParts.open(config, contracts, new Retries(sender), watch),
           Keeper.open(
               new Keeper.Parts(
                   config.keeper(),

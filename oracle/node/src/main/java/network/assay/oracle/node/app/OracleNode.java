@@ -15,6 +15,8 @@ import network.assay.oracle.node.operate.OperatorFile;
 import network.assay.oracle.node.operate.OperatorToken;
 import network.assay.oracle.node.read.JsonResponses;
 import network.assay.oracle.node.read.PublicApiFilter;
+import network.assay.oracle.node.telemetry.TelemetryConfiguration;
+import network.assay.oracle.node.telemetry.TelemetryParts;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A running node, started by a program. Several live in one process: nothing of it is static. */
@@ -47,6 +49,12 @@ public final class OracleNode implements AutoCloseable {
                       "livenessState,eventLoop"))
               .initializer(context -> {
                 context.registerBean(NodeResources.class, () -> resources);
+                resources
+                    .telemetry()
+                    .ifPresent(telemetry -> {
+                      context.registerBean(TelemetryParts.class, () -> telemetry);
+                      context.registerBean(TelemetryConfiguration.class);
+                    });
                 config
                     .api()
                     .ifPresent(api ->

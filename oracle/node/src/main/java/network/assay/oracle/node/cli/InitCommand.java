@@ -60,7 +60,7 @@ public final class InitCommand implements Callable<Integer> {
       names = "--address",
       paramLabel = "HOST[:PORT]",
       description =
-          "This node's public address. It uses PORT (7701) and the next two ports. Without "
+          "This node's public address. It uses PORT (7701) and the next three ports. Without "
               + "--network or --deployment, only the keys are created.")
   private @Nullable String address;
 

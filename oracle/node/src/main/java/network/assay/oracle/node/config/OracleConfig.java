@@ -94,7 +94,9 @@ public record OracleConfig(
         Optional<Pair> pair,
     @Help("audits for the inference market") Optional<Inference> inference,
     @Help("evidence for appeal panels and watchtowers") @DefaultValue Disputes disputes,
-    @Help("collecting fees, paying oracles and other upkeep") @DefaultValue Keeper keeper) {
+    @Help("collecting fees, paying oracles and other upkeep") @DefaultValue Keeper keeper,
+    @Help(value = "devices' readings and the hourly reports", orElse = "off")
+        Optional<Telemetry> telemetry) {
   public OracleConfig {
     requireDistinct("peers", peers);
     tracesUrl.ifPresent(url -> requireHttp("tracesUrl", url));
@@ -294,6 +296,21 @@ public record OracleConfig(
               orElse = "4000; 0 with test dollars")
           Optional<@Range(min = 0, max = 1_000_000) Long> coinPriceDollars) {}
 
+  /** The intake of readings, and the agreement on each hour. */
+  public record Telemetry(
+      @Help("plain HTTP; must be public, three ports above ingressListen") Listen listen,
+      @Help("the telemetry address of each peer where it is not two ports above its peerListen")
+          @DefaultValue
+          List<Peer> peers,
+      @Help("how long readings are served for recomputation")
+          @DefaultValue("35")
+          @Range(min = 15, max = 3_650)
+          int retentionDays) {
+    public Telemetry {
+      requireDistinct("peers", peers);
+    }
+  }
+
   /** Reads the file, applies the environment and resolves paths against the file's folder. */
   public static OracleConfig read(Path file, Map<String, String> environment) {
     return ConfigLoader.load(file, environment, OracleConfig.class).in(ConfigLoader.folderOf(file));
@@ -330,7 +347,8 @@ public record OracleConfig(
         pair.map(shared -> shared.in(folder)),
         inference,
         disputes,
-        keeper);
+        keeper,
+        telemetry);
   }
 
   /** The timeouts of the consensus state machines. */

@@ -88,8 +88,18 @@ final class MetricNames {
           "spans that the collector of traces did not take in time",
           "store_older",
           "starts over an older copy of the node's file, found out by the peers",
+          "telemetry_batches_accepted",
+          "batches of readings stored from devices",
+          "telemetry_batches_copied",
+          "batches of readings copied from other oracles",
+          "telemetry_batches_refused",
+          "batches of readings refused",
           "telemetry_conflict",
           "devices that signed two batches of telemetry for one moment",
+          "telemetry_reports_posted",
+          "hourly reports that this oracle sent to the chain",
+          "telemetry_reports_signed",
+          "hourly reports that this oracle scored and signed",
           "verdict_checkpoint",
           "judgements of work that goes on",
           "verdict_failed",
@@ -128,6 +138,7 @@ final class MetricNames {
           "seated", "1 while the key is in the current committee",
           "stake_dollars", "stake behind the key that is not on its way out",
           "stake_wanted_dollars", "least stake of a seated key",
+          "telemetry_hours_pending", "closed hours with readings that wait for their report",
           "uploads_running", "bundles being uploaded");
 
   private static final Map<String, String> BY_PEER =
@@ -138,7 +149,9 @@ final class MetricNames {
           "verify_seconds",
           "time for one judgement of a job's evidence",
           "inference_audit_seconds",
-          "time for one re-run of an inference response");
+          "time for one re-run of an inference response",
+          "telemetry_scoring_seconds",
+          "time to fetch and score the batches of one hour");
 
   private MetricNames() {}
 

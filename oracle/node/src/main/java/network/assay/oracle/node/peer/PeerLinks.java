@@ -116,6 +116,11 @@ public final class PeerLinks
     return new Change(wanted.size(), opened, ended);
   }
 
+  /** Where the peers listen now. */
+  public synchronized Map<Address, Endpoint> endpoints() {
+    return Map.copyOf(endpoints);
+  }
+
   private PeerLink open(Address oracle, Endpoint endpoint) {
     ManagedChannel channel =
         transport

@@ -1,5 +1,6 @@
 package network.assay.oracle.node.read;
 
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.service.JsonProblem;
 import network.assay.oracle.node.chain.ChainException;
@@ -31,6 +32,13 @@ public class ProblemHandler {
   @ExceptionHandler
   ResponseEntity<Problem> chain(ChainException e) {
     return answer(503, "CHAIN_UNAVAILABLE", String.valueOf(e.getMessage()));
+  }
+
+  /** The cause may name the operator's RPC endpoint, so it is only logged. */
+  @ExceptionHandler
+  ResponseEntity<Problem> rpc(RpcException e) {
+    LOG.debug("A request needed the chain: {}", e.getMessage());
+    return answer(503, "CHAIN_UNAVAILABLE", "This oracle cannot read the chain now. Retry.");
   }
 
   @ExceptionHandler

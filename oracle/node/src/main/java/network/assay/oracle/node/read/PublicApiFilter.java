@@ -101,7 +101,8 @@ public final class PublicApiFilter extends HttpFilter
     }
   }
 
-  private static void refuse(HttpServletResponse response, int status, String reason, String detail)
+  /** Writes a problem response from a filter. */
+  public static void refuse(HttpServletResponse response, int status, String reason, String detail)
       throws IOException {
     response.setStatus(status);
     response.setContentType("application/problem+json");

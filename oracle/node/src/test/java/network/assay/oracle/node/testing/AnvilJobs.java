@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.assay.CourtParams;
@@ -55,7 +56,7 @@ import network.assay.oracle.verify.work.ModelRunner;
 /** The real contracts on an Anvil, with a staked device and jobs that run on it. */
 public final class AnvilJobs implements AutoCloseable {
   private static final BigInteger DOLLAR = BigInteger.valueOf(1_000_000);
-  private static final Secp256k1.PrivateKey DEVICE = key("device");
+  public static final Secp256k1.PrivateKey DEVICE = key("device");
   public static final Secp256k1.PrivateKey CONSUMER = key("consumer");
 
   private final AnvilProcess anvil;
@@ -85,6 +86,18 @@ public final class AnvilJobs implements AutoCloseable {
       MarketParams market,
       CourtParams court)
       throws Exception {
+    this(anvil, folder, keys, pins, market, court, UnaryOperator.identity());
+  }
+
+  AnvilJobs(
+      AnvilProcess anvil,
+      Path folder,
+      List<Address> keys,
+      List<Bytes32> pins,
+      MarketParams market,
+      CourtParams court,
+      UnaryOperator<DeploymentPlan> change)
+      throws Exception {
     this.anvil = anvil;
     this.store = SqliteStore.open(folder.resolve("sender.db"));
     this.sender =
@@ -112,7 +125,7 @@ public final class AnvilJobs implements AutoCloseable {
             OracleParams.development(market.overlapS()),
             FundParams.standard(),
             "");
-    Deployment at = new Deployer(anvil.rpc(), sender).deploy(plan);
+    Deployment at = new Deployer(anvil.rpc(), sender).deploy(change.apply(plan));
     Files.write(folder.resolve("deployment.json"), at.toJson());
     this.contracts = new AssayContracts(anvil.rpc(), at);
     stakeAndRegister();

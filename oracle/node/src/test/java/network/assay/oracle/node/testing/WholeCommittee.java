@@ -10,7 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import network.assay.contracts.client.assay.CourtParams;
+import network.assay.contracts.client.assay.DeploymentPlan;
+import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -39,6 +43,13 @@ public final class WholeCommittee implements AutoCloseable {
    * @param more members of a node's configuration, beside those that it must have
    */
   public WholeCommittee(Path folder, IntFunction<Map<String, Object>> more) throws Exception {
+    this(folder, more, UnaryOperator.identity());
+  }
+
+  /** The same with a changed deployment. */
+  public WholeCommittee(
+      Path folder, IntFunction<Map<String, Object>> more, UnaryOperator<DeploymentPlan> plan)
+      throws Exception {
     this.folder = folder;
     this.anvil = AnvilProcess.start("--block-time", "1");
     List<Bytes32> pins = new ArrayList<>();
@@ -53,7 +64,9 @@ public final class WholeCommittee implements AutoCloseable {
       peerPorts.add(LoopbackPorts.reserve());
       ingressPorts.add(LoopbackPorts.reserve());
     }
-    this.jobs = new AnvilJobs(anvil, folder, keys, pins);
+    this.jobs =
+        new AnvilJobs(
+            anvil, folder, keys, pins, MarketParams.development(), CourtParams.development(), plan);
     for (int oracle : ALL) {
       Map<String, Object> config = new HashMap<>(config(oracle));
       config.putAll(more.apply(oracle));

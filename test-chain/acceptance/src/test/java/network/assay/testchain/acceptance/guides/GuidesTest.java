@@ -129,7 +129,7 @@ class GuidesTest {
     for (String output :
         onEachOracle(oracle ->
             oracle
-                .set("ADDRESS", "127.0.0.1:" + LoopbackPorts.reserveRange(3))
+                .set("ADDRESS", "127.0.0.1:" + LoopbackPorts.reserveRange(4))
                 .run(oracleGuide, "1. Create the keys"))) {
       entries.add(find("(\\{.*})", output));
       accounts.add(find("\"key\":\"" + ADDRESS, output));

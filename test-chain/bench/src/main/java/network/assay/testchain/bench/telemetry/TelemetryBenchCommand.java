@@ -10,6 +10,7 @@ import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.bench.telemetry.agreement.AgreementBench;
+import network.assay.testchain.bench.telemetry.intake.IntakeBench;
 import network.assay.testchain.devnet.DevnetLogging;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Option;
 public final class TelemetryBenchCommand extends BenchmarkCommand {
   enum Part {
     AGREEMENT,
+    INTAKE,
   }
 
   @Option(
@@ -57,10 +59,10 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
         results.goals());
   }
 
-  @SuppressWarnings("UnusedVariable")
   private void measure(Part part, Path folder, PartResults results) throws Exception {
     switch (part) {
       case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
+      case INTAKE -> IntakeBench.measure(quick, folder, progress(), results);
     }
   }
 }

@@ -1,0 +1,69 @@
+package network.assay.oracle.node.telemetry;
+
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpFilter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.Map;
+import java.util.regex.Pattern;
+import network.assay.contracts.service.telemetry.TelemetryHttp;
+import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.read.PublicApiFilter;
+import org.apache.catalina.connector.Connector;
+import org.apache.tomcat.util.threads.VirtualThreadExecutor;
+import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServerFactoryCustomizer;
+
+/** The public telemetry port. It serves only the telemetry routes. */
+public final class TelemetryPort extends HttpFilter
+    implements WebServerFactoryCustomizer<TomcatServletWebServerFactory> {
+  private static final long serialVersionUID = 1L;
+
+  /** No dots, escapes or semicolons, which could lead to another route. */
+  private static final Pattern PATH =
+      Pattern.compile(
+          TelemetryHttp.ROOT
+              + "/(beacon|batches|accepted|hours|inputs|(inputs|signatures)/[0-9A-Za-z]+)");
+
+  private final transient Connector connector = new Connector();
+
+  public TelemetryPort(OracleConfig.Listen listen) {
+    connector.setPort(listen.port());
+    connector.getProtocolHandler().setExecutor(new VirtualThreadExecutor("telemetry-"));
+    Map.of(
+            "address", listen.host(),
+            "maxConnections", "2048",
+            "acceptCount", "1024",
+            "connectionTimeout", "10000",
+            "maxKeepAliveRequests", "-1",
+            "maxHttpRequestHeaderSize", "4096")
+        .forEach((name, value) -> {
+          if (!connector.setProperty(name, value)) {
+            throw new IllegalStateException("Tomcat does not know the property " + name + ".");
+          }
+        });
+  }
+
+  @Override
+  public void customize(TomcatServletWebServerFactory factory) {
+    factory.addAdditionalConnectors(connector);
+  }
+
+  /** Known once the server runs. */
+  public int port() {
+    return connector.getLocalPort();
+  }
+
+  @Override
+  protected void doFilter(
+      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    if (request.getLocalPort() == port() && !PATH.matcher(request.getRequestURI()).matches()) {
+      PublicApiFilter.refuse(response, 404, "NO_SUCH_PAGE", "This is not a telemetry route.");
+    } else {
+      chain.doFilter(request, response);
+    }
+  }
+}
