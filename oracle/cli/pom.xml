@@ -42,9 +42,9 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Our test authority, as sources, so that no phase needs a test jar built. -->
+            <!-- Our test authority and a development chain, as sources, so that no phase needs a test jar built. -->
             <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../verify/src/fixtures/java</source></sources></configuration>
+            <configuration><sources><source>${project.basedir}/../verify/src/fixtures/java</source><source>${project.basedir}/../../contracts/client/src/fixtures/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

@@ -21,6 +21,7 @@ Assay: verified GPU compute, paid straight from a wallet
   $1 governance    change parameters, models, the committee and modules through the timelock
   $1 wallet        create a wallet, show its balance, get test dollars and withdraw credit
   $1 stake         add, delegate, unbond and withdraw a provider's stake
+  $1 rewards       list, claim, sponsor and fund weekly rewards
   $1 seat          manage a deposit for the named appeal panel
   $1 oracle        run an oracle node
   $1 coordinator   run a coordinator
@@ -55,7 +56,7 @@ select_command() {
     job | run | proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap=$short ;;
     # Hashing gigabytes of weights needs the optimising compiler.
     models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
-    verify | attest | device) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
+    verify | attest | device | rewards) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
     *) return 1 ;;
   esac
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then

@@ -22,6 +22,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.GovernanceRole;
 import network.assay.contracts.client.assay.ModelCalls;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.testing.Abi;
 import network.assay.contracts.client.testing.AnvilProcess;
@@ -198,6 +199,36 @@ class GovernanceCommandTest {
         .endsWith("exit 3");
     assertThat(governance("propose " + SPLIT + " --plan")).contains("Nothing was sent");
     assertThat(nonce()).isEqualTo(sent);
+  }
+
+  @Test
+  void aDeviceClassIsPublishedFromTheNextHour() throws IOException {
+    enact("publish-class hotspot");
+
+    ReportCalls reports = ReportCalls.of(contracts).orElseThrow();
+    long hour = reports.schedule().hourAt(chain.nowS());
+    assertThat(reports.classes(hour - 1)).hasSize(4);
+    assertThat(reports.classes(hour + 1).getLast().name()).isEqualTo("hotspot");
+    assertThat(governance("propose publish-class hotspot")).contains("nothing to propose");
+    Path invalid = Files.writeString(state.resolve("class.json"), "{}");
+    assertThat(governance("propose publish-class " + invalid)).endsWith("exit 3");
+    assertThat(governance("propose publish-class rain")).contains("neither a readable file");
+  }
+
+  @Test
+  void theTreasuryFundsRewardsAndOnlyTheEmergencyRoleVetoesAtOnce() {
+    Address treasury = contracts.governance().manager();
+    BigInteger amount = Units.baseUnits("5");
+    send(TEAM, contracts.money().faucet("-", treasury, amount));
+    send(treasury, contracts.money().approve("-", at.vault(), amount));
+    send(treasury, contracts.money().deposit("-", amount));
+
+    enact("fund-rewards 5");
+
+    assertThat(contracts.money().ledger(at.place("RewardDistributor"))).isEqualTo(amount);
+    String veto = "propose veto-rewards --sponsored --now";
+    assertThat(governance(veto)).contains("No reward root is pending");
+    assertThat(governance(veto + otherKey)).contains("does not have the emergency role");
   }
 
   @Test

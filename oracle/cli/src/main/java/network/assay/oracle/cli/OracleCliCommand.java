@@ -7,6 +7,7 @@ import java.util.Arrays;
 import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.oracle.cli.attest.AttestVerifyCommand;
 import network.assay.oracle.cli.device.DeviceCommand;
+import network.assay.oracle.cli.rewards.RewardsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -17,7 +18,7 @@ import picocli.CommandLine.Command;
     version = VerifyCommand.VERSION,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Verify receipts and TEE evidence.",
-    subcommands = {VerifyCommand.class, AttestCommand.class, DeviceCommand.class})
+    subcommands = {VerifyCommand.class, AttestCommand.class, DeviceCommand.class, RewardsCommand.class})
 public final class OracleCliCommand {
 
   /** Runs with these arguments and returns the exit code. */

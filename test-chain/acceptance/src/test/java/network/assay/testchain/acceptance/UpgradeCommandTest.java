@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.reports.Distributor;
+import network.assay.contracts.client.reports.RewardCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Json;
 import network.assay.testchain.devnet.Devnet;
@@ -170,6 +172,8 @@ class UpgradeCommandTest {
     assertThat(
             new AssayContracts(devnet.rpc(), Deployment.parse(written)).market().liabilityWindowS())
         .isEqualTo(120);
+    assertThat(RewardCalls.of(new AssayContracts(devnet.rpc(), Deployment.parse(written))).orElseThrow().distributors())
+        .allMatch(Distributor::isPublishedByCommittee);
     assertThat(network.doctorNotes(network.newBook()))
         .noneMatch(note -> note.startsWith("known fault"))
         .anyMatch(note -> note.startsWith("drawn panels"));

@@ -174,7 +174,7 @@ public final class ProposeCommand implements Runnable {
   void publishClass(
       @Mixin Proposing proposing,
       @Parameters(
-              paramLabel = "FILE|NAME",
+              paramLabel = "CLASS",
               description = "A class file, or a class that ships with Assay.")
           String source)
       throws InterruptedException {

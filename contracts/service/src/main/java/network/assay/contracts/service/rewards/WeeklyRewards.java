@@ -1,7 +1,6 @@
 package network.assay.contracts.service.rewards;
 
 import java.math.BigInteger;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,13 +45,6 @@ public final class WeeklyRewards {
 
   /** A root to sign, and the ledger to publish with it. */
   public record Draft(RewardRoot root, RewardLedger ledger) {}
-
-  /** A published root beside the one that follows from the chain and the scores. */
-  public record Audit(Distributor.Source source, RewardRoot published, RewardRoot recomputed) {
-    public boolean matches() {
-      return published.equals(recomputed);
-    }
-  }
 
   private record Seller(Address provider, Address device) {}
 
@@ -102,21 +94,8 @@ public final class WeeklyRewards {
         : Optional.empty();
   }
 
-  /** Recomputes every root that was not vetoed and whose week ended after {@code fromS}. */
-  public List<Audit> audit(long fromS) {
-    List<Audit> audits = new ArrayList<>();
-    for (Distributor distributor : rewards.distributors()) {
-      long week = distributor.weeks().standing();
-      while (week != 0 && (week + 1) * weekS > fromS) {
-        RewardRoot published = distributor.published(week).orElseThrow().root();
-        audits.add(new Audit(distributor.source(), published, recompute(distributor, published)));
-        week = published.previousWeek();
-      }
-    }
-    return audits;
-  }
-
-  private RewardRoot recompute(Distributor distributor, RewardRoot published) {
+  /** The root that should have been published in place of this one. */
+  public RewardRoot recompute(Distributor distributor, RewardRoot published) {
     long week = published.week();
     RewardLedger previous = ledger(distributor, published.previousWeek());
     Earnings earnings = earnings(distributor, previous, published.previousWeek(), week);

@@ -23,6 +23,7 @@ import network.assay.contracts.client.reports.NetworkFeeds;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.client.reports.RewardCalls;
+import network.assay.contracts.client.reports.RewardRoot;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.protocol.Address;
@@ -158,9 +159,14 @@ class RewardPublisherTest {
 
   @Test
   @Order(3)
-  void anAuditMatchesTheRootsAndNoticesOtherScores() {
-    assertThat(weekly(scores::get).audit(0)).hasSize(4).allMatch(WeeklyRewards.Audit::matches);
-    assertThat(weekly(_ -> scoresOf(1, 700)).audit(0)).anyMatch(audit -> !audit.matches());
+  void recomputationMatchesTheRootsAndNoticesOtherScores() {
+    for (Distributor distributor : calls.distributors()) {
+      RewardRoot second = distributor.published(distributor.weeks().standing()).orElseThrow().root();
+      RewardRoot first = distributor.published(second.previousWeek()).orElseThrow().root();
+      assertThat(weekly(scores::get).recompute(distributor, first)).isEqualTo(first);
+      assertThat(weekly(scores::get).recompute(distributor, second)).isEqualTo(second);
+      assertThat(weekly(_ -> new HourScores(1, List.of(), List.of())).recompute(distributor, first)).isNotEqualTo(first);
+    }
   }
 
   @Test
@@ -193,8 +199,8 @@ class RewardPublisherTest {
     anvil.pass(WEEK_S - anvil.nowS() % WEEK_S + 28 * HOUR_S);
   }
 
-  private HourScores scoresOf(long hour, int gpuQuality) {
-    List<DeviceScore> devices = new ArrayList<>(List.of(score(gpu, PROVIDER, "gpu", gpuQuality)));
+  private HourScores scoresOf(long hour) {
+    List<DeviceScore> devices = new ArrayList<>(List.of(score(gpu, PROVIDER, "gpu", 800)));
     STATIONS.forEach(station -> devices.add(score(station, station, "weather", 1_000)));
     devices.add(score(key("forged").address(), PROVIDER, "weather", 669));
     return new HourScores(hour, devices, List.of());
@@ -209,7 +215,7 @@ class RewardPublisherTest {
   private void reportAnHour() {
     long hour = anvil.nowS() / HOUR_S;
     anvil.pass(HOUR_S);
-    HourScores scored = scoresOf(hour, 800);
+    HourScores scored = scoresOf(hour);
     scores.put(scored.root(), scored);
     Map<String, Long> values = Map.of(NetworkFeeds.UTILISATION, -5L);
     var report =
