@@ -18,7 +18,12 @@ import picocli.CommandLine.Command;
     version = VerifyCommand.VERSION,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Verify receipts and TEE evidence.",
-    subcommands = {VerifyCommand.class, AttestCommand.class, DeviceCommand.class, RewardsCommand.class})
+    subcommands = {
+      VerifyCommand.class,
+      AttestCommand.class,
+      DeviceCommand.class,
+      RewardsCommand.class
+    })
 public final class OracleCliCommand {
 
   /** Runs with these arguments and returns the exit code. */

@@ -172,7 +172,10 @@ class UpgradeCommandTest {
     assertThat(
             new AssayContracts(devnet.rpc(), Deployment.parse(written)).market().liabilityWindowS())
         .isEqualTo(120);
-    assertThat(RewardCalls.of(new AssayContracts(devnet.rpc(), Deployment.parse(written))).orElseThrow().distributors())
+    assertThat(
+            RewardCalls.of(new AssayContracts(devnet.rpc(), Deployment.parse(written)))
+                .orElseThrow()
+                .distributors())
         .allMatch(Distributor::isPublishedByCommittee);
     assertThat(network.doctorNotes(network.newBook()))
         .noneMatch(note -> note.startsWith("known fault"))

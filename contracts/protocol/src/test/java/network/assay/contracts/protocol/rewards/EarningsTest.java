@@ -99,7 +99,8 @@ class EarningsTest {
       assertThat(next.total()).isLessThanOrEqualTo(funded.min(ninetyPercent(routed)));
       for (Address provider : List.of(ADA, BOB)) {
         assertThat(next.account(provider).amount())
-            .isBetween(ledger.account(provider).amount(), ninetyPercent(next.account(provider).fees()));
+            .isBetween(
+                ledger.account(provider).amount(), ninetyPercent(next.account(provider).fees()));
       }
       ledger = next;
     }

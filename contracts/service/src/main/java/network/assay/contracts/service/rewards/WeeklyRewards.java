@@ -90,7 +90,8 @@ public final class WeeklyRewards {
     // A distributor that lags behind needs roots to reach the fees of later epochs.
     boolean needed = !next.accounts().equals(previous.accounts()) || epoch < week;
     return needed
-        ? Optional.of(new Draft(RewardRoot.of(distributor.address(), week, previousWeek, next), next))
+        ? Optional.of(
+            new Draft(RewardRoot.of(distributor.address(), week, previousWeek, next), next))
         : Optional.empty();
   }
 
@@ -143,9 +144,11 @@ public final class WeeklyRewards {
             .collect(Collectors.groupingBy(fee -> fee.finalS() / weekS));
     byWeek.forEach((week, fees) -> {
       Map<Seller, BigInteger> sums = new HashMap<>();
-      fees.forEach(fee -> sums.merge(new Seller(fee.provider(), fee.device()), fee.fee(), BigInteger::add));
+      fees.forEach(
+          fee -> sums.merge(new Seller(fee.provider(), fee.device()), fee.fee(), BigInteger::add));
       WeekQuality quality = quality(week);
-      sums.forEach((seller, sum) -> earnings.addFees(seller.provider(), seller.device(), sum, quality));
+      sums.forEach(
+          (seller, sum) -> earnings.addFees(seller.provider(), seller.device(), sum, quality));
     });
   }
 

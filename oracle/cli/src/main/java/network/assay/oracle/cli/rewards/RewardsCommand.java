@@ -48,7 +48,9 @@ public final class RewardsCommand {
     options.print(new Result(statement, statement.text()));
   }
 
-  @Command(name = "claim", description = "Turn a provider's claimable rewards into its vault credit.")
+  @Command(
+      name = "claim",
+      description = "Turn a provider's claimable rewards into its vault credit.")
   void claim(
       @Mixin WalletOptions options,
       @Parameters(
@@ -57,16 +59,18 @@ public final class RewardsCommand {
               description = "The provider, if not your wallet. Your wallet pays the gas.")
           @Nullable String address) {
     Address account = options.account(address);
-    options.run("rewards claim " + account, operation -> {
-      BigInteger claimed = claimAll(operation, account);
-      BigInteger credit = operation.chain().money().credit(account);
-      String text =
-          claimed.signum() == 0
-              ? "%s has nothing to claim now. See assay rewards ls.".formatted(account)
-              : "Claimed %s. %s has %s of vault credit, which assay wallet withdraw pays out."
-                  .formatted(dollars(claimed), account, dollars(credit));
-      return new Result(new Claimed(account, claimed, credit), text);
-    });
+    options.run(
+        "rewards claim " + account,
+        operation -> {
+          BigInteger claimed = claimAll(operation, account);
+          BigInteger credit = operation.chain().money().credit(account);
+          String text =
+              claimed.signum() == 0
+                  ? "%s has nothing to claim now. See assay rewards ls.".formatted(account)
+                  : "Claimed %s. %s has %s of vault credit, which assay wallet withdraw pays out."
+                      .formatted(dollars(claimed), account, dollars(credit));
+          return new Result(new Claimed(account, claimed, credit), text);
+        });
   }
 
   private static BigInteger claimAll(Operation operation, Address account) {
@@ -94,15 +98,18 @@ public final class RewardsCommand {
     if (amount.signum() == 0) {
       throw new ConfigProblem("The amount must be more than 0.");
     }
-    options.run("rewards fund " + amount, operation -> {
-      RewardCalls calls = calls(operation.chain());
-      if (!operation.isDone("fund")) {
-        new Vault(operation).ensureCredit(amount);
-        operation.send("fund", "Paying " + dollars(amount) + ".", id -> calls.fund(id, amount));
-      }
-      return new Result(
-          new Funded(calls.distributors().getFirst().address(), amount),
-          "Added %s for fee rewards. It counts from this week's root on.".formatted(dollars(amount)));
-    });
+    options.run(
+        "rewards fund " + amount,
+        operation -> {
+          RewardCalls calls = calls(operation.chain());
+          if (!operation.isDone("fund")) {
+            new Vault(operation).ensureCredit(amount);
+            operation.send("fund", "Paying " + dollars(amount) + ".", id -> calls.fund(id, amount));
+          }
+          return new Result(
+              new Funded(calls.distributors().getFirst().address(), amount),
+              "Added %s for fee rewards. It counts from this week's root on."
+                  .formatted(dollars(amount)));
+        });
   }
 }

@@ -33,13 +33,18 @@ final class SponsorCommand implements Runnable {
 
   @Mixin private WalletOptions options = new WalletOptions();
 
-  @Parameters(index = "0", paramLabel = "CLASS", description = "A published class, such as weather.")
+  @Parameters(
+      index = "0",
+      paramLabel = "CLASS",
+      description = "A published class, such as weather.")
   private String className = "";
 
   @Parameters(index = "1", paramLabel = "DOLLARS", description = "The amount, at least 1.")
   private String dollars = "";
 
-  @Option(names = "--weeks", description = "Spread it over this many weeks. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--weeks",
+      description = "Spread it over this many weeks. Default: ${DEFAULT-VALUE}.")
   private int weeks = 4;
 
   @Option(
@@ -49,7 +54,9 @@ final class SponsorCommand implements Runnable {
       description = "A provider that may earn from it. Up to 64.")
   private String[] providers = {};
 
-  @Option(names = "--open", description = "Admit every provider, including one that invents sensors.")
+  @Option(
+      names = "--open",
+      description = "Admit every provider, including one that invents sensors.")
   private boolean open;
 
   @Override
@@ -99,7 +106,12 @@ final class SponsorCommand implements Runnable {
     return new Result(
         made,
         "Sponsorship %d pays %s to %s devices over %d week(s), after a fee of %s."
-            .formatted(made.id(), dollars(made.budget()), className, weeks, dollars(amount.subtract(made.budget()))));
+            .formatted(
+                made.id(),
+                dollars(made.budget()),
+                className,
+                weeks,
+                dollars(amount.subtract(made.budget()))));
   }
 
   private void requirePublished(Chain chain) {

@@ -37,8 +37,14 @@ record Statement(Address account, List<Row> rewards, List<Budget> sponsorships) 
     for (Distributor distributor : calls.distributors()) {
       AccountRewards own = AccountRewards.read(calls, distributor, account);
       rows.add(
-          new Row(nameOf(distributor), distributor.address(), own.claimable(), own.pending(),
-              own.pendingUntilS(), own.unfunded(), own.claimed()));
+          new Row(
+              nameOf(distributor),
+              distributor.address(),
+              own.claimable(),
+              own.pending(),
+              own.pendingUntilS(),
+              own.unfunded(),
+              own.claimed()));
       if (distributor.source() == Distributor.Source.SPONSORS) {
         calls.sponsorships().forEach(each -> budgets.add(budget(each, own, calls.weekS())));
       }
@@ -67,14 +73,19 @@ record Statement(Address account, List<Row> rewards, List<Budget> sponsorships) 
     lines.add(COLUMNS.formatted("from", "claimable", "pending", "unfunded", "claimed"));
     for (Row row : rewards) {
       lines.add(
-          COLUMNS.formatted(row.source(), dollars(row.claimable()), dollars(row.pending()),
-              dollars(row.unfunded()), dollars(row.claimed())));
+          COLUMNS.formatted(
+              row.source(),
+              dollars(row.claimable()),
+              dollars(row.pending()),
+              dollars(row.unfunded()),
+              dollars(row.claimed())));
     }
     for (Row row : rewards) {
       row.pendingUntilS()
           .map(Instant::ofEpochSecond)
           .ifPresent(time ->
-              lines.add("Pending rewards from %s can be claimed from %s.".formatted(row.source(), time)));
+              lines.add(
+                  "Pending rewards from %s can be claimed from %s.".formatted(row.source(), time)));
     }
     sponsorships.forEach(budget -> lines.add(line(budget)));
     return String.join(System.lineSeparator(), lines);
@@ -86,7 +97,11 @@ record Statement(Address account, List<Row> rewards, List<Budget> sponsorships) 
             ? "open to all"
             : budget.providers().contains(account) ? "names this provider" : "for other providers";
     return "Sponsorship %d: %s left for %s devices, spread until %s, %s."
-        .formatted(budget.id(), dollars(budget.left()), budget.className(),
-            Instant.ofEpochSecond(budget.endsAtS()), access);
+        .formatted(
+            budget.id(),
+            dollars(budget.left()),
+            budget.className(),
+            Instant.ofEpochSecond(budget.endsAtS()),
+            access);
   }
 }

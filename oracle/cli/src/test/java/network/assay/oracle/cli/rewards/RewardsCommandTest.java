@@ -72,17 +72,32 @@ class RewardsCommandTest {
     List<Address> keys = ORACLES.stream().map(PrivateKey::address).toList();
     List<Bytes32> pins = keys.stream().map(key -> Keccak.hash(key.toArray())).toList();
     var plan =
-        new DeploymentPlan(Optional.empty(), WALLET, Address.ZERO, Address.ZERO, keys, pins, 86_400, MarketParams.development());
+        new DeploymentPlan(
+            Optional.empty(),
+            WALLET,
+            Address.ZERO,
+            Address.ZERO,
+            keys,
+            pins,
+            86_400,
+            MarketParams.development());
     try (SqliteStore store = SqliteStore.open(folder.resolve("sender.db"));
         var sender =
-            new TransactionSender(anvil.rpc(), KeySigner.of(AnvilProcess.FUNDED_KEY), store, SenderConfig.standard(), AssayErrors.reasons())) {
+            new TransactionSender(
+                anvil.rpc(),
+                KeySigner.of(AnvilProcess.FUNDED_KEY),
+                store,
+                SenderConfig.standard(),
+                AssayErrors.reasons())) {
       sender.start();
       Deployment at = new Deployer(anvil.rpc(), sender).deploy(plan);
       Files.write(folder.resolve("book.json"), at.toJson());
       contracts = new AssayContracts(anvil.rpc(), at);
     }
     calls = RewardCalls.of(contracts).orElseThrow();
-    Path key = Files.writeString(folder.resolve("wallet.key"), Hex.encode(AnvilProcess.FUNDED_KEY.secretBytes()));
+    Path key =
+        Files.writeString(
+            folder.resolve("wallet.key"), Hex.encode(AnvilProcess.FUNDED_KEY.secretBytes()));
     Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
     send(contracts.money().faucet("-", WALLET, BigInteger.valueOf(200_000_000)));
   }
@@ -140,10 +155,12 @@ class RewardsCommandTest {
     Sponsorship sponsorship = calls.sponsorships().getFirst();
     long week = sponsorship.firstWeek();
     WeekQuality quality = new WeekQuality(1);
-    IntStream.range(0, PROVIDERS).forEach(i -> quality.add(provider(i), provider(i), "weather", 900));
+    IntStream.range(0, PROVIDERS)
+        .forEach(i -> quality.add(provider(i), provider(i), "weather", 900));
     Earnings earnings = new Earnings(RewardLedger.EMPTY, 9_000);
     earnings.addSponsored(sponsorship, week, quality);
-    RewardLedger ledger = earnings.settle(week, BigInteger.valueOf(120_000_000), sponsorship.budget());
+    RewardLedger ledger =
+        earnings.settle(week, BigInteger.valueOf(120_000_000), sponsorship.budget());
     RewardRoot root = RewardRoot.of(calls.distributors().getLast().address(), week, 0, ledger);
     assertThat(root.pages()).hasSize(2);
     Bytes32 digest = root.digest(ReportCalls.of(contracts).orElseThrow().domain());
@@ -151,7 +168,9 @@ class RewardsCommandTest {
     IntStream.range(0, 3).forEach(i -> signed.put(i, ORACLES.get(i).sign(digest)));
     anvil.pass(calls.weekS());
     RewardRoot.pagesOf(ledger).forEach(page -> send(calls.postPage("-", page)));
-    send(calls.publish("-", root, 1, QuorumSignatures.pack(contracts.committee().committee(1), signed)));
+    send(
+        calls.publish(
+            "-", root, 1, QuorumSignatures.pack(contracts.committee().committee(1), signed)));
   }
 
   private static void send(TxIntent intent) {
@@ -173,7 +192,8 @@ class RewardsCommandTest {
   private static int execute(String words, Writer out, Writer err) {
     List<String> args = new ArrayList<>(List.of(("rewards " + words).split(" ")));
     args.addAll(List.of("--deployment=" + folder.resolve("book.json"), "--rpc=" + anvil.url()));
-    args.addAll(List.of("--key=" + folder.resolve("wallet.key"), "--state=" + folder.resolve("state")));
+    args.addAll(
+        List.of("--key=" + folder.resolve("wallet.key"), "--state=" + folder.resolve("state")));
     return OracleCliCommand.execute(
         new PrintWriter(out, true), new PrintWriter(err, true), args.toArray(String[]::new));
   }

@@ -15,6 +15,7 @@ import network.assay.oracle.node.operate.OperatorFile;
 import network.assay.oracle.node.operate.OperatorToken;
 import network.assay.oracle.node.read.JsonResponses;
 import network.assay.oracle.node.read.PublicApiFilter;
+import network.assay.oracle.node.rewards.RewardsConfiguration;
 import network.assay.oracle.node.telemetry.TelemetryConfiguration;
 import network.assay.oracle.node.telemetry.TelemetryParts;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -54,6 +55,7 @@ public final class OracleNode implements AutoCloseable {
                     .ifPresent(telemetry -> {
                       context.registerBean(TelemetryParts.class, () -> telemetry);
                       context.registerBean(TelemetryConfiguration.class);
+                      context.registerBean(RewardsConfiguration.class);
                     });
                 config
                     .api()

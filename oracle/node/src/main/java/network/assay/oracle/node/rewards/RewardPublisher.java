@@ -109,7 +109,8 @@ final class RewardPublisher {
   private Optional<Draft> draft(Distributor distributor, long previousWeek, long week) {
     Optional<Draft> draft =
         Optional.ofNullable(drafts.get(distributor.source()))
-            .filter(kept -> kept.root().week() == week && kept.root().previousWeek() == previousWeek)
+            .filter(
+                kept -> kept.root().week() == week && kept.root().previousWeek() == previousWeek)
             .or(() -> parts.rewards().draft(distributor, previousWeek, week));
     draft.ifPresent(found -> drafts.put(distributor.source(), found));
     return draft;
@@ -123,6 +124,9 @@ final class RewardPublisher {
     }
     RewardRoot root = draft.root();
     parts.send().accept("reward-root/" + digest, id -> calls.publish(id, root, epoch, quorum));
-    LOG.info("Published the reward root of week {} for distributor {}.", root.week(), root.distributor());
+    LOG.info(
+        "Published the reward root of week {} for distributor {}.",
+        root.week(),
+        root.distributor());
   }
 }

@@ -99,7 +99,12 @@ class RewardPublisherTest {
     calls = RewardCalls.of(contracts).orElseThrow();
     fees = calls.distributors().getFirst();
     sponsors = calls.distributors().getLast();
-    gpu = new JobLedger(contracts).devices(contracts.rpc().heads().poll().number()).keySet().iterator().next();
+    gpu =
+        new JobLedger(contracts)
+            .devices(contracts.rpc().heads().poll().number())
+            .keySet()
+            .iterator()
+            .next();
     jobs.dollars(PROVIDER, 100);
     send(id -> contracts.money().approve(id, contracts.deployment().vault(), cap));
     send(id -> contracts.money().deposit(id, cap));
@@ -116,8 +121,11 @@ class RewardPublisherTest {
   @Order(1)
   void aFeeRewardWaitsForFundsAndASponsoredOneForTheVetoWindow() throws Exception {
     send(id -> calls.sponsor(id, "weather", DOLLAR.multiply(BigInteger.TEN), 3, List.of()));
-    var verdict = new PackedVerdict(jobs.fixed(1, _ -> {}), VerdictCode.OK, DOLLAR, Keccak.hashUtf8("result"));
-    jobs.report(verdict, Keccak.hashUtf8("leaf"), Map.of(0, KEYS.get(0), 1, KEYS.get(1), 2, KEYS.get(2)));
+    var verdict =
+        new PackedVerdict(
+            jobs.fixed(1, _ -> {}), VerdictCode.OK, DOLLAR, Keccak.hashUtf8("result"));
+    jobs.report(
+        verdict, Keccak.hashUtf8("leaf"), Map.of(0, KEYS.get(0), 1, KEYS.get(1), 2, KEYS.get(2)));
     reportAnHour();
     send(id -> contracts.settlement().claim(id, contracts.fees().router()));
     send(contracts.fees()::route);
@@ -161,11 +169,13 @@ class RewardPublisherTest {
   @Order(3)
   void recomputationMatchesTheRootsAndNoticesOtherScores() {
     for (Distributor distributor : calls.distributors()) {
-      RewardRoot second = distributor.published(distributor.weeks().standing()).orElseThrow().root();
+      RewardRoot second =
+          distributor.published(distributor.weeks().standing()).orElseThrow().root();
       RewardRoot first = distributor.published(second.previousWeek()).orElseThrow().root();
       assertThat(weekly(scores::get).recompute(distributor, first)).isEqualTo(first);
       assertThat(weekly(scores::get).recompute(distributor, second)).isEqualTo(second);
-      assertThat(weekly(_ -> new HourScores(1, List.of(), List.of())).recompute(distributor, first)).isNotEqualTo(first);
+      assertThat(weekly(_ -> new HourScores(1, List.of(), List.of())).recompute(distributor, first))
+          .isNotEqualTo(first);
     }
   }
 
@@ -206,10 +216,23 @@ class RewardPublisherTest {
     return new HourScores(hour, devices, List.of());
   }
 
-  private static DeviceScore score(Address device, Address provider, String className, int quality) {
+  private static DeviceScore score(
+      Address device, Address provider, String className, int quality) {
     boolean eligible = quality >= DeviceScore.ACTIVE_FROM;
-    return new DeviceScore(device, provider, className, Bytes32.ZERO, HourGrade.CONFIRMED, quality,
-        eligible, 12, 0, DeviceScore.NO_PEERS, new TreeMap<>(), List.of(), List.of());
+    return new DeviceScore(
+        device,
+        provider,
+        className,
+        Bytes32.ZERO,
+        HourGrade.CONFIRMED,
+        quality,
+        eligible,
+        12,
+        0,
+        DeviceScore.NO_PEERS,
+        new TreeMap<>(),
+        List.of(),
+        List.of());
   }
 
   private void reportAnHour() {
@@ -219,7 +242,12 @@ class RewardPublisherTest {
     scores.put(scored.root(), scored);
     Map<String, Long> values = Map.of(NetworkFeeds.UTILISATION, -5L);
     var report =
-        new NetworkReport(hour, reports.previousReport(hour), Keccak.hashUtf8("manifest"), scored.root(), reports.feedValues(values));
+        new NetworkReport(
+            hour,
+            reports.previousReport(hour),
+            Keccak.hashUtf8("manifest"),
+            scored.root(),
+            reports.feedValues(values));
     Committee committee = reports.committeeAt(hour);
     Bytes32 digest = report.digest(reports.domain());
     var _ = sign(0, committee, digest);

@@ -21,6 +21,7 @@ import picocli.CommandLine.Option;
     description = "Measure device telemetry, from the intake of readings to the hourly report.")
 public final class TelemetryBenchCommand extends BenchmarkCommand {
   enum Part {
+    GAS,
     AGREEMENT,
     INTAKE,
   }
@@ -61,6 +62,7 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
 
   private void measure(Part part, Path folder, PartResults results) throws Exception {
     switch (part) {
+      case GAS -> ReportGasBench.measure(folder, results);
       case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
       case INTAKE -> IntakeBench.measure(quick, folder, progress(), results);
     }
