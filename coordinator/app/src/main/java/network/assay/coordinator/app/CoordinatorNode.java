@@ -43,6 +43,7 @@ public final class CoordinatorNode implements AutoCloseable {
     StorageConfiguration.class,
     ChainConfiguration.class,
     FollowerConfiguration.class,
+    StatisticsConfiguration.class,
     OrderConfiguration.class,
     JobConfiguration.class,
     RetentionConfiguration.class,

@@ -25,6 +25,7 @@ import network.assay.coordinator.app.api.ObjectController;
 import network.assay.coordinator.app.api.PaidJobController;
 import network.assay.coordinator.app.api.ProblemHandler;
 import network.assay.coordinator.app.api.QuoteController;
+import network.assay.coordinator.app.api.ReportsController;
 import network.assay.coordinator.app.api.StreamController;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.complaint.ComplaintService;
@@ -68,6 +69,7 @@ import org.springframework.context.annotation.Import;
   ComplaintService.class,
   FiguresController.class,
   FiguresService.class,
+  ReportsController.class,
   InputKeyController.class,
   JobQueryService.class,
   ModelsController.class,

@@ -48,7 +48,8 @@ public class BooksController {
           "verdict",
           "ordered_tx",
           "accepted_tx",
-          "ended_tx");
+          "ended_tx",
+          "carried_over");
 
   private final Database database;
   private final String token;
@@ -103,7 +104,8 @@ public class BooksController {
         FiguresResponse.verdictName(line.verdict()),
         line.orderedTx(),
         line.acceptedTx(),
-        line.endedTx());
+        line.endedTx(),
+        amount(line.carriedOver()));
   }
 
   private static @Nullable Instant time(@Nullable Long second) {

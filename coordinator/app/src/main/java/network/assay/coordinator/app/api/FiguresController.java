@@ -47,6 +47,8 @@ public class FiguresController {
           "refunded",
           "slashed");
 
+  private static final List<String> TIME = List.of("active_s", "busy_s", "sold_on_offer_s");
+
   private final FiguresService desk;
 
   public FiguresController(FiguresService desk) {
@@ -111,11 +113,11 @@ public class FiguresController {
   @GetMapping("/v1/network/classes.csv")
   ResponseEntity<byte[]> classesCsv(@ModelAttribute Period period) {
     Csv csv =
-        new Csv(columns(List.of("device_class", "models", "nodes"), List.of("active_s", "busy_s")));
+        new Csv(columns(List.of("device_class", "models", "nodes"), TIME));
     for (Figures.OfClass each : desk.figures(period.toAsked()).classes()) {
       List<Object> first =
           List.of(each.deviceClass(), String.join(" ", each.models()), each.nodes());
-      csv.add(cells(first, each.sums(), List.of(each.time().seenS(), each.time().busyS())));
+      csv.add(cells(first, each.sums(), cells(each.time())));
     }
     return csv.answer("assay-classes.csv");
   }
@@ -128,7 +130,7 @@ public class FiguresController {
         new Csv(
             columns(
                 List.of("device", "provider", "device_class", "model", "registered_tx"),
-                List.of("active_s", "busy_s")));
+                TIME));
     for (NodeLine node : desk.nodes(period.toAsked(), LINES_MAX)) {
       List<Object> first =
           List.of(
@@ -137,7 +139,7 @@ public class FiguresController {
               node.deviceClass(),
               node.model(),
               node.registeredTx());
-      csv.add(cells(first, node.sums(), List.of(node.time().seenS(), node.time().busyS())));
+      csv.add(cells(first, node.sums(), cells(node.time())));
     }
     return csv.answer("assay-nodes.csv");
   }
@@ -164,7 +166,8 @@ public class FiguresController {
                 "paid",
                 "refunded",
                 "slashed",
-                "slashed_tx"));
+                "slashed_tx",
+ "work"));
     jobs.forEach(job ->
         csv.add(
             JobIds.text(job.jobId()),
@@ -179,7 +182,8 @@ public class FiguresController {
             job.paid(),
             job.refunded(),
             job.slashed(),
-            job.slashedTx()));
+            job.slashedTx(),
+ job.work()));
     ResponseEntity.BodyBuilder response = ResponseEntity.ok();
     next(jobs).ifPresent(next -> response.header("Link", "<?after=" + next + ">; rel=\"next\""));
     return csv.answer("assay-jobs.csv", response);
@@ -189,6 +193,10 @@ public class FiguresController {
     return java.util.stream.Stream.of(first, SUMS, last)
         .flatMap(List::stream)
         .collect(Collectors.toList());
+  }
+
+  private static List<Long> cells(Figures.Time time) {
+    return List.of(time.seenS(), time.busyS(), time.soldS());
   }
 
   private static Object[] cells(List<?> first, Sums sums, List<?> last) {

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unit of the price: 0 the job, 1 a second, 2 a request
  * @param spec what was ordered; empty where another coordinator took the order, or it was lost
+ * @param refunded what returned to the wallet
+ * @param carriedOver what paid for the order's next attempt instead
  */
 public record BookLine(
     Bytes32 orderHash,
@@ -30,6 +32,7 @@ public record BookLine(
     BigInteger price,
     BigInteger paid,
     BigInteger refunded,
+    BigInteger carriedOver,
     int verdict) {
 
   /**
@@ -39,7 +42,10 @@ public record BookLine(
    */
   public static List<BookLine> of(Transaction tx, Address consumer, long fromS, long toS, int max) {
     return tx.sql(
-            "SELECT n.*, j.spec FROM network_jobs n LEFT JOIN jobs j USING (order_hash)"
+            "SELECT n.*, j.spec, EXISTS(SELECT FROM network_jobs r WHERE r.consumer=n.consumer"
+                + " AND r.ordered_s=n.ended_s AND r.ordered_tx=n.ended_tx"
+                + " AND r.order_hash=n.order_hash AND r.job_id<>n.job_id) AS retried"
+                + " FROM network_jobs n LEFT JOIN jobs j USING (order_hash)"
                 + " WHERE n.consumer=? AND n.ordered_s>=? AND n.ordered_s<?"
                 + " ORDER BY n.ordered_s, n.job_id LIMIT ?",
             consumer,
@@ -53,6 +59,8 @@ public record BookLine(
   private static BookLine read(ResultSet row) throws SQLException {
     byte[] spec = row.getBytes("spec");
     byte[] provider = row.getBytes("provider");
+    BigInteger back = row.getBigDecimal("refunded").toBigIntegerExact();
+    boolean retried = row.getBoolean("retried");
     return new BookLine(
         Bytes32.of(row.getBytes("order_hash")),
         row.getLong("job_id"),
@@ -67,7 +75,8 @@ public record BookLine(
         row.getInt("unit"),
         row.getBigDecimal("price").toBigIntegerExact(),
         row.getBigDecimal("paid").toBigIntegerExact(),
-        row.getBigDecimal("refunded").toBigIntegerExact(),
+        retried ? BigInteger.ZERO : back,
+        retried ? back : BigInteger.ZERO,
         row.getInt("verdict"));
   }
 }

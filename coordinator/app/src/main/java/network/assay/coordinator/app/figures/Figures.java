@@ -3,13 +3,13 @@ package network.assay.coordinator.app.figures;
 import java.math.BigInteger;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
@@ -31,7 +31,9 @@ public record Figures(
     Time time,
     Optional<Revenue> revenue,
     List<OfClass> classes,
-    List<Step> steps) {
+    List<Step> steps,
+    WorkCounts work,
+    Telemetry telemetry) {
 
   /** The last block that was read, and its time. */
   public record Through(long block, long atS) {}
@@ -40,9 +42,10 @@ public record Figures(
    * Device time, seconds.
    *
    * @param seenS connected to this coordinator with an offer
-   * @param busyS of that at work on accepted jobs
+   * @param busyS the part of that under an accepted job, even one that failed or expired
+   * @param soldS the part of that which consumers paid for; concurrent jobs count once
    */
-  public record Time(long seenS, long busyS) {}
+  public record Time(long seenS, long busyS, long soldS) {}
 
   /** What consumers paid per node, in token base units; each a figure that some node reached. */
   public record Revenue(long nodes, BigInteger p10, BigInteger p50, BigInteger p90) {}
@@ -83,7 +86,8 @@ public record Figures(
     Time time =
         tx.sql(
                 "SELECT coalesce(sum(seen_s), 0)::bigint AS seen_s,"
-                    + " coalesce(sum(busy_s), 0)::bigint AS busy_s FROM network_time(?,?)",
+                    + " coalesce(sum(busy_s), 0)::bigint AS busy_s,"
+                    + " coalesce(sum(sold_seen_s), 0)::bigint AS sold_seen_s FROM network_time(?,?)",
                 span.fromS(),
                 span.toS())
             .query((row, _) -> time(row))
@@ -101,11 +105,13 @@ public record Figures(
         time,
         revenue(tx, span),
         classes(tx, span),
-        steps(tx, span));
+        steps(tx, span),
+        Work.of(tx, span, Optional.empty()),
+        Telemetry.of(tx, span));
   }
 
   static Time time(ResultSet row) throws SQLException {
-    return new Time(row.getLong("seen_s"), row.getLong("busy_s"));
+    return new Time(row.getLong("seen_s"), row.getLong("busy_s"), row.getLong("sold_seen_s"));
   }
 
   private static Optional<Revenue> revenue(Transaction tx, Span span) {
@@ -132,13 +138,14 @@ public record Figures(
 
   private static List<OfClass> classes(Transaction tx, Span span) {
     return tx.sql(
-            "SELECT c.*, t.seen_s, t.busy_s, s.* FROM (SELECT d.device_class, count(*) AS nodes,"
+            "SELECT c.*, t.seen_s, t.busy_s, t.sold_seen_s, s.* FROM (SELECT d.device_class, count(*) AS nodes,"
                 + " ARRAY(SELECT DISTINCT n.model FROM network_seen n JOIN network_devices o"
                 + " USING (device) WHERE o.device_class=d.device_class AND n.model<>''"
                 + " ORDER BY 1 LIMIT 8) AS models"
                 + " FROM network_devices d GROUP BY d.device_class) c"
                 + " LEFT JOIN (SELECT device_class AS of_class, sum(seen_s)::bigint AS seen_s,"
-                + " sum(busy_s)::bigint AS busy_s FROM network_time(?,?) JOIN network_devices"
+                + " sum(busy_s)::bigint AS busy_s, sum(sold_seen_s)::bigint AS sold_seen_s"
+                + " FROM network_time(?,?) JOIN network_devices"
                 + " USING (device) GROUP BY device_class) t ON t.of_class=c.device_class"
                 + " LEFT JOIN LATERAL (SELECT"
                 + Sums.COLUMNS
@@ -170,11 +177,8 @@ public record Figures(
         .query((row, _) -> new Step(row.getLong("step_s"), Sums.read(row)))
         .list()
         .forEach(step -> known.put(step.fromS(), step.sums()));
-    List<Step> out = new ArrayList<>();
-    long first = span.fromS() / span.stepS() * span.stepS();
-    for (long at = first; at < span.toS(); at += span.stepS()) {
-      out.add(new Step(at, known.getOrDefault(at, Sums.NOTHING)));
-    }
-    return out;
+    return span.steps().stream()
+        .map(atS -> new Step(atS, known.getOrDefault(atS, Sums.NOTHING)))
+        .toList();
   }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
@@ -17,6 +18,9 @@ import network.assay.coordinator.app.store.Transaction;
 public final class FiguresService {
   private static final long KEPT_MS = 5_000;
   private static final int KEPT_MAX = 64;
+
+  /** More than the 35 days for which a device's hours are kept. */
+  private static final int HOURS_MAX = 1_000;
 
   /** Of a span that nobody named. */
   private static final long STANDARD_S = 30 * 86_400L;
@@ -61,6 +65,33 @@ public final class FiguresService {
         new Jobs(asked, device, after, max),
         (tx, span, through) -> JobLine.of(tx, span, device, after, max),
         asked);
+  }
+
+  private record Reports(Asked span, int max) {}
+
+  /** The hourly reports, newest first. */
+  public List<ReportLine> reports(Asked asked, int max) {
+    return keep(new Reports(asked, max), (tx, span, _) -> ReportLine.of(tx, span, max), asked);
+  }
+
+  /** One device, with its scored hours newest first. */
+  public record Device(NodeLine node, WorkCounts work, List<DeviceHour> hours) {}
+
+  private record OneDevice(Asked span, Address device) {}
+
+  /** Refuses a device that is not registered. */
+  public Device device(Asked asked, Address device) {
+    return keep(new OneDevice(asked, device), (tx, span, _) -> device(tx, span, device), asked);
+  }
+
+  private static Device device(Transaction tx, Span span, Address device) {
+    NodeLine node =
+        NodeLine.of(tx, span, device)
+            .orElseThrow(() ->
+                RefusedException.notFound(
+                    "UNKNOWN_DEVICE", "No device " + device + " is registered on this network."));
+    return new Device(
+        node, Work.of(tx, span, Optional.of(device)), DeviceHour.of(tx, span, device, HOURS_MAX));
   }
 
   @FunctionalInterface

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.stats.WorkKind;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * One settled attempt: what the figures are computed from, with the transactions that prove it.
  *
  * @param verdict {@code VerdictCode.code}, 0 where no quorum judged it
+ * @param work what checked the job; null unless it was paid and not slashed
  */
 public record JobLine(
     long jobId,
@@ -28,7 +30,8 @@ public record JobLine(
     BigInteger refunded,
     BigInteger slashed,
     @Nullable String slashedTx,
-    long soldS) {
+    long soldS,
+    @Nullable WorkKind work) {
 
   /** Behind this line a page goes on. */
   public record Cursor(long endedS, long jobId) {}
@@ -74,6 +77,7 @@ public record JobLine(
         row.getBigDecimal("refunded").toBigIntegerExact(),
         row.getBigDecimal("slashed").toBigIntegerExact(),
         row.getString("slashed_tx"),
-        row.getLong("sold_s"));
+        row.getLong("sold_s"),
+        row.getBoolean("is_paid") ? Work.kind(row) : null);
   }
 }

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.figures;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.store.Transaction;
@@ -24,26 +25,39 @@ public record NodeLine(
     @Nullable Long retiredS,
     @Nullable Long seenToS,
     Figures.Time time,
-    Sums sums) {
+    Sums sums,
+    Optional<DeviceTotals> telemetry) {
 
-  /** Those who were paid most first. */
+  private static final String PAGE =
+      "SELECT d.*, t.*, s.*, l.* FROM network_devices d"
+          + " LEFT JOIN (SELECT device AS seen_device, seen_s, busy_s, sold_seen_s"
+          + " FROM network_time(?,?)) t ON t.seen_device=d.device"
+          + " LEFT JOIN (SELECT device AS of_device,"
+          + Sums.COLUMNS
+          + "FROM network_settled WHERE ended_s>=? AND ended_s<? GROUP BY device) s"
+          + " ON s.of_device=d.device"
+          + " LEFT JOIN LATERAL (SELECT n.to_s, n.model FROM network_seen n"
+          + " WHERE n.device=d.device ORDER BY n.to_s DESC LIMIT 1) l ON true"
+          + " WHERE ?::bytea IS NULL OR d.device=?";
+
+  private static final String ORDER =
+      " ORDER BY paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
+
+  /** Highest revenue first. */
   public static List<NodeLine> of(Transaction tx, Span span, int max) {
-    return tx.sql(
-            "SELECT d.*, t.*, s.*, l.* FROM network_devices d"
-                + " LEFT JOIN (SELECT device AS seen_device, seen_s, busy_s FROM network_time(?,?)) t"
-                + " ON t.seen_device=d.device"
-                + " LEFT JOIN (SELECT device AS of_device,"
-                + Sums.COLUMNS
-                + "FROM network_settled WHERE ended_s>=? AND ended_s<? GROUP BY device) s"
-                + " ON s.of_device=d.device"
-                + " LEFT JOIN LATERAL (SELECT n.to_s, n.model FROM network_seen n"
-                + " WHERE n.device=d.device ORDER BY n.to_s DESC LIMIT 1) l ON true"
-                + " ORDER BY s.paid DESC NULLS LAST, t.seen_s DESC NULLS LAST, d.device LIMIT ?",
-            span.fromS(),
-            span.toS(),
-            span.fromS(),
-            span.toS(),
-            max)
+    return query(tx, span, null, max);
+  }
+
+  /** Empty if the device is not registered. */
+  static Optional<NodeLine> of(Transaction tx, Span span, Address device) {
+    return query(tx, span, device, 1).stream().findFirst();
+  }
+
+  private static List<NodeLine> query(Transaction tx, Span span, @Nullable Address only, int max) {
+    long fromS = span.fromS();
+    long toS = span.toS();
+    String sql = "SELECT * FROM (" + PAGE + ORDER + " LIMIT ?) d" + DeviceTotals.JOIN + ORDER;
+    return tx.sql(sql, fromS, toS, fromS, toS, only, only, max, fromS, toS)
         .query((row, _) -> read(row))
         .list();
   }
@@ -59,6 +73,7 @@ public record NodeLine(
         row.getObject("retired_s", Long.class),
         row.getObject("to_s", Long.class),
         Figures.time(row),
-        row.getBytes("of_device") == null ? Sums.NOTHING : Sums.read(row));
+        row.getBytes("of_device") == null ? Sums.NOTHING : Sums.read(row),
+        DeviceTotals.read(row));
   }
 }

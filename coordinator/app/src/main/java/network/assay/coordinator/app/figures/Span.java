@@ -1,5 +1,7 @@
 package network.assay.coordinator.app.figures;
 
+import java.util.List;
+import java.util.stream.LongStream;
 import network.assay.contracts.protocol.ProtocolException;
 
 /**
@@ -21,6 +23,13 @@ public record Span(long fromS, long toS, long stepS) {
           "fromS below toS, at most " + SECONDS_MAX + " seconds apart",
           fromS + " to " + toS);
     }
+  }
+
+  /** The start of each step. The first may lie before the span. */
+  public List<Long> steps() {
+    return LongStream.iterate(fromS / stepS * stepS, atS -> atS < toS, atS -> atS + stepS)
+        .boxed()
+        .toList();
   }
 
   /** With the finest grain that gives at most 62 steps. */

@@ -34,6 +34,7 @@ import network.assay.coordinator.app.api.NetworkController;
 import network.assay.coordinator.app.api.ObjectController;
 import network.assay.coordinator.app.api.PaidJobController;
 import network.assay.coordinator.app.api.QuoteController;
+import network.assay.coordinator.app.api.ReportsController;
 import network.assay.coordinator.app.api.StreamController;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.json.JsonBody;
@@ -63,6 +64,7 @@ public final class OpenApiDocument {
           NetworkController.class,
           DescriptionController.class,
           FiguresController.class,
+          ReportsController.class,
           QuoteController.class,
           InputKeyController.class,
           JobController.class,

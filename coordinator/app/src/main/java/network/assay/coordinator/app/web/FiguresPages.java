@@ -1,25 +1,34 @@
 package network.assay.coordinator.app.web;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.figures.DeviceHour;
+import network.assay.coordinator.app.figures.DeviceTotals;
 import network.assay.coordinator.app.figures.Figures;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.figures.FiguresService.Asked;
 import network.assay.coordinator.app.figures.JobLine;
 import network.assay.coordinator.app.figures.NodeLine;
+import network.assay.coordinator.app.problem.RefusedException;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** {@code /network} and {@code /nodes}: what was sold, by whom, and the jobs that say so. */
+/** The statistics pages: the network, the list of nodes, and each device. */
 @Controller
 public class FiguresPages {
   private static final int JOBS_SHOWN = 20;
   private static final int NODES_SHOWN = 500;
+  private static final int HOURS_SHOWN = 48;
 
   /** A device was on offer just now if it was seen so shortly before the newest block. */
   private static final long NOW_S = 60;
@@ -97,6 +106,8 @@ public class FiguresPages {
             value -> Words.money(java.math.BigInteger.valueOf(value))));
     List<JobLine> jobs = desk.jobs(asked(figures), Optional.empty(), Optional.empty(), JOBS_SHOWN);
     model.addAttribute("jobs", jobs);
+    model.addAttribute("plots", TelemetryPlots.of(figures));
+    model.addAttribute("reports", desk.reports(asked(figures), 1));
     return "network";
   }
 
@@ -110,6 +121,55 @@ public class FiguresPages {
     List<NodeLine> nodes = desk.nodes(asked(figures), NODES_SHOWN);
     model.addAttribute("nodes", nodes);
     return "nodes";
+  }
+
+  @GetMapping("/nodes/{device}")
+  String device(
+      @PathVariable("device") String text,
+      @RequestParam("days") Optional<String> days,
+      Model model) {
+    Address address = address(text);
+    Asked span = asked(figures(days, model));
+    FiguresService.Device device = desk.device(span, address);
+    List<DeviceHour> hours = device.hours().stream().limit(HOURS_SHOWN).toList();
+    model.addAttribute("device", device);
+    model.addAttribute("hours", hours);
+    model.addAttribute("plots", hours.isEmpty() ? List.of() : TelemetryPlots.of(hours));
+    model.addAttribute("jobs", desk.jobs(span, Optional.of(address), Optional.empty(), JOBS_SHOWN));
+    return "device";
+  }
+
+  private static Address address(String text) {
+    try {
+      return Address.fromHex(text);
+    } catch (ProtocolException _) {
+      throw RefusedException.notFound(
+          "UNKNOWN_DEVICE", "A device's address is 0x followed by 40 hexadecimal digits.");
+    }
+  }
+
+  /** The model that a node reports, else its telemetry class, else its registered class. */
+  public static String model(NodeLine node) {
+    return node.telemetry()
+        .filter(_ -> node.model().isEmpty())
+        .map(DeviceTotals::className)
+        .orElseGet(() -> Words.device(node.deviceClass(), node.model()));
+  }
+
+  /** What checked a job's result. */
+  public static String checked(JobLine job) {
+    return switch (job.work()) {
+      case ATTESTED -> "attested";
+      case RERUN -> "re-run";
+      case ACCEPTED -> "accepted only";
+      case UNKNOWN -> "unknown";
+      case null -> "–";
+    };
+  }
+
+  /** Millionths of an hour as hours, rounded down to two decimals. */
+  public static String hours(long micros) {
+    return BigDecimal.valueOf(micros, 6).setScale(2, RoundingMode.DOWN).toPlainString();
   }
 
   /** How a node stands, as far as this server knows. */

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.app.faucet.FaucetTest;
 import network.assay.coordinator.app.figures.History;
+import network.assay.coordinator.app.figures.Reports;
 import network.assay.coordinator.app.flow.TestParties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,6 +190,42 @@ class FiguresApiTest {
         .contains(History.tx("JobReported", 5))
         .doesNotContain("style=\"", "No settled job yet");
     assertThat(page("/nodes?days=1")).contains("device=" + DEVICE, "2.0 h");
+  }
+
+  @Test
+  void reportsAndDeviceHoursAreJsonCsvAndPages() throws Exception {
+    history.registered(DEVICE, DEVICE, TestParties.DEVICE_CLASS).at(1_000);
+    Reports.add(api.database, DEVICE);
+    history.at(11_000);
+    JsonNode telemetry = json("/v1/network/figures").path("telemetry");
+    assertThat(telemetry.path("reports").asInt()).isEqualTo(2);
+    assertThat(telemetry.path("unscored").asInt()).isEqualTo(1);
+    assertThat(telemetry.path("utilisationPpm").asInt()).isEqualTo(250_000);
+    assertThat(telemetry.path("whPerGpuHour").asInt()).isEqualTo(300);
+    assertThat(json("/v1/network/figures?fromS=7200&toS=9000").at("/telemetry/reports").asInt())
+        .isZero();
+    assertThat(json("/v1/network/reports").at("/reports/1/feeds/weather~1temperature").asString())
+        .isEqualTo("-3.5");
+    assertThat(page("/v1/network/reports.csv")).contains(",1080000,300,-3.5\r\n", ",,,,,,\r\n");
+    JsonNode device = json("/v1/network/nodes/" + DEVICE);
+    assertThat(device.at("/node/telemetry/confirmedHours").asInt()).isEqualTo(1);
+    assertThat(device.at("/hours/0/quality").asInt()).isEqualTo(900);
+    assertThat(page("/v1/network/nodes/" + DEVICE + "/hours.csv"))
+        .contains("1,3600,7200,gpu,CONFIRMED,900,true,1080000,1500,1,", "<b>");
+    assertThat(page("/network")).contains(">25.0 %<", ">300 Wh<", "scores of 1 of these reports");
+    assertThat(page("/nodes")).contains("/nodes/" + DEVICE, ">90.0 %<");
+    assertThat(page("/nodes/" + DEVICE))
+        .contains(">confirmed<", ">300 Wh<", ">1.5<", "&lt;b&gt;")
+        .doesNotContain("<b>");
+  }
+
+  @Test
+  void aDeviceWithoutHistoryHasAPageAndAnUnknownOneHasNone() throws Exception {
+    history.registered(DEVICE, DEVICE, TestParties.DEVICE_CLASS).at(1_000);
+    assertThat(page("/nodes/" + DEVICE)).contains("No settled job", "No hourly report");
+    assertThat(get("/nodes/" + TestParties.address(1)).statusCode()).isEqualTo(404);
+    assertThat(get("/nodes/nonsense").statusCode()).isEqualTo(404);
+    assertThat(get("/v1/network/nodes/" + TestParties.address(1)).body()).contains("UNKNOWN_DEVICE");
   }
 
   @Test

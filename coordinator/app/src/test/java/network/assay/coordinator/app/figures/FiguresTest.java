@@ -8,6 +8,7 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.coordinator.app.figures.Figures.Revenue;
 import network.assay.coordinator.app.figures.Figures.Time;
 import network.assay.coordinator.app.flow.FakeChain;
@@ -105,7 +106,8 @@ class FiguresTest {
     assertThat(got.sums())
         .isEqualTo(new Sums(6, 5, 3, 5, 2, 3, n(530), n(850), n(130), 600 + 500 + 200));
     // A worked from 2,000 to 3,000 on two jobs that overlap and from 3,500 on; B for 300 and 100.
-    assertThat(got.time()).isEqualTo(new Time(2_000 + 1_000, 1_500 + 400));
+    // Sold are A's first 1,000 seconds and the 200 that B was paid for.
+    assertThat(got.time()).isEqualTo(new Time(2_000 + 1_000, 1_500 + 400, 1_000 + 200));
     assertThat(got.revenue()).contains(new Revenue(3, n(0), n(130), n(400)));
     assertThat(got.seenSinceS()).contains(1_000L);
     assertThat(got.classes()).hasSize(2);
@@ -114,9 +116,35 @@ class FiguresTest {
     assertThat(cards.models()).containsExactly("h100");
     assertThat(cards.nodes()).isEqualTo(2);
     assertThat(cards.sums()).isEqualTo(new Sums(4, 4, 3, 4, 1, 1, n(530), n(700), n(40), 1_300));
-    assertThat(got.classes().getLast().time()).isEqualTo(new Time(0, 0));
+    assertThat(got.classes().getLast().time()).isEqualTo(new Time(0, 0, 0));
     assertThat(got.steps()).hasSize(34);
     assertThat(got.steps().stream().mapToLong(s -> s.sums().jobs()).sum()).isEqualTo(6);
+  }
+
+  @Test
+  void aJobThatExpiresKeepsItsDeviceBusyButSellsNothing() {
+    seen(A, 2_000, 4_000, "");
+    history.opened(1, CONSUMER, A, 100).at(2_000);
+    history.expired(1, 3).refunded(1, CONSUMER, 100).at(3_000);
+    assertThat(figures().time()).isEqualTo(new Time(2_000, 1_000, 0));
+  }
+
+  @Test
+  void aRefundThatPaysTheNextAttemptIsNoRefundInTheBooks() {
+    history.funded(1, CONSUMER, 60).assigned(1, A, 60).at(2_000);
+    history.expired(1, 2).refunded(1, CONSUMER, 60).funded(2, CONSUMER, 60);
+    history.inOneTransaction().at(2_100);
+    history.expired(2, 1).refunded(2, CONSUMER, 60).at(2_200);
+    List<BookLine> books = database.transaction(tx -> BookLine.of(tx, CONSUMER, 0, 9_000, 10));
+    assertThat(books).extracting(BookLine::refunded).containsExactly(n(0), n(60));
+    assertThat(books).extracting(BookLine::carriedOver).containsExactly(n(60), n(0));
+  }
+
+  @Test
+  void aPaidJobWhoseOrderCannotBeReadCountsAsUnknown() {
+    tell();
+    new GradeReader(database, chain).step();
+    assertThat(figures().work()).isEqualTo(new WorkCounts(0, 0, 0, 3));
   }
 
   @Test
@@ -179,6 +207,6 @@ class FiguresTest {
     history.at(2_900);
     seen.step();
     history.at(4_000);
-    assertThat(figures().time()).isEqualTo(new Time(400, 0));
+    assertThat(figures().time()).isEqualTo(new Time(400, 0, 0));
   }
 }

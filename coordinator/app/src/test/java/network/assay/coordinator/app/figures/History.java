@@ -40,6 +40,14 @@ public final class History {
     logs.clear();
   }
 
+  /** Moves the events since the last block into one transaction. */
+  History inOneTransaction() {
+    logs.replaceAll(log ->
+        new ChainLog(
+            log.address(), log.topics(), log.data(), ANY.hex(), 1, ANY.hex(), 0, log.logIndex()));
+    return this;
+  }
+
   void rollBack(long toBlock) {
     new NotifyingTransactions(database)
         .inTransaction(tx -> {

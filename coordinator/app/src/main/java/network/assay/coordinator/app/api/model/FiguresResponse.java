@@ -7,6 +7,10 @@ import java.util.List;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.service.stats.TelemetryTotals;
+import network.assay.contracts.service.stats.WorkCounts;
+import network.assay.contracts.service.stats.WorkKind;
+import network.assay.coordinator.app.figures.DeviceTotals;
 import network.assay.coordinator.app.figures.Figures;
 import network.assay.coordinator.app.figures.JobLine;
 import network.assay.coordinator.app.figures.NodeLine;
@@ -27,7 +31,9 @@ public record FiguresResponse(
     @Nullable Long seenSinceS,
     Figures.@Nullable Revenue revenuePerNode,
     List<ClassFigures> classes,
-    List<Step> steps) {
+    List<Step> steps,
+    @Schema(description = "Paid jobs, by what checked their results") WorkCounts work,
+    @Schema(description = "From the oracles' hourly reports") TelemetryFigures telemetry) {
 
   public static FiguresResponse of(Figures figures) {
     return new FiguresResponse(
@@ -44,7 +50,23 @@ public record FiguresResponse(
         figures.classes().stream().map(ClassFigures::of).toList(),
         figures.steps().stream()
             .map(step -> new Step(step.fromS(), Totals.of(step.sums())))
-            .toList());
+            .toList(),
+        figures.work(),
+        TelemetryFigures.of(figures.telemetry().totals(), figures.telemetry().unscored()));
+  }
+
+  public record TelemetryFigures(
+      @JsonUnwrapped TelemetryTotals totals,
+      @Schema(description = "Reports of which only the feed values are counted") long unscored,
+      @Schema(description = "GPU-hours sold per million GPU-hours") @Nullable Long utilisationPpm,
+      @Nullable Long whPerGpuHour) {
+    public static TelemetryFigures of(TelemetryTotals totals, long unscored) {
+      return new TelemetryFigures(
+          totals,
+          unscored,
+          totals.utilisationPpm().orElse(null),
+          totals.whPerGpuHour().orElse(null));
+    }
   }
 
   public record Totals(
@@ -64,7 +86,12 @@ public record FiguresResponse(
     }
   }
 
-  public record Rates(Rate success, Rate verification, Rate slash, Rate refund) {
+  public record Rates(
+      Rate success,
+      @Schema(description = "Jobs with any quorum verdict. `work` says what was checked.")
+          Rate verification,
+      Rate slash,
+      Rate refund) {
     static Rates of(Sums sums) {
       return new Rates(
           new Rate(sums.paidJobs(), sums.accepted()), new Rate(sums.judged(), sums.accepted()),
@@ -75,10 +102,13 @@ public record FiguresResponse(
 
   public record Utilisation(
       @Schema(description = "Device time on offer at this coordinator, in seconds") long activeS,
-      @Schema(description = "The part of it spent on jobs") long busyS,
-      @Nullable Long utilisationPerMille) {
+      @Schema(description = "The part of it under a job, even one that was not paid") long busyS,
+      @Schema(description = "busyS per thousand activeS") @Nullable Long utilisationPerMille,
+      @Schema(description = "The part of activeS that was paid for") long soldOnOfferS,
+      @Schema(description = "soldOnOfferS per thousand activeS") @Nullable Long soldPerMille) {
     static Utilisation of(Figures.Time time) {
-      return new Utilisation(time.seenS(), time.busyS(), ratio(time.busyS(), time.seenS()));
+      return new Utilisation(time.seenS(), time.busyS(), ratio(time.busyS(), time.seenS()),
+ time.soldS(), ratio(time.soldS(), time.seenS()));
     }
   }
 
@@ -112,7 +142,8 @@ public record FiguresResponse(
       @Nullable Long lastSeenS,
       @JsonUnwrapped Totals totals,
       Rates rates,
-      @JsonUnwrapped Utilisation time) {
+      @JsonUnwrapped Utilisation time,
+      @Schema(description = "Present if it has a scored hour") @Nullable DeviceTotals telemetry) {
     public static NodeFigures of(NodeLine node) {
       return new NodeFigures(
           node.device(),
@@ -124,7 +155,8 @@ public record FiguresResponse(
           node.seenToS(),
           Totals.of(node.sums()),
           Rates.of(node.sums()),
-          Utilisation.of(node.time()));
+          Utilisation.of(node.time()),
+ node.telemetry().orElse(null));
     }
   }
 
@@ -141,7 +173,8 @@ public record FiguresResponse(
       BigInteger paid,
       BigInteger refunded,
       BigInteger slashed,
-      @Nullable String slashedTx) {
+      @Nullable String slashedTx,
+      @Schema(description = "What checked a paid job") @Nullable WorkKind work) {
     public static SettledJob of(JobLine job) {
       return new SettledJob(
           new JobId(job.jobId()),
@@ -156,7 +189,8 @@ public record FiguresResponse(
           job.paid(),
           job.refunded(),
           job.slashed(),
-          job.slashedTx());
+          job.slashedTx(),
+ job.work());
     }
   }
 
