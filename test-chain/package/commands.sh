@@ -27,6 +27,7 @@ Assay: verified GPU compute, paid straight from a wallet
   $1 coordinator   run a coordinator
   $1 agent         sell this machine's compute
   $1 device        register a sensor or GPU, send its signed readings and explain its scores
+  $1 stats         show the network's figures, or recompute them from the chain
 TEXT
 }
 
@@ -57,6 +58,8 @@ select_command() {
     # Hashing gigabytes of weights needs the optimising compiler.
     models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | device | rewards) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
+    # Recomputing checks millions of signatures, which needs the optimising compiler.
+    stats) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
     *) return 1 ;;
   esac
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then

@@ -33,7 +33,8 @@ class StatisticsConfiguration {
 
   @Bean
   PeriodicTask gradesTask(PeriodicTasks tasks, Database database, Chain chain) {
-    return tasks.background("grades", Duration.ofSeconds(2), new GradeReader(database, chain)::step);
+    return tasks.background(
+        "grades", Duration.ofSeconds(2), new GradeReader(database, chain)::step);
   }
 
   @Bean

@@ -8,6 +8,7 @@ import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.oracle.cli.attest.AttestVerifyCommand;
 import network.assay.oracle.cli.device.DeviceCommand;
 import network.assay.oracle.cli.rewards.RewardsCommand;
+import network.assay.oracle.cli.stats.StatsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -22,7 +23,8 @@ import picocli.CommandLine.Command;
       VerifyCommand.class,
       AttestCommand.class,
       DeviceCommand.class,
-      RewardsCommand.class
+      RewardsCommand.class,
+      StatsCommand.class
     })
 public final class OracleCliCommand {
 

@@ -112,8 +112,7 @@ public class FiguresController {
   @Csv.Response
   @GetMapping("/v1/network/classes.csv")
   ResponseEntity<byte[]> classesCsv(@ModelAttribute Period period) {
-    Csv csv =
-        new Csv(columns(List.of("device_class", "models", "nodes"), TIME));
+    Csv csv = new Csv(columns(List.of("device_class", "models", "nodes"), TIME));
     for (Figures.OfClass each : desk.figures(period.toAsked()).classes()) {
       List<Object> first =
           List.of(each.deviceClass(), String.join(" ", each.models()), each.nodes());
@@ -128,9 +127,7 @@ public class FiguresController {
   ResponseEntity<byte[]> nodesCsv(@ModelAttribute Period period) {
     Csv csv =
         new Csv(
-            columns(
-                List.of("device", "provider", "device_class", "model", "registered_tx"),
-                TIME));
+            columns(List.of("device", "provider", "device_class", "model", "registered_tx"), TIME));
     for (NodeLine node : desk.nodes(period.toAsked(), LINES_MAX)) {
       List<Object> first =
           List.of(
@@ -167,7 +164,7 @@ public class FiguresController {
                 "refunded",
                 "slashed",
                 "slashed_tx",
- "work"));
+                "work"));
     jobs.forEach(job ->
         csv.add(
             JobIds.text(job.jobId()),
@@ -183,7 +180,7 @@ public class FiguresController {
             job.refunded(),
             job.slashed(),
             job.slashedTx(),
- job.work()));
+            job.work()));
     ResponseEntity.BodyBuilder response = ResponseEntity.ok();
     next(jobs).ifPresent(next -> response.header("Link", "<?after=" + next + ">; rel=\"next\""));
     return csv.answer("assay-jobs.csv", response);

@@ -85,7 +85,11 @@ public class ReportsController {
   ResponseEntity<byte[]> reportsCsv(@ModelAttribute Period period) {
     List<ReportLine> reports = figures.reports(period.toAsked(), REPORTS_MAX);
     List<String> feeds =
-        reports.stream().flatMap(each -> each.feeds().keySet().stream()).distinct().sorted().toList();
+        reports.stream()
+            .flatMap(each -> each.feeds().keySet().stream())
+            .distinct()
+            .sorted()
+            .toList();
     Csv csv = new Csv(Stream.concat(REPORT_COLUMNS.stream(), feeds.stream()).toList());
     reports.forEach(report -> csv.add(cells(report, feeds).toArray()));
     return csv.answer("assay-reports.csv");

@@ -43,7 +43,8 @@ final class TelemetryPlots {
             sum -> sum.whPerGpuHour().orElse(0L)));
   }
 
-  private static Plot plot(Figures figures, Measure measure, ToLongFunction<TelemetryTotals> value) {
+  private static Plot plot(
+      Figures figures, Measure measure, ToLongFunction<TelemetryTotals> value) {
     List<Telemetry.Step> steps = figures.telemetry().steps();
     return measure.plot(
         steps.stream().map(Telemetry.Step::fromS).toList(),

@@ -225,7 +225,8 @@ class FiguresApiTest {
     assertThat(page("/nodes/" + DEVICE)).contains("No settled job", "No hourly report");
     assertThat(get("/nodes/" + TestParties.address(1)).statusCode()).isEqualTo(404);
     assertThat(get("/nodes/nonsense").statusCode()).isEqualTo(404);
-    assertThat(get("/v1/network/nodes/" + TestParties.address(1)).body()).contains("UNKNOWN_DEVICE");
+    assertThat(get("/v1/network/nodes/" + TestParties.address(1)).body())
+        .contains("UNKNOWN_DEVICE");
   }
 
   @Test

@@ -29,7 +29,20 @@ public final class Reports {
   public static void add(Database database, Address gpu) {
     var deduction = new Deduction("range", "", "<b>", 0, 0, 1, BigDecimal.TEN, BigDecimal.ONE);
     var score =
-        new DeviceScore(gpu, gpu, "gpu", ANY, HourGrade.CONFIRMED, 900, true, 12, 1_080_000, 1_500, new TreeMap<>(), List.of(deduction), List.of());
+        new DeviceScore(
+            gpu,
+            gpu,
+            "gpu",
+            ANY,
+            HourGrade.CONFIRMED,
+            900,
+            true,
+            12,
+            1_080_000,
+            1_500,
+            new TreeMap<>(),
+            List.of(deduction),
+            List.of());
     var scores = new HourScores(1, List.of(score), List.of());
     var totals = new TelemetryTotals(0, 0, 0, 1, 0, 1, 0, 1_080_000, 3_600);
     database.run(tx -> {

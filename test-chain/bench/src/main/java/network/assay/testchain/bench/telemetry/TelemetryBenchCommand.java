@@ -11,6 +11,7 @@ import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.bench.telemetry.agreement.AgreementBench;
 import network.assay.testchain.bench.telemetry.intake.IntakeBench;
+import network.assay.testchain.bench.telemetry.recompute.RecomputeBench;
 import network.assay.testchain.devnet.DevnetLogging;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,6 +25,7 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
     GAS,
     AGREEMENT,
     INTAKE,
+    RECOMPUTE,
   }
 
   @Option(
@@ -65,6 +67,8 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
       case GAS -> ReportGasBench.measure(folder, results);
       case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
       case INTAKE -> IntakeBench.measure(quick, folder, progress(), results);
+      case RECOMPUTE ->
+          RecomputeBench.measure(quick ? 130 : 1_000, seed, folder, progress(), results);
     }
   }
 }

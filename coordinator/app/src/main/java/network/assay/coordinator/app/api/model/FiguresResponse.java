@@ -107,8 +107,12 @@ public record FiguresResponse(
       @Schema(description = "The part of activeS that was paid for") long soldOnOfferS,
       @Schema(description = "soldOnOfferS per thousand activeS") @Nullable Long soldPerMille) {
     static Utilisation of(Figures.Time time) {
-      return new Utilisation(time.seenS(), time.busyS(), ratio(time.busyS(), time.seenS()),
- time.soldS(), ratio(time.soldS(), time.seenS()));
+      return new Utilisation(
+          time.seenS(),
+          time.busyS(),
+          ratio(time.busyS(), time.seenS()),
+          time.soldS(),
+          ratio(time.soldS(), time.seenS()));
     }
   }
 
@@ -156,7 +160,7 @@ public record FiguresResponse(
           Totals.of(node.sums()),
           Rates.of(node.sums()),
           Utilisation.of(node.time()),
- node.telemetry().orElse(null));
+          node.telemetry().orElse(null));
     }
   }
 
@@ -190,7 +194,7 @@ public record FiguresResponse(
           job.refunded(),
           job.slashed(),
           job.slashedTx(),
- job.work());
+          job.work());
     }
   }
 
