@@ -340,6 +340,11 @@ public final class ConsumerClient implements AutoCloseable {
     new LiveLines(api, store).live(id, follow, told);
   }
 
+  /** The same for only the lines that a container wrote, without terminal control codes. */
+  public void output(String id, boolean follow, Consumer<LiveLine> told) {
+    new LiveLines(api, store).output(id, follow, told);
+  }
+
   /**
    * What came back of the wallet's orders and lies in the network's vault, by the coordinator's
    * word; token base units. The wallet takes it out by a transaction of its own.

@@ -2,16 +2,19 @@ package network.assay.coordinator.client;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.FilePackage;
@@ -28,8 +31,11 @@ import network.assay.contracts.protocol.content.ContentHasher;
 public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** Of each file: its path, its lengths, or its reference. */
-  private static final int HEAD_BYTES = 2 + 256 + 4 + 104;
+  /** Of each file, beside its path: its lengths, or its reference. */
+  private static final int HEAD_BYTES = 2 + 4 + 104;
+
+  /** Room for sealing, and for an audit's salt. */
+  private static final int SPARE_BYTES = 256;
 
   /** A file that is read, and sealed anew, whenever its bytes are wanted. */
   public record Large(Path file, StoredFile stored) {
@@ -50,16 +56,28 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
    * @param files by the path at which the container finds them
    */
   public static InputFiles of(SortedMap<String, Path> files) {
-    if (files.size() > FilePackage.FILES_MAX) {
+    return of(files, Collections.emptySortedMap());
+  }
+
+  /**
+   * The same with small files that are in memory, such as secrets.
+   *
+   * @param inline always travel within the order's input
+   */
+  public static InputFiles of(SortedMap<String, Path> files, SortedMap<String, byte[]> inline) {
+    if (files.size() + inline.size() > FilePackage.FILES_MAX_EXTENDED) {
       throw new ConsumerException(
           "INPUT_COUNT",
-          "want at most " + FilePackage.FILES_MAX + " input files, got " + files.size());
+          "want at most "
+              + FilePackage.FILES_MAX_EXTENDED
+              + " input files, got "
+              + (files.size() + inline.size()));
     }
     try {
-      TreeMap<String, byte[]> small = new TreeMap<>();
+      TreeMap<String, byte[]> small = new TreeMap<>(inline);
       TreeMap<String, StoredFile> stored = new TreeMap<>();
       Map<Bytes32, Large> large = new LinkedHashMap<>();
-      TreeMap<String, Path> fitting = fitting(files);
+      TreeMap<String, Path> fitting = fitting(files, room(files, inline));
       for (Map.Entry<String, Path> file : files.entrySet()) {
         if (fitting.containsKey(file.getKey())) {
           small.put(file.getKey(), Files.readAllBytes(file.getValue()));
@@ -75,8 +93,19 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     }
   }
 
+  /** The bytes that the input has left for the files' content. */
+  private static long room(SortedMap<String, Path> files, SortedMap<String, byte[]> inline) {
+    long heads =
+        Stream.concat(files.keySet().stream(), inline.keySet().stream())
+            .mapToLong(path -> HEAD_BYTES + path.getBytes(StandardCharsets.UTF_8).length)
+            .sum();
+    long held = inline.values().stream().mapToLong(content -> content.length).sum();
+    return EvidenceBundle.INPUT_BYTES_MAX - SPARE_BYTES - heads - held;
+  }
+
   /** The smallest ones, as many as the input holds. */
-  private static TreeMap<String, Path> fitting(SortedMap<String, Path> files) throws IOException {
+  private static TreeMap<String, Path> fitting(SortedMap<String, Path> files, long room)
+      throws IOException {
     record Sized(String path, Path file, long bytes) {}
     List<Sized> all = new ArrayList<>();
     for (Map.Entry<String, Path> file : files.entrySet()) {
@@ -84,7 +113,7 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     }
     all.sort(Comparator.comparingLong(Sized::bytes));
     TreeMap<String, Path> out = new TreeMap<>();
-    long left = EvidenceBundle.INPUT_BYTES_MAX - (long) HEAD_BYTES * files.size();
+    long left = room;
     for (Sized next : all) {
       left -= next.bytes();
       if (left >= 0) {

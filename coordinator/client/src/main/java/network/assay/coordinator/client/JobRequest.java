@@ -17,6 +17,8 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Replicas;
 import network.assay.contracts.protocol.Workload;
+import network.assay.contracts.protocol.admission.AdmissionRules;
+import network.assay.contracts.protocol.admission.Refusal;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -57,6 +59,9 @@ public record JobRequest(
     Optional<ReplicaWish> replicas,
     Optional<BigInteger> totalMax) {
   private static final int RESULT_BYTES_MAX = 2 * 1024 * 1024;
+
+  /** The most passages whose vectors fit into one job's result. */
+  public static final int PASSAGES_MAX = AdmissionRules.passagesMax(RESULT_BYTES_MAX);
 
   public JobRequest {
     large = Map.copyOf(large);
@@ -223,6 +228,21 @@ public record JobRequest(
   /** The same container with other files. */
   public JobRequest withInput(byte[] files) {
     return with(parts -> parts.input = files);
+  }
+
+  /** The same files and terms with another container. */
+  public JobRequest running(ContainerJob job) {
+    return with(parts -> parts.container = Optional.of(job));
+  }
+
+  /** Refuses a job that no device would take, before anything is sent or signed. */
+  void requireAdmissible() {
+    // Secrets are valid only once the input is sealed, so this runs again after sealing.
+    Optional<Refusal> refusal =
+        seal.isPresent() ? Optional.empty() : AdmissionRules.check(spec(), input);
+    if (refusal.isPresent()) {
+      throw new ConsumerException(refusal.get().reason(), refusal.get().message());
+    }
   }
 
   /** The same container with its input as it travels. */

@@ -5,12 +5,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ResultSealing;
 import tools.jackson.databind.JsonNode;
 
 /** What happens to a job, line by line as it happens. */
 final class LiveLines {
+  /** Colour and cursor codes, and what a progress bar overwrote after a carriage return. */
+  private static final Pattern REDRAWN =
+      Pattern.compile("(?s)\\A.*\\r(?=[^\\r])|\\r|\\e\\[[0-9;?]{0,32}[A-Za-z]");
+
   private final CoordinatorApi api;
   private final OrderStore store;
 
@@ -20,7 +25,28 @@ final class LiveLines {
   }
 
   void live(String id, boolean follow, Consumer<ConsumerClient.LiveLine> told) {
+    read(id, follow, openLines(id), told);
+  }
+
+  /** Only what the container wrote, as a terminal would leave it but without colours. */
+  void output(String id, boolean follow, Consumer<ConsumerClient.LiveLine> told) {
     UnaryOperator<String> open = openLines(id);
+    read(
+        id,
+        follow,
+        sealed -> REDRAWN.matcher(open.apply(sealed)).replaceAll(""),
+        line -> {
+          if (line.kind().equals("stdout") || line.kind().equals("stderr")) {
+            told.accept(line);
+          }
+        });
+  }
+
+  private void read(
+      String id,
+      boolean follow,
+      UnaryOperator<String> open,
+      Consumer<ConsumerClient.LiveLine> told) {
     String[] last = {""};
     boolean[] over = {false};
     while (!over[0]) {
@@ -43,6 +69,8 @@ final class LiveLines {
         if (!follow || !e.reason().equals("COORDINATOR_UNREACHABLE")) {
           throw e;
         }
+      }
+      if (!over[0]) {
         OrderFollower.pause();
       }
     }

@@ -46,6 +46,11 @@ public final class NpyWriter {
     return out.array();
   }
 
+  /** The start of the file of a float32 matrix. Its rows follow, in little-endian order. */
+  public static byte[] floatHeader(int rows, int columns) {
+    return header("<f4", rows, columns);
+  }
+
   private static byte[] header(String type, int... shape) {
     String sizes = Arrays.stream(shape).mapToObj(String::valueOf).collect(Collectors.joining(", "));
     String text =

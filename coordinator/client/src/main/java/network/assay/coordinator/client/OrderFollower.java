@@ -37,7 +37,7 @@ public final class OrderFollower {
               a.path("hasResult").asBoolean(false),
               a.path("hasReceipt").asBoolean(false),
               a.path("slashed").asBoolean(false),
-              lastNote(a.path("timeline")),
+              lastNote(a),
               metered(a.path("metered")),
               a.path("deadlineS").asLong(0),
               isAway(a.path("timeline")),
@@ -62,9 +62,13 @@ public final class OrderFollower {
                 node.path("runUntilS").asLong(0)));
   }
 
-  private static String lastNote(JsonNode timeline) {
+  /** The newest entry of the timeline, and why no device took the order if that does not say it. */
+  private static String lastNote(JsonNode attempt) {
+    JsonNode timeline = attempt.path("timeline");
     JsonNode last = timeline.isEmpty() ? timeline : timeline.get(timeline.size() - 1);
-    return (last.path("what").asString("") + " " + last.path("text").asString("")).strip();
+    String note = (last.path("what").asString("") + " " + last.path("text").asString("")).strip();
+    String unplaced = attempt.path("unplaced").asString("");
+    return note.contains(unplaced) ? note : (note + " " + unplaced).strip();
   }
 
   private static boolean isAway(JsonNode timeline) {

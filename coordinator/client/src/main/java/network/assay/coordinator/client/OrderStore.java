@@ -126,6 +126,15 @@ public final class OrderStore {
     return folder.resolve("wallet-" + wallet.hex() + ".db");
   }
 
+  /** Effects: the file is on disk, whole, when this returns. */
+  void put(String name, byte[] bytes) {
+    write(folder.resolve(name), bytes);
+  }
+
+  Optional<byte[]> get(String name) {
+    return kept(folder.resolve(name));
+  }
+
   private void write(Path file, byte[] bytes) {
     Path fresh = folder.resolve(file.getFileName() + ".new");
     try {

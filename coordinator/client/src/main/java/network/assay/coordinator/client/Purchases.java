@@ -57,6 +57,7 @@ final class Purchases {
   }
 
   void sendFiles(JobRequest request) {
+    request.requireAdmissible();
     if (!request.large().isEmpty()) {
       Address coordinator = Address.fromHex(api.get("/v1/network").path("matcher").asString(""));
       request.large().values().forEach(file -> api.large().send(file, coordinator, signer));

@@ -46,6 +46,7 @@ final class QuoteService {
 
   private ConsumerClient.Quote quote(
       JobRequest asked, JobRequest request, Optional<Bytes32> resultSecret) {
+    request.requireAdmissible();
     byte[] spec = request.spec().toBytes();
     JsonNode answer = api.post("/v1/quotes", request.ask(spec));
     Order template = Order.fromWords(Order.TYPE.wordsFromText(texts(answer.path("order"))));

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.service.Amounts;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -217,11 +218,11 @@ final class WorkMover {
     private ConsumerException tooLittle(BigInteger left, String why) {
       return new ConsumerException(
           "TOO_LITTLE_LEFT",
-          ("it is not ordered elsewhere: the first order holds all but %s base units of your"
+          ("it is not ordered elsewhere: the first order holds all but %s of your"
                   + " limit (%s). It is refunded automatically unless the device returns. Order again"
                   + " if you cannot wait; to move such work automatically, give --max-total"
                   + " AMOUNT, at least twice its price")
-              .formatted(left, why));
+              .formatted(Amounts.dollars(left), why));
     }
 
     private static String gone(List<JobStatus> lost) {

@@ -70,6 +70,9 @@ public final class FakeCoordinator implements AutoCloseable {
   /** Whether it takes no order. */
   public volatile boolean refuses;
 
+  /** False to refuse container features, as the first release does. */
+  public volatile boolean knowsFeatures = true;
+
   /** What quotes and orders are for. */
   public volatile Deployment deployment = AT;
 
@@ -188,6 +191,10 @@ public final class FakeCoordinator implements AutoCloseable {
   }
 
   private int quote(JsonNode asked, ObjectNode out) {
+    if (!knowsFeatures && asked.path("spec").asString().contains("\"features\"")) {
+      out.put("reason", "MALFORMED_SPEC").put("detail", "unknown member");
+      return 400;
+    }
     Address device = first(asked);
     if (device == null) {
       out.put("reason", "NO_OFFER").put("detail", "none fits");

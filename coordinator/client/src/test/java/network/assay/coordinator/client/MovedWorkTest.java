@@ -136,7 +136,7 @@ class MovedWorkTest {
     assertThat(coordinator.taken()).hasSize(1);
     assertThat(first.stopped).isFalse();
     assertThat(said).hasSize(1);
-    assertThat(said.getFirst()).contains("all but 109", "--max-total");
+    assertThat(said.getFirst()).contains("all but $0.000109", "--max-total");
   }
 
   @Test

@@ -9,6 +9,7 @@ import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.container.TestImage;
@@ -37,6 +39,7 @@ import network.assay.coordinator.client.DecryptedResult;
 import network.assay.coordinator.client.InputFiles;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
+import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
@@ -49,6 +52,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Given a provider who runs containers of strangers, when a consumer orders one, then it computes,
@@ -127,6 +131,75 @@ class ContainerJobTest {
   @Timeout(1_200)
   void largeFilesArePaidAndFailuresAreRefundedOnPodman(@TempDir Path folder) throws Exception {
     largeFilesAndFailures("podman", folder);
+  }
+
+  @Test
+  @Timeout(1_200)
+  void runShowsTheOutputAndCarriesFoldersBothWays(@TempDir Path folder) throws Exception {
+    use(homes.containsKey("bubblewrap") ? "bubblewrap" : "podman");
+    Path notes = Files.createDirectories(folder.resolve("my notes"));
+    Files.writeString(notes.resolve("résumé.txt"), "words");
+    String script = "cp -r /assay/in/* /assay/out; echo hello";
+    Ran ran =
+        run(
+            folder,
+            "--image=" + image,
+            "--max-price=1",
+            "--input=" + notes,
+            "--",
+            "/bin/sh",
+            "-c",
+            script);
+    assertThat(ran.notes().lines()).containsOnlyOnce("hello").contains("Total paid: $0.50");
+    assertThat(ran.result().resolve("my notes/résumé.txt")).hasContent("words");
+  }
+
+  @Test
+  @Tag("deep")
+  @Timeout(1_200)
+  void aLargeTextIsSplitAndPaidOnce(@TempDir Path folder) throws Exception {
+    List<String> lines = IntStream.range(0, 1_400).mapToObj(i -> "item " + i).toList();
+    String[] words = {
+      "--text=" + Files.write(folder.resolve("many.txt"), lines),
+      "--split=lines",
+      "--format=jsonl",
+      "--max-price=1"
+    };
+    Ran first = run(folder, words);
+    assertThat(first.notes()).contains("Part 2 of 2: order", "Total paid: $1.00");
+    List<String> vectors = Files.readAllLines(first.result());
+    assertThat(vectors).hasSize(1_400);
+    assertThat(vectors.getLast()).startsWith("{\"index\":1399,\"text\":\"item 1399\"");
+
+    Files.delete(first.result());
+    Ran again = run(folder, words);
+    assertThat(again.notes()).contains("Part 2 of 2 was paid earlier").doesNotContain("order 0x");
+    assertThat(Files.readAllLines(again.result())).isEqualTo(vectors);
+  }
+
+  private record Ran(Path result, String notes) {}
+
+  /** Runs {@code assay run} to its end. */
+  private static Ran run(Path folder, String... words) {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "run",
+                "--json",
+                "--coordinator=" + devnet.coordinatorUrl(),
+                "--deployment=" + devnet.layout().deployment(),
+                "--key=" + devnet.layout().keyFile("consumer"),
+                "--orders=" + folder.resolve("orders"),
+                "--out=" + folder.resolve("out")));
+    all.addAll(List.of(words));
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int code =
+        ConsumerCommand.execute(
+            new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
+    assertThat(code).as("%s%s", out, err).isZero();
+    String result = JsonMapper.shared().readTree(out.toString()).path("result").asString();
+    return new Ran(Path.of(result), err.toString());
   }
 
   private void largeFilesAndFailures(String engine, Path folder) throws Exception {

@@ -86,13 +86,23 @@ public final class Passages {
           Reason.INPUT_TOO_LONG,
           "want an input of at most " + INPUT_BYTES_MAX + " bytes, got " + utf8.length);
     }
-    List<String> passages = new ArrayList<>();
-    for (String paragraph : paragraphs(decode(utf8))) {
-      cut(paragraph.codePoints().toArray(), passages);
+    List<String> passages = splitAll(decode(utf8));
+    if (passages.size() > PASSAGES_MAX) {
+      throw new RefusedException(
+          Reason.TOO_MANY_PASSAGES, "want at most " + PASSAGES_MAX + " passages, got more");
     }
     if (passages.isEmpty()) {
       throw new RefusedException(
           Reason.NO_PASSAGE, "want at least one passage, got nothing but white space");
+    }
+    return passages;
+  }
+
+  /** The passages of a text of any length, for a client that divides it among several jobs. */
+  public static List<String> splitAll(String text) {
+    List<String> passages = new ArrayList<>();
+    for (String paragraph : paragraphs(text)) {
+      cut(paragraph.codePoints().toArray(), passages);
     }
     return List.copyOf(passages);
   }
@@ -149,10 +159,6 @@ public final class Passages {
     int start = 0;
     while (start < paragraph.length) {
       int end = end(paragraph, start);
-      if (passages.size() == PASSAGES_MAX) {
-        throw new RefusedException(
-            Reason.TOO_MANY_PASSAGES, "want at most " + PASSAGES_MAX + " passages, got more");
-      }
       passages.add(new String(paragraph, start, end - start));
       start = end < paragraph.length && paragraph[end] == ' ' ? end + 1 : end;
     }

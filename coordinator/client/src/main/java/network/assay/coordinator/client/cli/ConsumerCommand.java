@@ -2,14 +2,18 @@ package network.assay.coordinator.client.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.Console;
 import java.io.PrintWriter;
+import java.math.BigInteger;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.Map;
+import java.util.Optional;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.text.SavedText;
+import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -44,6 +48,7 @@ public final class ConsumerCommand implements Runnable {
    */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     return new CommandLine(new ConsumerCommand())
+        .setCaseInsensitiveEnumValuesAllowed(true)
         .setOut(out)
         .setErr(err)
         .setExecutionExceptionHandler(ConsumerCommand::explain)
@@ -72,7 +77,10 @@ public final class ConsumerCommand implements Runnable {
               CoordinatorApi.JSON.writeValueAsString(
                   Map.of("error", reason, "message", String.valueOf(e.getMessage()))));
     } else {
-      command.getErr().println(reason + ": " + e.getMessage());
+      String message = String.valueOf(e.getMessage());
+      command
+          .getErr()
+          .println(message.startsWith(reason + ": ") ? message : reason + ": " + message);
     }
     boolean isTheirs =
         reason.startsWith("COORDINATOR") || reason.startsWith("CHAIN") || reason.startsWith("HTTP");
@@ -87,6 +95,13 @@ public final class ConsumerCommand implements Runnable {
             ? CoordinatorApi.JSON.writerWithDefaultPrettyPrinter().writeValueAsString(object)
             : line);
     out.flush();
+  }
+
+  /** Dollars on a terminal, and base units for a program that reads the line. */
+  static String amount(BigInteger units) {
+    boolean isTerminal =
+        Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
+    return isTerminal ? Amounts.dollars(units) : units + " base units";
   }
 
   public static void main(String[] args) {

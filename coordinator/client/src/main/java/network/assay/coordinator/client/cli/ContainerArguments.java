@@ -9,7 +9,8 @@ import java.util.TreeMap;
 
 /**
  * A container's command as it is typed, {@code python job.py}: words that name files below the
- * current folder are sent, and stand in the command as the paths where the container finds them.
+ * current folder are sent, and stand in the command as the paths where the container finds them. A
+ * word that names a folder is replaced only if that folder is an input.
  *
  * @param argv the command inside the container
  * @param files what is sent, by path below /assay/in
@@ -24,7 +25,9 @@ record ContainerArguments(List<String> argv, SortedMap<String, Path> files) {
   static ContainerArguments of(List<String> words, Map<String, Path> inputs, Path here) {
     SortedMap<String, Path> files = new TreeMap<>(inputs);
     List<String> argv =
-        words.stream().map(word -> isFileOf(here, word) ? sent(files, here, word) : word).toList();
+        words.stream()
+            .map(word -> isSent(here, word, inputs) ? sent(files, here, word) : word)
+            .toList();
     return new ContainerArguments(argv, files);
   }
 
@@ -35,11 +38,16 @@ record ContainerArguments(List<String> argv, SortedMap<String, Path> files) {
   }
 
   /** Nothing outside the folder goes anywhere because a word happens to name it. */
-  private static boolean isFileOf(Path here, String word) {
+  private static boolean isSent(Path here, String word, Map<String, Path> inputs) {
     if (word.isBlank() || word.indexOf('\0') >= 0 || word.length() > 255) {
       return false;
     }
     Path path = Path.of(word).normalize();
-    return !path.isAbsolute() && !path.startsWith("..") && Files.isRegularFile(here.resolve(path));
+    if (path.isAbsolute() || path.startsWith("..")) {
+      return false;
+    }
+    boolean isInput = !path.toString().isEmpty() && inputs.containsKey(path.toString());
+    return Files.isRegularFile(here.resolve(path))
+        || (isInput && Files.isDirectory(here.resolve(path)));
   }
 }

@@ -1,142 +1,252 @@
 package network.assay.coordinator.client.cli;
 
-import java.io.IOException;
 import java.math.BigDecimal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
-import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A container as options, and the files that it is given. */
+/** A container as options. They take precedence over a file that describes the job. */
 final class ContainerOptions {
-  private static final int FILES_MAX = 1_000;
-  private static final int PIDS_MAX = 256;
-  private static final int LOG_BYTES_MAX = 1 << 20;
+  private static final int OUTPUT_FILES_MAX = 500;
+  private static final ContainerJob.Limits DEFAULT_LIMITS =
+      new ContainerJob.Limits(1_000, 256L << 20, 256, 64L << 20, 1_000, 60_000, 1 << 20);
 
   @Option(
       names = "--image",
-      paramLabel = "[NAME@]sha256:HEX",
+      paramLabel = "IMAGE",
       description =
-          "Run this container image, pinned by its digest. Put the command after --. For a "
-              + "command of several words, the default is $ASSAY_IMAGE.")
+          "Run this image, such as python:3.12 or [NAME@]sha256:HEX. A tag is resolved to a digest "
+              + "before you sign. Put the command after --. Default: $ASSAY_IMAGE.")
   private @Nullable String image;
 
   @Option(
+      names = "--keep-entrypoint",
+      description = "Append the command to the image's ENTRYPOINT, as docker run does.")
+  private boolean keepEntrypoint;
+
+  @Option(
       names = "--input",
-      paramLabel = "PATH=FILE",
+      paramLabel = "[PATH=]FILE",
       description =
-          "Input file, which the container reads at /assay/in/PATH. With a specification, "
-              + "use NAME=FILE.")
-  private Map<String, Path> inputs = new LinkedHashMap<>();
+          "Input file or folder, which the container reads at /assay/in/PATH. PATH defaults to "
+              + "its name. With a specification, use NAME=FILE.")
+  private List<String> inputs = new ArrayList<>();
+
+  @Option(
+      names = "--no-upload",
+      description = "Pass the command as it is, and do not send the local files that it names.")
+  private boolean noUpload;
 
   @Option(
       names = "--output",
       paramLabel = "PATH",
-      description = "Output file, which the container writes to /assay/out/PATH. Default: result.")
+      description =
+          "File or folder that the container must write to /assay/out/PATH. Default: whatever it "
+              + "writes to /assay/out, if anything.")
   private List<String> outputs = new ArrayList<>();
 
   @Option(
       names = "--env",
       paramLabel = "NAME=VALUE",
-      description = "Set an environment variable in the container.")
+      description = "Set an environment variable in the container. The value is public.")
   private Map<String, String> env = new LinkedHashMap<>();
 
   @Option(
-      names = "--cpu",
-      paramLabel = "CORES",
-      defaultValue = "1",
-      description = "Disk limit. Default: ${DEFAULT-VALUE}.")
-  private BigDecimal cpu = BigDecimal.ONE;
+      names = "--secret",
+      paramLabel = "NAME",
+      description =
+          "Pass your environment variable NAME to the container, sealed to its device. The "
+              + "device's owner can read it.")
+  private List<String> secrets = new ArrayList<>();
+
+  @Option(
+      names = "--registry-login",
+      description =
+          "Seal your docker or podman login to the device, so that it can pull a private image. "
+              + "The device's owner can read it: use a read-only token.")
+  private boolean registryLogin;
+
+  @Option(names = "--cpu", paramLabel = "CORES", description = "CPU limit. Default: 1.")
+  private @Nullable BigDecimal cpu;
 
   @Option(
       names = "--memory",
       paramLabel = "SIZE",
-      defaultValue = "256MiB",
-      description = "Disk limit. Default: ${DEFAULT-VALUE}.")
-  private String memory = "256MiB";
+      description = "Memory limit, including /dev/shm, such as 4Gi. Default: 256MiB.")
+  private @Nullable String memory;
 
-  @Option(
-      names = "--disk",
-      paramLabel = "SIZE",
-      defaultValue = "64MiB",
-      description = "Disk limit. Default: ${DEFAULT-VALUE}.")
-  private String disk = "64MiB";
+  @Option(names = "--disk", paramLabel = "SIZE", description = "Disk limit. Default: 64MiB.")
+  private @Nullable String disk;
 
   @Option(
       names = "--time",
       paramLabel = "TIME",
-      defaultValue = "60s",
-      description = "Run time limit. Default: ${DEFAULT-VALUE}.")
-  private String time = "60s";
+      description = "Run time limit, such as 1h30m. Default: 60s.")
+  private @Nullable String time;
 
-  boolean isGiven() {
-    return image != null;
+  Optional<String> image() {
+    return Optional.ofNullable(image);
   }
 
-  /** As if it were named. */
-  void use(String usual) {
-    image = usual;
+  boolean uploads() {
+    return !noUpload;
+  }
+
+  boolean hasOutputs() {
+    return !outputs.isEmpty();
   }
 
   Map<String, Path> inputs() {
-    return inputs;
+    return parseInputs(inputs);
   }
 
-  /** The container with this command. */
-  ContainerJob job(List<String> argv) {
-    String given = String.valueOf(image);
-    return new ContainerJob(
-        digest(given),
-        name(given),
-        argv,
-        new TreeMap<>(env),
-        (outputs.isEmpty() ? List.of("result") : outputs)
-            .stream()
-                .map(path -> new ContainerJob.Output(path, 1, RunnableSpec.size(disk)))
-                .toList(),
-        List.of(),
-        new ContainerJob.Limits(
-            cpu.movePointRight(3).intValue(),
-            RunnableSpec.size(memory),
-            PIDS_MAX,
-            RunnableSpec.size(disk),
-            FILES_MAX,
-            RunnableSpec.timeMs(time),
-            LOG_BYTES_MAX));
-  }
-
-  /** Of {@code [NAME@]sha256:HEX} what follows the name. */
-  static String digest(String image) {
-    return image.substring(image.lastIndexOf('@') + 1);
-  }
-
-  /** Of {@code [NAME@]sha256:HEX} the name; empty where it has none. */
-  static String name(String image) {
-    return image.substring(0, Math.max(0, image.lastIndexOf('@')));
-  }
-
-  /** A file that may be sent; refused by its length before it is read. */
-  static byte[] read(Path file) {
-    try {
-      long size = Files.size(file);
-      if (size > EvidenceBundle.INPUT_BYTES_MAX) {
-        throw new ConsumerException(
-            "INPUT_SIZE",
-            "%s has %d bytes, at most %d are taken"
-                .formatted(file, size, EvidenceBundle.INPUT_BYTES_MAX));
+  /** Files and folders by name. The name of the current folder is empty. */
+  static Map<String, Path> parseInputs(List<String> options) {
+    Map<String, Path> named = new LinkedHashMap<>();
+    for (String option : options) {
+      String[] parts = option.split("=", 2);
+      Path file = Path.of(parts[parts.length - 1]);
+      if (parts[parts.length - 1].isEmpty()) {
+        throw new ConsumerException("MISSING_INPUT", "--input " + option + " names no file.");
       }
-      return Files.readAllBytes(file);
-    } catch (IOException e) {
-      throw ConsumerException.unreadable(file, e);
+      Path name = parts.length == 2 ? Path.of(parts[0]) : file.normalize().getFileName();
+      named.put(below("/assay/in/", String.valueOf(name)), file);
     }
+    return named;
+  }
+
+  private static String below(String folder, String path) {
+    String relative =
+        (path + "/").startsWith(folder) ? "." + path.substring(folder.length() - 1) : path;
+    return Path.of(relative).normalize().toString();
+  }
+
+  /** The files of the sealed input that carry secrets. */
+  SortedMap<String, byte[]> secrets(ImageChoice pinned, Map<String, String> environment) {
+    SortedMap<String, byte[]> files = new TreeMap<>();
+    for (String name : secrets) {
+      String value = environment.get(name);
+      if (value == null) { // the option may hold the value itself, so it is not repeated
+        throw new ConsumerException(
+            "MISSING_OPTION",
+            "--secret takes the name of an environment variable that is set. Export it first.");
+      }
+      files.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, value));
+    }
+    if (registryLogin) {
+      String name = ContainerSecrets.REGISTRY_LOGIN;
+      files.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, pinned.login()));
+    } else if (pinned.isPrivate()) {
+      throw new ConsumerException(
+          "MISSING_OPTION",
+          pinned.name()
+              + " is private. Add --registry-login to seal your login to the device that pulls it.");
+    }
+    return files;
+  }
+
+  /** A container with this command and the default limits. */
+  static ContainerJob defaultJob(ImageChoice image, List<String> argv) {
+    return new ContainerJob(
+        image.digest(),
+        image.name(),
+        argv,
+        new TreeMap<>(),
+        List.of(new ContainerJob.Output("result", 1, DEFAULT_LIMITS.diskBytes())),
+        List.of(),
+        DEFAULT_LIMITS);
+  }
+
+  /**
+   * The job with these options applied.
+   *
+   * @param declaresOutputs false if its outputs are only the default
+   */
+  ContainerJob applyTo(ContainerJob job, boolean declaresOutputs) {
+    ContainerJob.Limits limits = limits(job.limits());
+    SortedMap<String, String> variables = new TreeMap<>(job.env());
+    variables.putAll(env);
+    List<ContainerJob.Output> taken =
+        outputs.stream()
+            .map(path -> below("/assay/out/", path))
+            .map(path -> output(path.isEmpty() ? ContainerJob.Output.EVERYTHING : path, limits))
+            .toList();
+    if (taken.isEmpty()) {
+      taken =
+          declaresOutputs
+              ? job.outputs()
+              : List.of(new ContainerJob.Output("result", 1, limits.diskBytes()));
+    }
+    ContainerJob changed = copy(job, variables, taken, limits);
+    return keepEntrypoint ? changed.with(ContainerFeature.KEEP_ENTRYPOINT) : changed;
+  }
+
+  /** The job with whatever it writes to /assay/out as its output, which may be nothing. */
+  static ContainerJob withAnyOutput(ContainerJob job) {
+    ContainerJob.Output everything = output(ContainerJob.Output.EVERYTHING, job.limits());
+    return copy(job, job.env(), List.of(everything), job.limits())
+        .with(ContainerFeature.OPTIONAL_OUTPUTS);
+  }
+
+  /** For files of other networks, where a container has no limits unless it sets them. */
+  static String describeLimits(ContainerJob job) {
+    ContainerJob.Limits limits = job.limits();
+    return "The job has %s CPU, %s of memory, %s of disk, %d s and no outgoing network. Use --cpu, --memory, --disk and --time to change its limits."
+        .formatted(
+            BigDecimal.valueOf(limits.cpuMillis(), 3).stripTrailingZeros().toPlainString(),
+            Inputs.size(limits.memoryBytes()),
+            Inputs.size(limits.diskBytes()),
+            limits.timeS());
+  }
+
+  private static ContainerJob.Output output(String path, ContainerJob.Limits limits) {
+    return new ContainerJob.Output(path, OUTPUT_FILES_MAX, limits.diskBytes());
+  }
+
+  private ContainerJob.Limits limits(ContainerJob.Limits given) {
+    return new ContainerJob.Limits(
+        cpu == null ? given.cpuMillis() : cpu.movePointRight(3).intValue(),
+        memory == null ? given.memoryBytes() : RunnableSpec.size(memory),
+        given.pidsMax(),
+        disk == null ? given.diskBytes() : RunnableSpec.size(disk),
+        given.filesMax(),
+        time == null ? given.timeMs() : RunnableSpec.timeMs(time),
+        given.logBytesMax());
+  }
+
+  private static ContainerJob copy(
+      ContainerJob job,
+      SortedMap<String, String> env,
+      List<ContainerJob.Output> outputs,
+      ContainerJob.Limits limits) {
+    ContainerJob copy =
+        new ContainerJob(
+            job.image(),
+            job.imageName(),
+            job.argv(),
+            env,
+            outputs,
+            job.egress(),
+            limits,
+            job.gpus(),
+            job.serve(),
+            job.workingDirectory(),
+            job.sealedTo());
+    for (ContainerFeature feature : job.features()) {
+      copy = copy.with(feature);
+    }
+    return copy;
   }
 }

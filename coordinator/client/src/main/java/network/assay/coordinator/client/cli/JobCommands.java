@@ -2,10 +2,10 @@ package network.assay.coordinator.client.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Receipt;
@@ -16,9 +16,6 @@ import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.DecryptedResult;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.WorkAccount;
-import network.assay.coordinator.client.spec.SpecProblem;
-import network.assay.coordinator.client.spec.SpecText;
-import network.assay.coordinator.client.spec.SpecValidator;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +33,7 @@ import picocli.CommandLine.Spec;
       "Start with quote, submit, get and result. 'assay run' does all of these in one step."
     },
     subcommands = {
+      ValidateCommand.class,
       ContractCommands.Prepare.class,
       ContractCommands.HandIn.class,
       ContractCommands.Deliver.class,
@@ -66,43 +64,13 @@ final class JobCommands implements Runnable {
   }
 
   @Command(
-      name = "validate",
-      mixinStandardHelpOptions = true,
-      description = "Check a job specification offline. See docs/JOB-SPEC.md.")
-  int validate(
-      @Parameters(paramLabel = "FILE", description = "The specification, in YAML or JSON.")
-          Path file,
-      @Option(names = "--json", description = "Print the result as JSON.") boolean json)
-      throws IOException {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new ConsumerException("NO_SUCH_FILE", "want a file that can be read, got " + file);
-    }
-    List<SpecProblem> problems;
-    try {
-      problems = new SpecValidator().problems(SpecText.read(file));
-    } catch (SpecText.Unreadable e) {
-      problems = List.of(e.problem());
-    }
-    String lines =
-        problems.isEmpty()
-            ? file + ": good"
-            : String.join("\n", problems.stream().map(p -> p.text(file.toString())).toList());
-    Map<String, Object> out = new LinkedHashMap<>();
-    out.put("file", file.toString());
-    out.put("valid", problems.isEmpty());
-    out.put("problems", problems);
-    print(json, out, lines);
-    return problems.isEmpty() ? 0 : 3;
-  }
-
-  @Command(
       name = "quote",
       mixinStandardHelpOptions = true,
       description = "Get a price without ordering.")
   int quote(
       @Mixin ClientOptions options, @Mixin RequestOptions request, @Mixin PaymentOptions payment) {
     try (ConsumerClient client = options.open()) {
-      PaymentOptions.Quoted quoted = payment.quote(client, options, request.toRequest(options));
+      PaymentOptions.Quoted quoted = payment.quote(client, options, request.toWork(options));
       ConsumerClient.Quote quote = quoted.quote();
       Map<String, Object> out = new LinkedHashMap<>();
       out.put("price", quote.price().toString());
@@ -134,7 +102,7 @@ final class JobCommands implements Runnable {
     try (ConsumerClient client = options.open()) {
       for (ConsumerClient.Submitted submitted :
           payment.order(
-              client, options, request.toRequest(options), cover -> err.println(cover.text()))) {
+              client, options, request.toWork(options), cover -> err.println(cover.text()))) {
         print(
             options.json(),
             Map.of("orderHash", submitted.orderHash().hex(), "jobId", submitted.jobId()),
@@ -237,8 +205,11 @@ final class JobCommands implements Runnable {
       @Parameters(paramLabel = "AMOUNT", description = "The amount in whole tokens, such as 0.50.")
           String amount) {
     try (ConsumerClient client = options.open()) {
-      String funded = client.topUp(id, RequestOptions.amount(amount)).toString();
-      print(options.json(), Map.of("funded", funded), "funded with " + funded + " base units");
+      BigInteger funded = client.topUp(id, RequestOptions.amount(amount));
+      print(
+          options.json(),
+          Map.of("funded", funded.toString()),
+          "funded with " + ConsumerCommand.amount(funded));
       return 0;
     }
   }

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
@@ -22,8 +24,10 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.ReplicaOrders;
 import network.assay.coordinator.client.ReplicaWish;
+import network.assay.coordinator.client.SplitJob;
 import network.assay.coordinator.client.WorkAccount;
 import network.assay.coordinator.client.audit.AuditedJobs;
+import network.assay.coordinator.client.text.VectorFormat;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -97,7 +101,7 @@ final class OrderAndWait {
   /** Returns the command's exit code: 0 with a result, 1 without. */
   int run(CommandSpec spec, ClientOptions options, JobRequest request, Keeping keeping)
       throws IOException {
-    return run(spec, options, request, Optional.empty(), keeping);
+    return run(spec, options, Work.of(request), Optional.empty(), keeping);
   }
 
   /**
@@ -108,75 +112,120 @@ final class OrderAndWait {
   int run(
       CommandSpec spec,
       ClientOptions options,
-      JobRequest request,
+      Work work,
       Optional<AuditedJobs> audited,
       Keeping keeping)
       throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     audited.ifPresent(_ -> payment.requireDefault("--audit"));
     try (ConsumerClient client = options.open()) {
-      if (request.replicas().flatMap(ReplicaWish::pictures).isPresent()) {
+      if (work.single().replicas().flatMap(ReplicaWish::pictures).isPresent()) {
         err.println("oracles compare the pictures: they see all files of the result");
       }
       Map<String, Object> summary = new LinkedHashMap<>();
-      JobStatus status =
-          audited.isPresent()
-              ? audited(client, options, request, audited.get(), summary, err)
-              : ordered(client, options, within(request), summary, err, outcome -> {});
+      JobStatus status;
+      try (ContainerLog log = new ContainerLog(client, err)) {
+        Waiting waiting = new Waiting(client, options, summary, err, log);
+        status =
+            audited.isPresent()
+                ? audited(waiting, work.single(), audited.get())
+                : ordered(waiting, work.map(this::within), outcome -> {});
+      }
       payment.afterEnd(status);
-      String id = status.orderHash();
-      summary.put("orderHash", id);
-      summary.put("state", status.state());
-      summary.put("verdict", status.newest().verdict());
-      var _ = summary.putIfAbsent("paid", status.newest().paid());
-      Files.createDirectories(out);
-      Optional<Receipt> receipt = client.receipt(id);
-      if (receipt.isPresent()) {
-        Path file = out.resolve("receipt-" + status.newest().jobId() + ".json");
-        Files.write(file, receipt.get().toJson());
-        summary.put("receipt", file.toString());
+      save(client, status, keeping, summary);
+      if (client.isMoved(status.orderHash())) {
+        tellMoves(client, status.orderHash(), summary, options.json(), err);
       }
-      boolean delivered = status.newest().isPaid();
-      if (delivered) {
-        DecryptedResult result =
-            client
-                .result(id)
-                .orElseThrow(() ->
-                    new ConsumerException(
-                        "NO_RESULT_YET", "verified, but the coordinator has no result"));
-        Path file = keeping.keep(result, out, "result-" + status.newest().jobId(), summary);
-        summary.put("result", file.toString());
+      print(spec, options, summary);
+      return status.newest().isPaid() ? 0 : 1;
+    }
+  }
+
+  /** The same for a text that needs several jobs. */
+  int runSplit(CommandSpec spec, ClientOptions options, Work work, VectorFormat format)
+      throws IOException {
+    payment.requireUninsured("a text that needs several jobs");
+    PrintWriter err = spec.commandLine().getErr();
+    try (ConsumerClient client = options.open()) {
+      Deployment network = options.addressBook();
+      String payer = options.signer().address() + " " + network.chainId() + " " + network.market();
+      SplitJob job = new SplitJob(client, options.orders(), payer, work.map(this::within).jobs());
+      List<SplitJob.Part> parts =
+          job.run(
+              new SplitJob.Steps(
+                  part -> payment.quote(client, options, part).quote(),
+                  Duration.ofSeconds(waitS),
+                  told(err),
+                  err::println));
+      boolean delivered = parts.getLast().delivered();
+      if (!delivered) {
+        err.println("Part " + parts.size() + " failed. Run the same command again to continue.");
       }
-      if (client.isMoved(id)) {
-        tellMoves(client, id, summary, options.json(), err);
-      }
-      spec.commandLine()
-          .getOut()
-          .println(
-              options.json() ? CoordinatorApi.JSON.writeValueAsString(summary) : lines(summary));
+      print(spec, options, SplitRun.save(job, parts, work.text().orElseThrow(), format, out));
       return delivered ? 0 : 1;
     }
   }
 
-  private JobStatus audited(
+  private void save(
+      ConsumerClient client, JobStatus status, Keeping keeping, Map<String, Object> summary)
+      throws IOException {
+    String id = status.orderHash();
+    summary.put("orderHash", id);
+    summary.put("state", status.state());
+    summary.put("verdict", status.newest().verdict());
+    var _ = summary.putIfAbsent("paid", status.newest().paid());
+    Files.createDirectories(out);
+    Optional<Receipt> receipt = client.receipt(id);
+    if (receipt.isPresent()) {
+      Path file = out.resolve("receipt-" + status.newest().jobId() + ".json");
+      Files.write(file, receipt.get().toJson());
+      summary.put("receipt", file.toString());
+    }
+    if (status.newest().isPaid()) {
+      DecryptedResult result =
+          client
+              .result(id)
+              .orElseThrow(() ->
+                  new ConsumerException(
+                      "NO_RESULT_YET", "verified, but the coordinator has no result"));
+      Path file = keeping.keep(result, out, "result-" + status.newest().jobId(), summary);
+      summary.put("result", file.toString());
+    }
+  }
+
+  private static void print(CommandSpec spec, ClientOptions options, Map<String, Object> summary) {
+    BigInteger paid = new BigInteger(String.valueOf(summary.get("paid")));
+    spec.commandLine().getErr().println("Total paid: " + Amounts.dollars(paid));
+    spec.commandLine()
+        .getOut()
+        .println(options.json() ? CoordinatorApi.JSON.writeValueAsString(summary) : lines(summary));
+  }
+
+  /** One command's wait for its orders. */
+  private record Waiting(
       ConsumerClient client,
       ClientOptions options,
-      JobRequest request,
-      AuditedJobs jobs,
       Map<String, Object> summary,
-      PrintWriter err) {
+      PrintWriter err,
+      ContainerLog log) {
+    /** Prints each change of state, and a container's output. */
+    Consumer<JobStatus> progress(JobRequest request) {
+      boolean streams = request.container().isPresent() && request.replicas().isEmpty();
+      return streams ? told(err).andThen(status -> log.follow(status.orderHash())) : told(err);
+    }
+  }
+
+  private JobStatus audited(Waiting waiting, JobRequest request, AuditedJobs jobs) {
+    ConsumerClient client = waiting.client();
     if (request.replicas().isPresent()) {
       return ordered(
-          client,
-          options,
-          jobs.prepared(request),
-          summary,
-          err,
+          waiting,
+          Work.of(jobs.prepared(request)),
           outcome -> jobs.learn(client, request, outcome));
     }
     Duration limit = Duration.ofSeconds(waitS);
-    String order = jobs.run(client, request, limit, told(err)).hex();
-    return client.awaitResult(order, limit, told(err));
+    String order = jobs.run(client, request, limit, told(waiting.err())).hex();
+    return client.awaitResult(order, limit, waiting.progress(request));
   }
 
   /**
@@ -184,37 +233,37 @@ final class OrderAndWait {
    *
    * @param learnt gets what several owners came to
    */
-  private JobStatus ordered(
-      ConsumerClient client,
-      ClientOptions options,
-      JobRequest request,
-      Map<String, Object> summary,
-      PrintWriter err,
-      Consumer<ReplicaOrders.Outcome> learnt) {
+  private JobStatus ordered(Waiting waiting, Work work, Consumer<ReplicaOrders.Outcome> learnt) {
+    PrintWriter err = waiting.err();
     List<ConsumerClient.Submitted> submitted =
         payment.order(
-            client,
-            options,
-            request,
+            waiting.client(),
+            waiting.options(),
+            work,
             cover -> {
               err.println(cover.text());
-              summary.put("premium", cover.premium().toString());
+              waiting.summary().put("premium", cover.premium().toString());
             });
     submitted.forEach(one -> err.println("order " + one.orderHash()));
-    return await(client, submitted, summary, err, learnt);
+    JobStatus status = await(waiting, submitted, waiting.progress(work.single()), learnt);
+    if (work.single().replicas().isPresent()) {
+      waiting.log().follow(status.orderHash());
+    }
+    return status;
   }
 
   /** Of several owners one whose result most have; else the first, which says what became of it. */
   private JobStatus await(
-      ConsumerClient client,
+      Waiting waiting,
       List<ConsumerClient.Submitted> orders,
-      Map<String, Object> summary,
-      PrintWriter err,
+      Consumer<JobStatus> progress,
       Consumer<ReplicaOrders.Outcome> learnt) {
     Duration limit = Duration.ofSeconds(waitS);
-    Consumer<JobStatus> progress = told(err);
+    ConsumerClient client = waiting.client();
+    Map<String, Object> summary = waiting.summary();
     if (orders.size() == 1) {
-      return client.awaitResult(orders.getFirst().orderHash().hex(), limit, progress, err::println);
+      return client.awaitResult(
+          orders.getFirst().orderHash().hex(), limit, progress, waiting.err()::println);
     }
     ReplicaOrders.Outcome outcome = ReplicaOrders.await(client, orders, limit, progress);
     learnt.accept(outcome);

@@ -11,10 +11,14 @@ import network.assay.coordinator.client.Insurance;
 import network.assay.coordinator.client.InsuredQuote;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** How an order is paid, and whether it is insured. */
 final class PaymentOptions {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   @Option(
       names = "--insure",
       description =
@@ -51,8 +55,38 @@ final class PaymentOptions {
     }
   }
 
+  void requireUninsured(String work) {
+    if (insure) {
+      throw new ConsumerException(
+          "CANNOT_INSURE", "--insure cannot be combined with " + work + ".");
+    }
+  }
+
   /** A quote, with its cover if that was asked for. */
   record Quoted(ConsumerClient.Quote quote, Optional<InsuredQuote> cover) {}
+
+  /** Quotes the lenient form of the work, or its strict form on a network that lacks the other. */
+  Quoted quote(ConsumerClient client, ClientOptions options, Work work) {
+    JobRequest strict = work.single();
+    if (strict.container().isEmpty()) {
+      return quote(client, options, strict);
+    }
+    try {
+      return quote(client, options, work.lenient(strict));
+    } catch (ConsumerException e) {
+      if (e.reason().equals("INTERRUPTED") || e.reason().endsWith("_UNREACHABLE")) {
+        throw e;
+      }
+      Quoted quoted = quote(client, options, strict);
+      if (!work.declaresOutputs()) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "This device has no optional outputs: the container must write /assay/out/result.");
+      }
+      return quoted;
+    }
+  }
 
   Quoted quote(ConsumerClient client, ClientOptions options, JobRequest request) {
     if (!insure) {
@@ -69,16 +103,14 @@ final class PaymentOptions {
    * @param onCover is told the cover's terms before it is bought
    */
   List<ConsumerClient.Submitted> order(
-      ConsumerClient client,
-      ClientOptions options,
-      JobRequest request,
-      Consumer<InsuredQuote> onCover) {
+      ConsumerClient client, ClientOptions options, Work work, Consumer<InsuredQuote> onCover) {
+    JobRequest request = work.single();
     if (request.replicas().isPresent()) {
       requireDefault("the grade replicated");
       return client.orderAll(request);
     }
     client.sendFiles(request);
-    Quoted quoted = quote(client, options, request);
+    Quoted quoted = quote(client, options, work);
     if (quoted.cover().isEmpty()) {
       return List.of(client.submit(quoted.quote()));
     }

@@ -1,6 +1,5 @@
 package network.assay.coordinator.client.cli;
 
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -8,7 +7,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
@@ -18,46 +20,42 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
-import network.assay.coordinator.client.InputFiles;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.KnownModels;
 import network.assay.coordinator.client.ReplicaWish;
+import network.assay.coordinator.client.spec.JobFile;
 import network.assay.coordinator.client.spec.RunnableSpec;
-import network.assay.coordinator.client.spec.SpecProblem;
-import network.assay.coordinator.client.spec.SpecText;
-import network.assay.coordinator.client.spec.SpecValidator;
+import network.assay.coordinator.client.text.TextInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import tools.jackson.databind.JsonNode;
+import picocli.CommandLine.Spec;
 
 /** What to buy, as options. */
 final class RequestOptions {
   private static final int TOKEN_DECIMALS = 6;
   private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
 
+  @Spec private CommandSpec command = CommandSpec.create();
+  @Mixin private TextOptions text = new TextOptions();
   @Mixin private ContainerOptions container = new ContainerOptions();
 
   @Parameters(
       paramLabel = "SPEC or -- COMMAND",
       arity = "0..*",
       description =
-          "A job specification (docs/JOB-SPEC.md) instead of --text or --image. After --, "
-              + "the container's command. Arguments that name local files are uploaded as inputs.")
+          "A job specification, Compose file or Akash SDL (docs/JOB-SPEC.md) instead of --text or "
+              + "--image. After --, the container's command. Arguments that name local files are "
+              + "uploaded as inputs, unless you add --no-upload.")
   private List<String> words = new ArrayList<>();
 
   @Option(
       names = "--with-image",
-      paramLabel = "[NAME@]sha256:HEX",
+      paramLabel = "IMAGE",
       description = "Override the image of the specification's container.")
   private @Nullable String otherImage;
-
-  @Option(
-      names = "--text",
-      paramLabel = "FILE",
-      description = "Text to embed: UTF-8, at most 256 KiB.")
-  private @Nullable Path text;
 
   @Option(
       names = "--model",
@@ -70,7 +68,7 @@ final class RequestOptions {
       names = {"--max-price", "--max"},
       paramLabel = "AMOUNT",
       description =
-          "Maximum price in whole tokens, such as 0.50. A specification supplies its own "
+          "Maximum price in dollars, such as 0.50, for all jobs of a text together. A specification supplies its own "
               + "default. For a container, an hourly rate such as 0.50/h pays by the second and "
               + "escrows the cost of the full --time.")
   private @Nullable String maxPrice;
@@ -129,8 +127,15 @@ final class RequestOptions {
   @Mixin private SealOptions seal = new SealOptions();
 
   JobRequest toRequest(ClientOptions options) {
-    return toRequest(
-        Optional.ofNullable(System.getenv("ASSAY_IMAGE")), options::proposedImage, options::agrees);
+    return toWork(options).single();
+  }
+
+  Work toWork(ClientOptions options) {
+    return toWork(
+        Optional.ofNullable(System.getenv("ASSAY_IMAGE")),
+        options::proposedImage,
+        options::agrees,
+        options::isPrivate);
   }
 
   /**
@@ -139,16 +144,39 @@ final class RequestOptions {
    * @param usual image of commands without --image
    * @param proposed by the coordinator: taken only if the consumer {@code agrees}, for whoever
    *     makes the image makes the result
+   * @param isPrivate tells the files that are never sent
    */
-  JobRequest toRequest(
-      Optional<String> usual, Supplier<Optional<String>> proposed, Predicate<String> agrees) {
-    boolean needsImage = words.size() > 1 && text == null && !container.isGiven();
-    if (needsImage) {
-      container.use(usual.orElseGet(() -> agreedImage(proposed.get(), agrees)));
+  Work toWork(
+      Optional<String> usual,
+      Supplier<Optional<String>> proposed,
+      Predicate<String> agrees,
+      Predicate<Path> isPrivate) {
+    Optional<String> image = container.image();
+    if (image.isEmpty() && text.file().isEmpty() && isCommand()) {
+      image = Optional.of(usual.orElseGet(() -> agreedImage(proposed.get(), agrees)));
     }
+    ContainerRequest packer = new ContainerRequest(container, isPrivate, this::say);
+    Work work = image.map(given -> fromCommand(given, packer)).orElseGet(() -> fromFile(packer));
     String time = deleteAfter;
-    JobRequest request = request().ownedBy(hardware.toOwners());
-    return time == null ? request : request.deletedAfter(RunnableSpec.timeMs(time) / 1_000);
+    return work.map(job -> job.ownedBy(hardware.toOwners()))
+        .map(job -> time == null ? job : job.deletedAfter(RunnableSpec.timeMs(time) / 1_000));
+  }
+
+  String describe(TextInput input) {
+    return text.describe(input);
+  }
+
+  private void say(String sentence) {
+    command.commandLine().getErr().println(sentence);
+  }
+
+  /** A single word is a specification, unless it follows -- and names none. */
+  private boolean isCommand() {
+    return words.size() > 1
+        || (words.size() == 1
+            && command.commandLine().getParseResult().originalArgs().contains("--")
+            && !words.getFirst().matches(".*\\.(ya?ml|json)")
+            && !Files.isRegularFile(Path.of(words.getFirst())));
   }
 
   private String agreedImage(Optional<String> proposed, Predicate<String> agrees) {
@@ -165,7 +193,7 @@ final class RequestOptions {
   private ConsumerException noImage(Optional<String> proposed) {
     return new ConsumerException(
         "NO_IMAGE",
-        "No image is given for '%s'. Use --image [NAME@]sha256:HEX, or set ASSAY_IMAGE; %s"
+        "No image is given for '%s'. Use --image IMAGE, or set ASSAY_IMAGE; %s"
             .formatted(
                 words.getFirst(),
                 proposed
@@ -173,56 +201,39 @@ final class RequestOptions {
                     .orElse("this coordinator proposes none")));
   }
 
-  private JobRequest request() {
-    if (container.isGiven()) {
-      JobRequest request =
-          sealed(containerRequest().onClass(parsedClass()).on(hardware.toWish()), false);
-      return parsedGrade() == Grade.REPLICATED
-          ? request.replicated(ReplicaWish.of(replicas, alike))
-          : request;
+  private Work fromCommand(String reference, ContainerRequest packer) {
+    ImageChoice image = ImageChoice.of(reference, this::say);
+    ContainerArguments sent =
+        container.uploads()
+            ? ContainerArguments.of(words, container.inputs(), Path.of(""))
+            : new ContainerArguments(words, new TreeMap<>(container.inputs()));
+    ContainerJob job = container.applyTo(ContainerOptions.defaultJob(image, sent.argv()), false);
+    JobRequest request =
+        priced(job, price -> packer.pack(job, image, sent.files(), seal.toWish(false), price));
+    if (!sent.argv().equals(words)) {
+      say("Arguments that name these files now name their copies. --no-upload turns this off.");
     }
-    if (perSecond != null) {
-      throw new ConsumerException(
-          "METERED_NEEDS_CONTAINER",
-          "--per-second goes with --image; in a specification, set price.unit to gpu-second");
-    }
-    Path file = text;
-    if (file == null) {
-      return fromSpecification();
-    }
-    if (ModelNames.answers(KnownModels.hash(model))) {
-      throw new ConsumerException(
-          "WRONG_MODEL", model + " embeds no text, it answers over HTTP: docs/X402.md");
-    }
-    return new JobRequest(
-        ContainerOptions.read(file),
-        KnownModels.hash(model),
-        precision,
-        parsedGrade(),
-        parsedClass(),
-        0,
-        price(),
-        hardware.toWish());
+    return finish(request.on(hardware.toWish()), container.hasOutputs());
   }
 
-  private JobRequest sealed(JobRequest request, boolean asSpecified) {
-    return seal.toWish(asSpecified).map(request::sealed).orElse(request);
+  private Work finish(JobRequest request, boolean declaresOutputs) {
+    JobRequest classed = request.onClass(parsedClass());
+    JobRequest graded =
+        parsedGrade() == Grade.REPLICATED
+            ? classed.replicated(ReplicaWish.of(replicas, alike))
+            : classed;
+    return new Work(List.of(graded), Optional.empty(), declaresOutputs);
   }
 
-  private JobRequest containerRequest() {
-    ContainerArguments sent = ContainerArguments.of(words, container.inputs(), Path.of(""));
-    ContainerJob job = container.job(sent.argv());
-    InputFiles files = InputFiles.of(sent.files());
+  /** A container at the price of the options: fixed, by the hour or by the second. */
+  private JobRequest priced(ContainerJob job, Function<BigInteger, JobRequest> at) {
     String each = perSecond;
     String most = maxPrice;
     if (each == null && most != null && most.endsWith("/h")) {
       BigInteger second = amount(most.substring(0, most.length() - 2)).divide(HOUR_S);
-      return JobRequest.ofContainer(job, files, second)
-          .bySecond(second.multiply(BigInteger.valueOf(job.limits().timeS())));
+      return at.apply(second).bySecond(second.multiply(BigInteger.valueOf(job.limits().timeS())));
     }
-    return each == null
-        ? JobRequest.ofContainer(job, files, price())
-        : JobRequest.ofContainer(job, files, amount(each)).bySecond(price());
+    return each == null ? at.apply(price()) : at.apply(amount(each)).bySecond(price());
   }
 
   private BigInteger price() {
@@ -233,77 +244,124 @@ final class RequestOptions {
     return amount(given);
   }
 
-  private JobRequest fromSpecification() {
+  private Work fromFile(ContainerRequest packer) {
+    if (text.file().isPresent()) {
+      requireFixedPrice();
+      return fromText(text.file().get());
+    }
     if (words.size() != 1) {
       throw new ConsumerException(
           "MISSING_OPTION",
-          "Give something to run: a specification, --text FILE, or --image DIGEST.");
+          "Give something to run: a specification, --text FILE, or --image IMAGE.");
     }
-    Path file = Path.of(words.getFirst());
-    RunnableSpec spec = RunnableSpec.of(checked(file), this::content);
-    if (spec.container().isPresent()) {
-      if (spec.grade() != Grade.ACCEPTED && spec.grade() != Grade.REPLICATED) {
-        throw new ConsumerException(
-            "GRADE_DOES_NOT_FIT",
-            "want grade accepted or replicated for a container: no oracle runs it again, got "
-                + spec.grade());
-      }
-      JobRequest request =
-          JobRequest.ofContainer(
-                  onImage(spec.container().get()), InputFiles.of(spec.files()), spec.priceMax())
-              .deletedAfter(spec.deleteAfterS());
-      JobRequest asked =
-          spec.budget()
-              .map(whole -> request.bySecond(maxPrice == null ? whole : price()))
-              .orElse(request)
-              .onClass(parsedClass())
-              .inRegions(spec.regions())
-              .on(wish(spec).reputed(spec.reputationMin()))
-              .triedAtMost(spec.attemptsMax());
-      JobRequest sealed = sealed(asked, spec.sealInputs());
-      return spec.replicas().map(sealed::replicated).orElse(sealed);
+    JobFile file = JobFile.read(Path.of(words.getFirst()));
+    if (!file.problems().isEmpty()) {
+      throw new ConsumerException(
+          "BAD_SPECIFICATION", file.problems().getFirst().text(words.getFirst()));
     }
-    return new JobRequest(
-            ContainerOptions.read(spec.files().values().iterator().next()),
-            Bytes32.fromHex(spec.model()),
-            spec.precision(),
-            spec.grade(),
-            parsedClass(),
-            spec.regions(),
-            spec.priceMax(),
-            wish(spec).reputed(spec.reputationMin()))
-        .triedAtMost(spec.attemptsMax())
-        .deletedAfter(spec.deleteAfterS());
+    if (!file.translated()) {
+      requireFixedPrice();
+    }
+    return file.spec().has("image") ? fromContainerFile(file, packer) : fromTextFile(file);
+  }
+
+  private void requireFixedPrice() {
+    if (perSecond != null) {
+      throw new ConsumerException(
+          "METERED_NEEDS_CONTAINER",
+          "--per-second goes with --image; in a specification, set price.unit to gpu-second");
+    }
+  }
+
+  private Work fromText(Path file) {
+    Bytes32 hash = KnownModels.hash(model);
+    if (ModelNames.answers(hash)) {
+      throw new ConsumerException(
+          "WRONG_MODEL", model + " embeds no text, it answers over HTTP: docs/X402.md");
+    }
+    return embeddings(
+        file,
+        part ->
+            new JobRequest(
+                part,
+                hash,
+                precision,
+                parsedGrade(),
+                parsedClass(),
+                0,
+                price(),
+                hardware.toWish()));
+  }
+
+  private Work fromTextFile(JobFile file) {
+    RunnableSpec spec = RunnableSpec.of(file.spec(), this::content);
+    return embeddings(
+        spec.files().values().iterator().next(),
+        part ->
+            new JobRequest(
+                    part,
+                    Bytes32.fromHex(spec.model()),
+                    spec.precision(),
+                    spec.grade(),
+                    parsedClass(),
+                    spec.regions(),
+                    maxPrice == null ? spec.priceMax() : price(),
+                    wish(spec))
+                .triedAtMost(spec.attemptsMax())
+                .deletedAfter(spec.deleteAfterS()));
+  }
+
+  private Work embeddings(Path file, Function<byte[], JobRequest> request) {
+    TextInput input = text.read(file, this::say);
+    return new Work(input.parts().stream().map(request).toList(), Optional.of(input), true);
+  }
+
+  private Work fromContainerFile(JobFile file, ContainerRequest packer) {
+    ImageChoice image =
+        ImageChoice.of(
+            otherImage == null ? file.spec().path("image").asString() : otherImage, this::say);
+    RunnableSpec spec =
+        RunnableSpec.of(file.spec().deepCopy().put("image", image.reference()), this::content);
+    boolean declares = !file.spec().path("outputs").isEmpty();
+    ContainerJob job = container.applyTo(spec.container().orElseThrow(), declares);
+    Map<String, Path> files = file.translated() ? container.inputs() : spec.files();
+    Function<BigInteger, JobRequest> at =
+        price ->
+            packer.pack(job, image, files, seal.toWish(spec.sealInputs()), price).on(wish(spec));
+    if (file.translated()) {
+      file.notes().forEach(this::say);
+      say(ContainerOptions.describeLimits(job));
+      return finish(priced(job, at), container.hasOutputs());
+    }
+    return new Work(
+        List.of(asSpecified(spec, job, at)), Optional.empty(), declares || container.hasOutputs());
+  }
+
+  private JobRequest asSpecified(
+      RunnableSpec spec, ContainerJob job, Function<BigInteger, JobRequest> at) {
+    if (spec.grade() != Grade.ACCEPTED && spec.grade() != Grade.REPLICATED) {
+      throw new ConsumerException(
+          "GRADE_DOES_NOT_FIT",
+          "want grade accepted or replicated for a container: no oracle runs it again, got "
+              + spec.grade());
+    }
+    BigInteger each = spec.priceMax();
+    BigInteger whole =
+        spec.perSecond() ? each.multiply(BigInteger.valueOf(job.limits().timeS())) : each;
+    BigInteger most = maxPrice == null ? whole : price();
+    JobRequest request =
+        (spec.perSecond() ? at.apply(each).bySecond(most) : at.apply(most))
+            .deletedAfter(spec.deleteAfterS())
+            .onClass(parsedClass())
+            .inRegions(spec.regions())
+            .triedAtMost(spec.attemptsMax());
+    return spec.replicas().map(request::replicated).orElse(request);
   }
 
   /** Options take the place of what the specification asks of the hardware, all of it. */
   private HardwareWish wish(RunnableSpec spec) {
     HardwareWish asked = hardware.toWish();
-    return asked.equals(HardwareWish.ANY) ? spec.hardware() : asked;
-  }
-
-  private ContainerJob onImage(ContainerJob job) {
-    return otherImage == null
-        ? job
-        : job.withImage(ContainerOptions.digest(otherImage), ContainerOptions.name(otherImage));
-  }
-
-  private static JsonNode checked(Path file) {
-    if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new ConsumerException("NO_SUCH_FILE", "want a file that can be read, got " + file);
-    }
-    try {
-      SpecText text = SpecText.read(file);
-      List<SpecProblem> problems = new SpecValidator().problems(text);
-      if (!problems.isEmpty()) {
-        throw new ConsumerException("BAD_SPECIFICATION", problems.getFirst().text(file.toString()));
-      }
-      return text.tree();
-    } catch (SpecText.Unreadable e) {
-      throw new ConsumerException("BAD_SPECIFICATION", e.problem().text(file.toString()), e);
-    } catch (IOException e) {
-      throw ConsumerException.unreadable(file, e);
-    }
+    return (asked.equals(HardwareWish.ANY) ? spec.hardware() : asked).reputed(spec.reputationMin());
   }
 
   private Path content(String name) {
@@ -340,7 +398,9 @@ final class RequestOptions {
   /** Whole tokens to base units; refuses what does not come out even. */
   static BigInteger amount(String text) {
     try {
-      return new BigDecimal(text).movePointRight(TOKEN_DECIMALS).toBigIntegerExact();
+      return new BigDecimal(text.replaceFirst("^\\$", ""))
+          .movePointRight(TOKEN_DECIMALS)
+          .toBigIntegerExact();
     } catch (NumberFormatException | ArithmeticException e) {
       throw new ConsumerException(
           "MALFORMED_AMOUNT",

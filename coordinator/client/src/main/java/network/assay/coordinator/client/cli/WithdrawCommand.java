@@ -51,7 +51,8 @@ final class WithdrawCommand implements Callable<Integer> {
       out.put("credit", credit.toString());
       return credit.signum() == 0
           ? "no credit in the vault"
-          : credit + " base units of credit in the vault; add --rpc URL to withdraw them";
+          : ConsumerCommand.amount(credit)
+              + " of credit in the vault; add --rpc URL to withdraw them";
     }
   }
 
@@ -67,7 +68,9 @@ final class WithdrawCommand implements Callable<Integer> {
     done.transaction().ifPresent(hash -> out.put("transaction", hash));
     String line =
         done.transaction()
-            .map(hash -> "%s base units went to %s\n  %s".formatted(done.amount(), receiver, hash))
+            .map(hash ->
+                "%s went to %s\n  %s"
+                    .formatted(ConsumerCommand.amount(done.amount()), receiver, hash))
             .orElse("no credit in the vault");
     return done.waits().signum() == 0
         ? line

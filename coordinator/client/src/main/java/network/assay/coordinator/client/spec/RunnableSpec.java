@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Replicas;
@@ -21,7 +22,6 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.ReplicaWish;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.StringNode;
 
 /**
  * What a checked specification of version 2 (docs/JOB-SPEC.md) asks of the network. What the
@@ -53,7 +53,7 @@ public record RunnableSpec(
     HardwareWish hardware,
     long deleteAfterS,
     Optional<ReplicaWish> replicas) {
-  private static final long MEMORY = 256L << 20;
+  static final long MEMORY = 256L << 20;
   private static final long DISK = 64L << 20;
   private static final int PIDS_MAX = 512;
   private static final int FILES_MAX = 10_000;
@@ -63,7 +63,8 @@ public record RunnableSpec(
   private static final String OUT = "/assay/out/";
 
   /**
-   * Reads a specification that {@link SpecValidator} found good.
+   * Reads a specification that {@link SpecValidator} found good. Its image must be pinned to a
+   * digest.
    *
    * @param content gives an input's file by its name
    */
@@ -80,7 +81,7 @@ public record RunnableSpec(
         files(spec, container, content),
         grade,
         regions(spec),
-        new BigInteger(spec.path("price").path("max").asString("0")),
+        Quantities.price(spec.path("price").path("max").asString("0")),
         spec.path("privacy").path("sealInputs").asBoolean(false),
         spec.path("verification").path("reputationMin").asInt(0),
         spec.path("price").path("attemptsMax").asInt(0),
@@ -148,20 +149,14 @@ public record RunnableSpec(
   private static ContainerJob job(JsonNode spec) {
     String image = spec.path("image").asString("");
     int at = image.lastIndexOf('@');
-    List<String> argv = new ArrayList<>();
-    spec.path("command").forEach(word -> argv.add(word.asString("")));
+    if (at < 0) {
+      throw new ConsumerException("NO_IMAGE", "Resolve the image " + image + " to a digest first.");
+    }
+    List<String> argv = CommandWords.of(spec.path("command")).orElseThrow();
     TreeMap<String, String> env = new TreeMap<>();
     spec.path("env")
         .properties()
         .forEach(one -> env.put(one.getKey(), one.getValue().asString("")));
-    List<ContainerJob.Output> outputs = new ArrayList<>();
-    for (JsonNode output : spec.path("outputs")) {
-      outputs.add(
-          new ContainerJob.Output(
-              output.path("path").asString("").substring(OUT.length()),
-              OUTPUT_FILES_MAX,
-              SpecValidator.bytes(output.path("bytesMax"), 0)));
-    }
     List<String> egress = new ArrayList<>();
     for (JsonNode target : spec.path("network").path("egress")) {
       egress.add(target.path("host").asString("") + ":" + target.path("port").asInt(0));
@@ -175,7 +170,7 @@ public record RunnableSpec(
             image.substring(0, at),
             argv,
             env,
-            outputs,
+            outputs(spec),
             egress,
             new ContainerJob.Limits(
                 (int) Math.round(resources.path("cpu").asDouble(1) * 1_000),
@@ -185,9 +180,25 @@ public record RunnableSpec(
                 FILES_MAX,
                 timeMs(resources.path("time").asString("")),
                 LOG_BYTES_MAX));
-    return job.withGpus(resources.path("gpu").path("count").asInt(0))
+    boolean appends = spec.path("keepEntrypoint").asBoolean(false);
+    return (appends ? job.with(ContainerFeature.KEEP_ENTRYPOINT) : job)
+        .withGpus(resources.path("gpu").path("count").asInt(0))
         .withServe(serve)
         .startedIn(spec.path("workingDirectory").asString(""));
+  }
+
+  /** Without declared outputs, the output is {@code result}, as for {@code assay run}. */
+  private static List<ContainerJob.Output> outputs(JsonNode spec) {
+    long disk = SpecValidator.bytes(spec.at("/resources/disk"), DISK);
+    List<ContainerJob.Output> outputs = new ArrayList<>();
+    for (JsonNode output : spec.path("outputs")) {
+      outputs.add(
+          new ContainerJob.Output(
+              output.path("path").asString("").substring(OUT.length()),
+              OUTPUT_FILES_MAX,
+              SpecValidator.bytes(output.path("bytesMax"), disk)));
+    }
+    return outputs.isEmpty() ? List.of(new ContainerJob.Output("result", 1, disk)) : outputs;
   }
 
   private static HardwareWish hardware(JsonNode gpu) {
@@ -214,14 +225,8 @@ public record RunnableSpec(
     for (JsonNode input : spec.path("inputs")) {
       String name = input.path("name").asString("");
       Path file = content.apply(name);
-      Bytes32 want = Bytes32.fromHex(input.path("root").asString(""));
-      ContentHasher hasher = hash(file);
-      Bytes32 got = hasher.root();
-      if (hasher.length() != input.path("bytes").asLong(0) || !got.equals(want)) {
-        throw new ConsumerException(
-            "WRONG_INPUT",
-            "input %s: want %d bytes with content root %s, got %d with %s"
-                .formatted(name, input.path("bytes").asLong(0), want, hasher.length(), got));
+      if (input.has("root") || input.has("bytes")) {
+        ContentHasher _ = content(input, file);
       }
       String path = input.path("path").asString("");
       out.put(container ? path.substring(IN.length()) : name, file);
@@ -231,6 +236,20 @@ public record RunnableSpec(
           "INPUT_COUNT", "want one text to embed, got " + out.size() + " inputs");
     }
     return out;
+  }
+
+  /** The file's length and content root, which must be those that the input declares, if any. */
+  public static ContentHasher content(JsonNode input, Path file) {
+    ContentHasher got = hash(file);
+    long bytes = input.path("bytes").asLong(got.length());
+    Bytes32 root = Bytes32.fromHex(input.path("root").asString(got.root().hex()));
+    if (got.length() != bytes || !got.root().equals(root)) {
+      throw new ConsumerException(
+          "WRONG_INPUT",
+          "input %s: want %d bytes with content root %s, got %d with %s"
+              .formatted(input.path("name").asString(""), bytes, root, got.length(), got.root()));
+    }
+    return got;
   }
 
   private static ContentHasher hash(Path file) {
@@ -251,27 +270,20 @@ public record RunnableSpec(
     return bits;
   }
 
-  /** Bytes of {@code 256MiB} or a plain number. */
+  /** Bytes of {@code 256MiB}, {@code 4Gi}, {@code 4g}, {@code 4GB} or a plain number. */
   public static long size(String text) {
-    if (text.matches("[1-9][0-9]{0,13}")) {
-      return Long.parseLong(text);
-    }
-    if (!text.matches("[1-9][0-9]{0,5}(KiB|MiB|GiB|TiB)")) {
-      throw new ConsumerException("MALFORMED_SIZE", "want a size such as 256MiB, got " + text);
-    }
-    return SpecValidator.bytes(StringNode.valueOf(text), 0);
+    return Quantities.bytes(text)
+        .orElseThrow(() ->
+            new ConsumerException(
+                "MALFORMED_SIZE", "want a size such as 256MiB or 4Gi, got " + text));
   }
 
-  /** Milliseconds of {@code 90s}, {@code 5m} or {@code 2h}. */
+  /** Milliseconds of {@code 90s}, {@code 5m} or {@code 1h30m}. */
   public static long timeMs(String text) {
-    if (!text.matches("[1-9][0-9]{0,5}[smh]")) {
-      throw new ConsumerException("MALFORMED_TIME", "want a time such as 90s, got " + text);
-    }
-    long number = Long.parseLong(text.substring(0, text.length() - 1));
-    return switch (text.charAt(text.length() - 1)) {
-      case 's' -> number * 1_000;
-      case 'm' -> number * 60_000;
-      default -> number * 3_600_000;
-    };
+    return 1_000
+        * Quantities.seconds(text)
+            .orElseThrow(() ->
+                new ConsumerException(
+                    "MALFORMED_TIME", "want a time such as 90s or 1h30m, got " + text));
   }
 }

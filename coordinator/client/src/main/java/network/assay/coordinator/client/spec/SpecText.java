@@ -2,14 +2,15 @@ package network.assay.coordinator.client.spec;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import network.assay.contracts.protocol.text.SavedText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -24,6 +25,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
 
 /**
  * Hostile JSON or YAML, bounded before it is read, as a tree that remembers where each value stood.
@@ -44,6 +46,19 @@ public final class SpecText {
           .maxNumberLength(40)
           .build();
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+  /** Fields whose numbers and booleans are kept as typed, so that {@code 3.10} stays 3.10. */
+  private static final Pattern TEXT_FIELDS =
+      Pattern.compile(
+          "/(env|command)/[^/]*|/(name|model|command)|/(in|out)puts/[0-9]+/(name|root)"
+              + "|/resources/gpu/(computeCapabilityMin|models/[0-9]+)"
+              + "|/services/[^/]*/(environment|env|command|args|entrypoint)(/[^/]*)?");
+
+  /** Compose files and Akash SDLs give empty values a meaning. */
+  private static final Pattern NULLABLE_FIELDS =
+      Pattern.compile("/(services|volumes|networks|profiles|x-[^/]*)(/.*)?");
+
+  private static final Pattern YAML_PLACE = Pattern.compile(", line ([0-9]+), column ([0-9]+)");
 
   private final Map<String, TokenStreamLocation> places = new HashMap<>();
   private final JsonNode tree;
@@ -74,11 +89,49 @@ public final class SpecText {
         throw refused(parser, "", "want one document, got more after it");
       }
     } catch (JacksonException e) {
-      TokenStreamLocation at = e.getLocation();
-      int line = at == null ? 1 : Math.max(1, at.getLineNr());
-      int column = at == null ? 1 : Math.max(1, at.getColumnNr());
-      throw new Unreadable(line, column, "", firstLine(e.getOriginalMessage()));
+      throw syntaxError(e);
     }
+  }
+
+  /** A specification that another format was translated to. It has no positions. */
+  SpecText(JsonNode tree) {
+    this.tree = tree;
+  }
+
+  /** A YAML error has a context and then the problem, each followed by indented source lines. */
+  private static Unreadable syntaxError(JacksonException e) {
+    TokenStreamLocation at = Objects.requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
+    String message = e.getOriginalMessage();
+    Optional<MatchResult> mark = YAML_PLACE.matcher(message).results().reduce((_, last) -> last);
+    String problem =
+        message
+            .lines()
+            .filter(line -> !line.isBlank() && !line.startsWith(" "))
+            .reduce((first, last) -> mark.isPresent() ? last : first)
+            .orElse("unreadable");
+    return new Unreadable(
+        Math.max(1, mark.map(found -> Integer.parseInt(found.group(1))).orElse(at.getLineNr())),
+        Math.max(1, mark.map(found -> Integer.parseInt(found.group(2))).orElse(at.getColumnNr())),
+        "",
+        explained(problem));
+  }
+
+  private static String explained(String problem) {
+    if (problem.contains("(TAB)")) {
+      return "a tab: indent with spaces";
+    }
+    if (problem.startsWith("mapping values are not allowed")) {
+      return "an unexpected colon: check the indentation, or put the value in quotes";
+    }
+    if (problem.startsWith("expected <block end>")) {
+      return "this line does not continue the one before: check its indentation and quotes";
+    }
+    if (problem.startsWith("Unrecognized token")) { // the token may be a secret
+      return "want text in double quotes";
+    }
+    String plain =
+        problem.replaceFirst(",? \\(?(from|for|start marker at|not recognized) [`\\[aA].*", "");
+    return plain.length() <= 240 ? plain : plain.substring(0, 240) + "…";
   }
 
   /** Reads a file without reading more of it than may be. */
@@ -97,10 +150,15 @@ public final class SpecText {
     if (bytes.length > BYTES_MAX) {
       throw tooLong("more");
     }
-    String text = utf8(bytes);
+    String text = decode(bytes);
     return text.stripLeading().startsWith("{")
         ? new SpecText(JsonFactory.builder().streamReadConstraints(BOUNDS).build(), text)
-        : new SpecText(YAMLFactory.builder().streamReadConstraints(BOUNDS).build(), text);
+        : new SpecText(
+            YAMLFactory.builder()
+                .enable(YAMLReadFeature.EMPTY_STRING_AS_NULL)
+                .streamReadConstraints(BOUNDS)
+                .build(),
+            text);
   }
 
   private static Unreadable tooLong(String got) {
@@ -108,15 +166,11 @@ public final class SpecText {
         1, 1, "", "want a specification of at most " + BYTES_MAX + " bytes, got " + got);
   }
 
-  private static String utf8(byte[] bytes) {
+  private static String decode(byte[] bytes) {
     try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .onMalformedInput(CodingErrorAction.REPORT)
-          .decode(ByteBuffer.wrap(bytes))
-          .toString();
-    } catch (CharacterCodingException e) {
-      throw new Unreadable(1, 1, "", "want UTF-8, got bytes that are none");
+      return SavedText.decode(bytes, "The file").text();
+    } catch (SavedText.NotTextException e) {
+      throw new Unreadable(1, 1, "", String.valueOf(e.getMessage()));
     }
   }
 
@@ -148,7 +202,18 @@ public final class SpecText {
       throw refused(parser, pointer, "want plain values, got an anchor, an alias or a tag");
     }
     places.putIfAbsent(pointer, parser.currentTokenLocation());
-    return switch (parser.currentToken()) {
+    JsonToken token = parser.currentToken();
+    if (token == JsonToken.VALUE_NULL && NULLABLE_FIELDS.matcher(pointer).matches()) {
+      return NODES.nullNode();
+    }
+    boolean isDollars = token == JsonToken.VALUE_NUMBER_FLOAT && pointer.equals("/price/max");
+    boolean isEmpty = token == JsonToken.VALUE_NULL && parser.getString().isEmpty();
+    if (isDollars
+        || isEmpty
+        || ((token.isNumeric() || token.isBoolean()) && TEXT_FIELDS.matcher(pointer).matches())) {
+      return NODES.stringNode(parser.getString());
+    }
+    return switch (token) {
       case START_OBJECT -> object(parser, pointer);
       case START_ARRAY -> array(parser, pointer);
       case VALUE_STRING -> NODES.stringNode(parser.getString());
@@ -182,10 +247,5 @@ public final class SpecText {
       out.add(value(parser, pointer + "/" + out.size()));
     }
     return out;
-  }
-
-  private static String firstLine(String message) {
-    String line = message.lines().findFirst().orElse("unreadable");
-    return line.length() <= 240 ? line : line.substring(0, 240) + "…";
   }
 }

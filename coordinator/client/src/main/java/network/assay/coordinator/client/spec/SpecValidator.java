@@ -15,9 +15,13 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
+import network.assay.contracts.protocol.FileNames;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What is wrong with a specification: the schema's rules, and those that join several fields. */
 public final class SpecValidator {
@@ -25,13 +29,21 @@ public final class SpecValidator {
   public static final String SCHEMA = "job-spec-2.schema.json";
 
   private static final int PROBLEMS_MAX = 50;
-  private static final int SHOWN_MAX = 60;
+  private static final List<String> SIZES =
+      List.of(
+          "/resources/memory",
+          "/resources/disk",
+          "/resources/gpu/vramMin",
+          "/resources/gpu/vramMax");
+  private static final List<String> TIMES = List.of("/resources/time", "/privacy/deleteAfter");
 
   private final Schema schema;
+  private final SchemaMessages messages;
 
   public SpecValidator() {
     try (InputStream in = SpecValidator.class.getResourceAsStream(SCHEMA)) {
       byte[] bytes = Objects.requireNonNull(in, SCHEMA).readAllBytes();
+      this.messages = new SchemaMessages(JsonMapper.shared().readTree(bytes));
       this.schema =
           SchemaRegistry.withDefaultDialect(
                   SpecificationVersion.DRAFT_2020_12,
@@ -50,7 +62,10 @@ public final class SpecValidator {
   public List<SpecProblem> problems(SpecText text) {
     List<SpecProblem> out = new ArrayList<>();
     for (Error error : schema.validate(text.tree())) {
-      out.add(problem(text, error));
+      out.add(at(text, SchemaMessages.field(error), messages.message(error)));
+    }
+    if (out.isEmpty()) {
+      values(text, out);
     }
     if (out.isEmpty()) {
       joined(text, out);
@@ -65,25 +80,37 @@ public final class SpecValidator {
         .toList();
   }
 
-  private static SpecProblem problem(SpecText text, Error error) {
-    String field = error.getInstanceLocation().toString();
-    String property = error.getProperty();
-    boolean unknown = "additionalProperties".equals(error.getKeyword());
-    if (unknown && property != null) {
-      field = field + "/" + property;
+  /** Checks the values whose form the schema allows, but which may be zero, too large or unsafe. */
+  private void values(SpecText text, List<SpecProblem> out) {
+    JsonNode spec = text.tree();
+    List<String> sizes = new ArrayList<>(SIZES);
+    for (int i = 0; i < spec.path("outputs").size(); i++) {
+      sizes.add("/outputs/" + i + "/bytesMax");
     }
-    String message =
-        unknown ? "there is no such field" : String.valueOf(error.getMessage()) + got(error);
-    return at(text, field, message);
+    sizes.forEach(field -> check(text, field, "size", Quantities::bytes, out));
+    TIMES.forEach(field -> check(text, field, "time", Quantities::seconds, out));
+    if (Quantities.price(spec.at("/price/max").asString()).signum() == 0) {
+      out.add(at(text, "/price/max", "want a price above 0"));
+    }
+    JsonNode command = spec.path("command");
+    if (CommandWords.of(command).isEmpty()) {
+      out.add(at(text, "/command", "a quote is not closed"));
+    } else if (command.isString() && CommandWords.needsShell(command.asString())) {
+      out.add(at(text, "/command", "no shell is involved: write [/bin/sh, -c, \"COMMAND\"]"));
+    }
   }
 
-  private static String got(Error error) {
-    JsonNode node = error.getInstanceNode();
-    if (node == null || node.isContainer()) {
-      return "";
+  private void check(
+      SpecText text,
+      String field,
+      String definition,
+      Function<String, OptionalLong> parser,
+      List<SpecProblem> out) {
+    JsonNode value = text.tree().at(field);
+    if (value.isString() && parser.apply(value.asString()).isEmpty()) {
+      out.add(
+          at(text, field, "want " + messages.title(definition) + SchemaMessages.got(field, value)));
     }
-    String shown = node.asString();
-    return ", got " + (shown.length() <= SHOWN_MAX ? shown : shown.substring(0, SHOWN_MAX) + "…");
   }
 
   private static SpecProblem at(SpecText text, String field, String message) {
@@ -136,6 +163,8 @@ public final class SpecValidator {
         out.add(at(text, field + "/path", "want paths that are not nested in each other"));
       }
       if (!path.isEmpty()) {
+        FileNames.violation(path.replaceFirst("/assay/(in|out)/", ""))
+            .ifPresent(rule -> out.add(at(text, field + "/path", "want " + rule)));
         paths.add(path);
       }
     }
@@ -160,16 +189,6 @@ public final class SpecValidator {
     if (size.isIntegralNumber()) {
       return size.longValue();
     }
-    String text = size.asString("");
-    if (text.isEmpty()) {
-      return otherwise;
-    }
-    long number = Long.parseLong(text.substring(0, text.length() - 3));
-    return switch (text.substring(text.length() - 3)) {
-      case "KiB" -> number << 10;
-      case "MiB" -> number << 20;
-      case "GiB" -> number << 30;
-      default -> number << 40;
-    };
+    return Quantities.bytes(size.asString("")).orElse(otherwise);
   }
 }

@@ -32,7 +32,9 @@ class PerSecondTest {
       Optional<String> usualImage, Predicate<String> agrees, String... words) {
     RequestOptions options = new RequestOptions();
     var _ = new CommandLine(options).parseArgs(words);
-    return options.toRequest(usualImage, () -> Optional.of("busybox@" + IMAGE), agrees);
+    return options
+        .toWork(usualImage, () -> Optional.of("busybox@" + IMAGE), agrees, _ -> false)
+        .single();
   }
 
   @Test
@@ -103,14 +105,14 @@ class PerSecondTest {
     JobRequest request = request(Optional.of("py@" + IMAGE), question -> false, typed);
     ContainerJob job = request.container().orElseThrow();
     assertThat(job.image()).isEqualTo(IMAGE);
-    assertThat(job.imageName()).isEqualTo("py");
+    assertThat(job.imageName()).isEqualTo("docker.io/library/py");
     assertThat(job.argv()).containsExactly("python", "job.py");
     assertThatThrownBy(() -> request(typed))
         .hasMessageContaining("'python'")
         .hasMessageContaining("--image busybox@" + IMAGE);
     JobRequest agreed =
         request(Optional.empty(), question -> question.contains("busybox@" + IMAGE), typed);
-    assertThat(agreed.container().orElseThrow().imageName()).isEqualTo("busybox");
+    assertThat(agreed.container().orElseThrow().imageName()).isEqualTo("docker.io/library/busybox");
   }
 
   @Test

@@ -72,17 +72,21 @@ class SpecValidatorTest {
         Arguments.of("version: 2", "version: 3", 2, "/version", "2"),
         Arguments.of("    count: 4", "    count: 99", 21, "/resources/gpu/count", "62, got 99"),
         Arguments.of("    count: 4", "    cout: 4", 21, "/resources/gpu/cout", "no such field"),
-        Arguments.of("vramMin: 80GiB", "vramMin: 80 GB", 22, "/resources/gpu/vramMin", "80 GB"),
-        Arguments.of("  time: 4h", "  time: 4", 27, "/resources/time", "string"),
-        Arguments.of("@sha256:6f1c", ":latest@sha256:6f1C", 5, "/image", "pattern"),
+        Arguments.of("vramMin: 80GiB", "vramMin: 80 gigs", 22, "/resources/gpu/vramMin", "80 gigs"),
+        Arguments.of("  time: 4h", "  time: 4", 27, "/resources/time", "such as 90s"),
+        Arguments.of("@sha256:6f1c", ":latest@sha256:6f1C", 5, "/image", "hexadecimal digits"),
         Arguments.of(
             "path: /assay/in/dataset",
             "path: /assay/in/../dataset",
             13,
             "/inputs/0/path",
-            "pattern"),
+            "a relative path"),
         Arguments.of(
-            "path: /assay/out/adapter", "path: /etc/passwd", 16, "/outputs/0/path", "pattern"),
+            "path: /assay/out/adapter",
+            "path: /etc/passwd",
+            16,
+            "/outputs/0/path",
+            "under /assay/out"),
         Arguments.of("grade: replicated", "grade: attested", 29, "/verification/grade", "TEE"),
         Arguments.of("deleteAfter: 24h", "sealInputs: true", 32, "/privacy/sealInputs", "TEE"),
         Arguments.of(
@@ -130,7 +134,7 @@ class SpecValidatorTest {
     refused("{\"a\": ".repeat(40) + "1" + "}".repeat(40), "depth");
     refused("[".repeat(5_000), "");
     refused("[" + "1,".repeat(5_000) + "1]", "4096 values");
-    assertThatThrownBy(() -> SpecText.parse(new byte[] {'{', (byte) 0xff}))
+    assertThatThrownBy(() -> SpecText.parse(new byte[] {'{', (byte) 0x81}))
         .hasMessageContaining("UTF-8");
   }
 

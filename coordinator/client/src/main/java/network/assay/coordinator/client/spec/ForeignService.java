@@ -1,0 +1,149 @@
+package network.assay.coordinator.client.spec;
+
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Collects the one service of a Compose file or an Akash SDL as a job specification. */
+final class ForeignService {
+  private final ObjectNode spec = JsonNodeFactory.instance.objectNode();
+  private final Set<String> refused = new LinkedHashSet<>();
+  private final List<String> notes = new ArrayList<>();
+  private final Set<Integer> ports = new TreeSet<>();
+
+  /** These files have no time limit and no price, so the command line supplies both. */
+  ForeignService() {
+    spec.put("version", 2).put("name", "service").put("workload", "container");
+    spec.putObject("resources").put("time", "60s");
+    spec.putObject("verification").put("grade", "accepted");
+    spec.putObject("price").put("max", "1");
+  }
+
+  ObjectNode spec() {
+    return spec;
+  }
+
+  ObjectNode resources() {
+    return spec.withObject("/resources");
+  }
+
+  /** The settings that cannot be carried over. */
+  List<String> refused() {
+    return List.copyOf(refused);
+  }
+
+  /** The settings that are carried over with a difference. */
+  List<String> notes() {
+    return List.copyOf(notes);
+  }
+
+  void refuse(String setting) {
+    refused.add(setting.replaceAll("\\p{Cntrl}", "?"));
+  }
+
+  void note(String sentence) {
+    notes.add(sentence);
+  }
+
+  /** Refuses every field that is not known, with its hint if there is one. */
+  void refuseOthers(JsonNode node, String prefix, Set<String> known, Map<String, String> hints) {
+    for (String name : node.propertyNames()) {
+      if (!known.contains(name) && !name.startsWith("x-")) {
+        refuse(prefix + name + (hints.containsKey(name) ? " (" + hints.get(name) + ")" : ""));
+      }
+    }
+  }
+
+  void image(JsonNode service) {
+    if (service.hasNonNull("image")) {
+      spec.set("image", service.get("image"));
+    } else {
+      refuse("a service without an image (build and push one first)");
+    }
+  }
+
+  /** As in Docker, the arguments follow the image's ENTRYPOINT unless that is replaced too. */
+  void command(JsonNode entrypoint, JsonNode arguments) {
+    List<String> words = new ArrayList<>();
+    for (JsonNode part : List.of(entrypoint, arguments)) {
+      Optional<List<String>> split = CommandWords.of(part);
+      split.ifPresentOrElse(words::addAll, () -> refuse("a command with an unclosed quote"));
+    }
+    if (!words.isEmpty()) {
+      words.forEach(spec.putArray("command")::add);
+      spec.put("keepEntrypoint", entrypoint.isMissingNode() || entrypoint.isNull());
+    }
+  }
+
+  /** Takes a map, or a list of {@code NAME=VALUE}. */
+  void environment(JsonNode variables) {
+    if (variables.isObject()) {
+      variables.properties().forEach(one -> variable(one.getKey(), one.getValue()));
+      return;
+    }
+    if (variables.isString()) {
+      refuse("an environment that is neither a list nor a map");
+    }
+    for (JsonNode entry : variables) {
+      if (!entry.isString()) {
+        refuse("an environment entry that is not NAME=VALUE");
+        continue;
+      }
+      String[] parts = entry.asString().split("=", 2);
+      variable(parts[0], parts.length == 2 ? spec.stringNode(parts[1]) : spec.nullNode());
+    }
+  }
+
+  private void variable(String name, JsonNode value) {
+    if (value.isNull()) {
+      refuse("the variable " + name + " without a value (use --secret or --env)");
+    } else {
+      spec.withObject("/env").set(name, value);
+    }
+  }
+
+  void serve(String port, String protocol) {
+    if (!port.matches("[1-9][0-9]{0,4}") || !protocol.equalsIgnoreCase("tcp")) {
+      refuse("the port " + port + "/" + protocol + " (only single TCP ports are served)");
+    } else if (ports.add(Integer.parseInt(port))) {
+      ArrayNode served = spec.withArray("/network/serve");
+      served.addObject().put("name", "port-" + port).put("port", Integer.parseInt(port));
+    }
+  }
+
+  /** Takes cores, or thousandths of a core such as {@code 500m}. */
+  void cpu(JsonNode cores) {
+    String text = cores.asString("");
+    if (text.matches("([0-9]{1,7}|[0-9]{0,4}\\.[0-9]{1,3})m?")) {
+      BigDecimal number = new BigDecimal(text.replace("m", ""));
+      resources().put("cpu", text.endsWith("m") ? number.movePointLeft(3) : number);
+    } else if (!cores.isMissingNode()) {
+      refuse("the CPU count " + text);
+    }
+  }
+
+  /** Bytes of a size in this module's notation; 0 if it is empty or refused. */
+  long bytes(String size) {
+    if (!size.isEmpty() && Quantities.bytes(size).isEmpty()) {
+      refuse("the size " + size);
+    }
+    return Quantities.bytes(size).orElse(0);
+  }
+
+  void gpus(String count) {
+    if (!count.matches("[0-9]{1,4}")) {
+      refuse("the GPU count " + count);
+    } else if (Integer.parseInt(count) > 0) {
+      resources().withObject("/gpu").put("count", Integer.parseInt(count));
+    }
+  }
+}
