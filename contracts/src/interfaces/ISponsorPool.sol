@@ -17,8 +17,6 @@ interface ISponsorPool {
         uint96 budget;
         uint64 firstWeek;
         uint16 weekCount;
-        /// @dev The week in which it was paid.
-        uint64 paidInWeek;
         string className;
         /// @dev Who may earn from it. Empty: every provider.
         address[] providers;

@@ -124,7 +124,7 @@ contract NetworkReports is ReportCatalog, RewardRoots {
         stored.valueCount = uint8(values.length);
         for (uint256 i = 0; i < values.length; ++i) {
             stored.values[i] = SafeCast.toInt64(values[i]);
-            if (values[i] != NO_VALUE) _feeds[i].latestRound = number;
+            if (values[i] != NO_VALUE) _roundsAfterValue[i] = number + 1;
         }
     }
 

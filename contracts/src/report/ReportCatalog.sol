@@ -10,6 +10,12 @@ uint256 constant FEEDS_MAX = 255;
 
 /// @title The device classes and the feeds of NetworkReports. Both lists only grow.
 abstract contract ReportCatalog is INetworkReports {
+    struct StoredFeed {
+        string name;
+        uint8 decimals;
+        address adapter;
+    }
+
     struct ClassVersion {
         string name;
         uint64 fromHour;
@@ -20,18 +26,24 @@ abstract contract ReportCatalog is INetworkReports {
 
     address private immutable FEED_CODE = address(new ReportFeed());
 
-    Feed[] internal _feeds;
+    StoredFeed[] internal _feeds;
+    /// @dev Each feed's latest round with a value, plus one. Eight share a slot, which is in use before any report.
+    uint32[FEEDS_MAX] internal _roundsAfterValue;
     /// @dev The index plus one.
     mapping(string name => uint256) private _feedNumbers;
     ClassVersion[] private _classes;
     mapping(string name => bool) public isClass;
 
-    function feeds() external view returns (Feed[] memory) {
-        return _feeds;
+    function feeds() external view returns (Feed[] memory all) {
+        all = new Feed[](_feeds.length);
+        for (uint8 i = 0; i < all.length; ++i) {
+            all[i] = feedAt(i);
+        }
     }
 
-    function feedAt(uint8 index) external view returns (Feed memory) {
-        return _feeds[index];
+    function feedAt(uint8 index) public view returns (Feed memory) {
+        StoredFeed storage feed = _feeds[index];
+        return Feed(feed.name, feed.decimals, feed.adapter, _roundsAfterValue[index] - 1);
     }
 
     function feedOf(string calldata name) external view returns (address) {
@@ -75,7 +87,8 @@ abstract contract ReportCatalog is INetworkReports {
         uint256 index = _feeds.length;
         if (index == FEEDS_MAX) revert TooManyFeeds(index + 1, FEEDS_MAX);
         address adapter = Clones.cloneWithImmutableArgs(FEED_CODE, abi.encodePacked(uint8(index)));
-        _feeds.push(Feed(spec.name, spec.decimals, adapter, 0));
+        _feeds.push(StoredFeed(spec.name, spec.decimals, adapter));
+        _roundsAfterValue[index] = 1;
         _feedNumbers[spec.name] = index + 1;
         emit FeedAdded(uint8(index), spec.name, adapter);
     }

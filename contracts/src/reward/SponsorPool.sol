@@ -62,7 +62,7 @@ contract SponsorPool is ISponsorPool {
         if (!INetworkReports(reports).isClass(className)) revert UnknownClass(className);
         uint96 budget = Bps.down(amount, BUDGET_BPS);
         id = uint32(_sponsorships.length);
-        _sponsorships.push(Sponsorship(msg.sender, budget, firstWeek, weekCount, week, className, providers));
+        _sponsorships.push(Sponsorship(msg.sender, budget, firstWeek, weekCount, className, providers));
         feesOf[week] += amount;
         emit Sponsored(id, msg.sender, className, budget, amount - budget);
         _collect(amount, budget);

@@ -45,10 +45,12 @@ record ReportGasBench(GasChain chain, ReportCalls reports) {
       long later = bench.post(hour + 1, 4);
       results.figure("report_first_gas", first);
       results.figure("report_later_gas", later);
-      results.figure("report_with_class_feeds_gas", bench.post(hour + 2, reports.feeds().size()));
+      long all = bench.post(hour + 2, reports.feeds().size());
+      results.figure("report_with_class_feeds_gas", all);
       results.goal(
           Goal.atMost(
               "a report of 13 oracles with four feeds", Math.max(first, later), GAS_GOAL, "gas"));
+      results.goal(Goal.atMost("the same with the shipped classes' feeds", all, GAS_GOAL, "gas"));
     }
   }
 
