@@ -80,6 +80,7 @@ public final class AgentCommand {
         EarningsCommand.class,
         ControlCommands.Drain.class,
         ControlCommands.Offers.class,
+        ControlCommands.Faults.class,
         InferenceCommands.class,
         TryCommand.class,
         CalibrateCommand.class

@@ -11,6 +11,7 @@ import network.assay.agent.app.chain.ContractsChain;
 import network.assay.agent.app.chain.Onboarding;
 import network.assay.agent.app.challenge.ChallengeAnswer;
 import network.assay.agent.app.challenge.ChallengeLoop;
+import network.assay.agent.app.fault.GpuFaults;
 import network.assay.agent.app.inference.InferenceService;
 import network.assay.agent.app.job.InputKeyRing;
 import network.assay.agent.app.journal.SqliteJournal;
@@ -21,6 +22,7 @@ import network.assay.agent.app.link.GrpcChallenges;
 import network.assay.agent.app.link.GrpcCoordinator;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.link.PinnedChannels;
+import network.assay.agent.app.readings.ReadingsPublisher;
 import network.assay.agent.app.session.SessionLoop;
 import network.assay.agent.evidence.SystemClock;
 import network.assay.agent.execute.AcceptancePolicy;
@@ -273,6 +275,7 @@ class AgentConfiguration {
       InputKeyRing keys,
       AssayContracts contracts,
       TransactionSender sender,
+      GpuFaults faults,
       Optional<ChallengeLoop> challenges)
       throws PortException, InterruptedException {
     return AgentService.start(
@@ -283,6 +286,7 @@ class AgentConfiguration {
         keys,
         new Onboarding(contracts, sender, config.deviceKey()),
         contracts.market().params().bucketS(),
+        faults,
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
   }
 
@@ -349,13 +353,15 @@ class AgentConfiguration {
       RpcEndpoints rpc,
       TransactionSender sender,
       FollowedSetting<Map<Address, Endpoint>> oracles,
-      Optional<InferenceService> inference) {
+      Optional<InferenceService> inference,
+      Optional<ReadingsPublisher> readings) {
     Map<String, Supplier<HealthReading>> parts = new LinkedHashMap<>();
     parts.put("agent", service::health);
     parts.put("rpc", rpc::health);
     parts.put("transactions", sender::health);
     parts.put("oracles", oracles::health);
     inference.ifPresent(selling -> parts.put("inference", selling::health));
+    readings.ifPresent(publisher -> parts.put("readings", publisher::health));
     Health health = new Health();
     parts.forEach((name, reading) -> {
       health.add(name, reading);

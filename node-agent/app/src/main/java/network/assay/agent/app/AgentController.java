@@ -6,12 +6,15 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.agent.app.fault.GpuFault;
+import network.assay.agent.app.fault.GpuFaults;
 import network.assay.agent.app.inference.InferenceService;
 import network.assay.contracts.service.Health;
 import network.assay.contracts.service.Json;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
@@ -30,8 +33,10 @@ class AgentController {
   private final AgentControl agent;
   private final Health health;
   private final Optional<InferenceService> inference;
+  private final Optional<GpuFaults> faults;
 
-  AgentController(AgentControl agent, Health health, Optional<InferenceService> inference) {
+  AgentController(AgentControl agent, Health health, Optional<InferenceService> inference, Optional<GpuFaults> faults) {
+    this.faults = faults;
     this.agent = agent;
     this.health = health;
     this.inference = inference;
@@ -95,6 +100,22 @@ class AgentController {
     return inference
         .map(service -> toggle(value, service::setMember))
         .orElse(ResponseEntity.notFound().build());
+  }
+
+  @GetMapping("/faults")
+  @Operation(summary = "The GPU faults that keep the offers withdrawn")
+  @ApiResponse(responseCode = "200", description = "The faults that have not been cleared")
+  ResponseEntity<List<GpuFault>> faults() {
+    return json(200, faults.map(GpuFaults::active).orElse(List.of()));
+  }
+
+  /** Needs no header: a web page cannot send DELETE without a preflight either. */
+  @DeleteMapping("/faults")
+  @Operation(summary = "Clear the GPU faults, so that the agent offers again")
+  @ApiResponse(responseCode = "204", description = "Done")
+  ResponseEntity<Void> clearFaults() {
+    faults.ifPresent(GpuFaults::clear);
+    return ResponseEntity.noContent().build();
   }
 
   private static ResponseEntity<Void> toggle(String value, Consumer<Boolean> setting) {

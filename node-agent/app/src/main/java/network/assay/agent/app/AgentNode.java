@@ -79,6 +79,7 @@ public final class AgentNode implements AutoCloseable {
             "agent",
             AgentConfiguration.class,
             InferenceConfiguration.class,
+            TelemetryConfiguration.class,
             AgentController.class,
             AgentMetrics.class,
             Maintenance.class);

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import network.assay.agent.app.chain.Onboarding;
+import network.assay.agent.app.fault.GpuFaults;
 import network.assay.agent.app.inference.InferenceStatus;
 import network.assay.agent.app.job.AgentLoop;
 import network.assay.agent.app.job.InputKeyRing;
@@ -53,6 +55,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   private final List<OfferPublisher> offers;
   private final DeviceSigner signer;
   private final DrainSwitch drain;
+  private final GpuFaults faults;
   private final Supplier<String> challenge;
 
   private AgentService(
@@ -62,6 +65,7 @@ final class AgentService implements AgentControl, AutoCloseable {
       List<OfferPublisher> offers,
       DeviceSigner signer,
       DrainSwitch drain,
+      GpuFaults faults,
       Supplier<String> challenge) {
     this.config = config;
     this.ports = ports;
@@ -69,6 +73,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     this.offers = offers;
     this.signer = signer;
     this.drain = drain;
+    this.faults = faults;
     this.challenge = challenge;
   }
 
@@ -87,10 +92,12 @@ final class AgentService implements AgentControl, AutoCloseable {
       InputKeyRing keys,
       Onboarding onboarding,
       long bucketS,
+      GpuFaults faults,
       Supplier<String> challenge)
       throws PortException, InterruptedException {
     DrainSwitch drain = new DrainSwitch(config.settings().dataFolder());
-    Ports ports = drained(attestedOnlyIfAccepted(wrap.apply(plain)), drain);
+    BooleanSupplier withdrawn = () -> drain.isOn() || faults.isActive();
+    Ports ports = drained(attestedOnlyIfAccepted(wrap.apply(plain)), drain, faults);
     onboarding.stake(config.settings().stake(), config.settings().dataFolder());
     onboarding.register(
         config.offer().deviceClass(),
@@ -102,20 +109,20 @@ final class AgentService implements AgentControl, AutoCloseable {
     List<OfferPublisher> offers = new ArrayList<>();
     List<Bytes32> ready = ports.capabilities().ready();
     if (!ready.isEmpty()) {
-      offers.add(publisher(config, config.offer(), ports, signer, ready, drain));
+      offers.add(publisher(config, config.offer(), ports, signer, ready, withdrawn));
     }
     config
         .offer()
         .bySecond()
         .map(terms ->
-            publisher(config, terms, ports, signer, List.of(ContainerJob.CAPABILITY), drain))
+            publisher(config, terms, ports, signer, List.of(ContainerJob.CAPABILITY), withdrawn))
         .map(publisher -> publisher.withHeadroom(headroom(config, ports, loop)))
         .ifPresent(offers::add);
     loop.start(offers.toArray(OfferPublisher[]::new));
     if (ports.containers().isPresent()) {
       loop.publish(keys);
     }
-    return new AgentService(config, ports, loop, offers, signer, drain, challenge);
+    return new AgentService(config, ports, loop, offers, signer, drain, faults, challenge);
   }
 
   private static OfferPublisher.Headroom headroom(AgentConfig config, Ports ports, AgentLoop loop) {
@@ -134,7 +141,7 @@ final class AgentService implements AgentControl, AutoCloseable {
       Ports ports,
       DeviceSigner signer,
       List<Bytes32> ready,
-      DrainSwitch drain) {
+      BooleanSupplier withdrawn) {
     return new OfferPublisher(
             terms,
             signer,
@@ -143,7 +150,7 @@ final class AgentService implements AgentControl, AutoCloseable {
             ports.clock(),
             ready,
             () -> hardware(config, ports),
-            drain::isOn)
+            withdrawn)
         .withTee(ports.tee());
   }
 
@@ -187,10 +194,14 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   /** An offer that is out may still bring jobs: these are declined, and soon tried elsewhere. */
-  private static Ports drained(Ports ports, DrainSwitch drain) {
+  private static Ports drained(Ports ports, DrainSwitch drain, GpuFaults faults) {
     AcceptancePolicy policy = ports.acceptance();
-    return ports.withAcceptance(ticket ->
-        drain.isOn() ? Optional.of("this agent is being drained") : policy.decline(ticket));
+    return ports.withAcceptance(ticket -> {
+      if (faults.isActive()) {
+        return Optional.of("this device has a GPU fault");
+      }
+      return drain.isOn() ? Optional.of("this agent is being drained") : policy.decline(ticket);
+    });
   }
 
   /** An earlier offer with the grade stays valid until it expires. */
@@ -242,6 +253,20 @@ final class AgentService implements AgentControl, AutoCloseable {
     return drain.isOn();
   }
 
+  /** Whether nothing may be offered, because of a drain or a GPU fault. */
+  boolean isWithdrawn() {
+    return drain.isOn() || faults.isActive();
+  }
+
+  /** The ports as the caller has wrapped them. */
+  Ports ports() {
+    return ports;
+  }
+
+  private String trouble() {
+    return faults.isActive() ? faults.summary() : loop.trouble();
+  }
+
   JobBook book() {
     return loop.book();
   }
@@ -257,7 +282,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   HealthReading health() {
     String offerTrouble = offerTrouble();
     return health(
-        loop.trouble(),
+        trouble(),
         drain.isOn() || (standing().size() == offers.size() && offerTrouble.isEmpty()),
         offerTrouble,
         loop.book().lines().size());
@@ -291,11 +316,11 @@ final class AgentService implements AgentControl, AutoCloseable {
         ports.gpu().describe(),
         CardLine.of(ports.gpu(), cdiNames()),
         ports.tee().describe(),
-        loop.trouble(),
+        trouble(),
         drain.isOn(),
-        offers.isEmpty() && !drain.isOn() && jobs.isEmpty()
+        offers.isEmpty() && !isWithdrawn() && jobs.isEmpty()
             ? Idleness.of(inference)
-            : Idleness.of(loop.trouble(), drain.isOn(), jobs, untilS, offerTrouble()),
+            : Idleness.of(trouble(), drain.isOn(), jobs, untilS, offerTrouble()),
         revenue(),
         jobs,
         loop.book().recent(RECENT_JOBS),

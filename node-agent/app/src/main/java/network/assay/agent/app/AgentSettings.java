@@ -46,6 +46,7 @@ public record AgentSettings(
     OfferSettings offer,
     BigInteger stake,
     TelemetryPlan telemetry,
+    @DefaultValue("true") boolean publishReadings,
     TimingSettings timing,
     int healthPort,
     Optional<String> managementListen,

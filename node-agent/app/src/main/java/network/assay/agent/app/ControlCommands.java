@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.Callable;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
@@ -71,6 +72,10 @@ final class ControlCommands {
 
     private void drain(boolean on) throws IOException {
       requireDone(toggle("/drain", AgentController.DRAIN_HEADER, on));
+    }
+
+    private void clearFaults() throws IOException {
+      requireDone(answer(request("/faults").DELETE().build()).status());
     }
 
     /** Joins or leaves the inference market. */
@@ -163,6 +168,47 @@ final class ControlCommands {
               + (status.path("inference").isObject()
                   ? ". Keep it running until its held inference pay is released."
                   : "");
+    }
+  }
+
+  /** Shows or clears a running agent's GPU faults. */
+  @Command(
+      name = "faults",
+      description = "Show the GPU faults that keep a running agent's offers withdrawn.",
+      mixinStandardHelpOptions = true)
+  static final class Faults implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin Running agent = new Running();
+
+    @Option(names = "--clear", description = "Offer again. Reset or replace the GPU first.")
+    boolean clear;
+
+    @Option(names = "--json", description = "Print the remaining faults as JSON.")
+    boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+      if (clear) {
+        agent.clearFaults();
+      }
+      String body = agent.ask("/faults");
+      PrintWriter out = spec.commandLine().getOut();
+      JsonNode faults = JsonMapper.shared().readTree(body);
+      if (json || faults.isEmpty()) {
+        out.println(json ? body : "There is no GPU fault.");
+        return 0;
+      }
+      for (JsonNode fault : faults) {
+        out.println(
+            "%s  %s: %s"
+                .formatted(
+                    Instant.ofEpochSecond(fault.path("seenAtS").asLong()),
+                    fault.path("gpu").asString(""),
+                    fault.path("detail").asString("")));
+      }
+      out.println("Offers stay withdrawn until you run assay agent faults --clear.");
+      return 0;
     }
   }
 

@@ -72,7 +72,7 @@ class InferenceConfiguration {
             store.get(),
             tee,
             new SystemClock(),
-            registered::isDraining),
+            registered::isWithdrawn),
         new ContractMarket(
             rpc, contracts, sender, new Onboarding(contracts, sender, config.deviceKey())),
         oracles,

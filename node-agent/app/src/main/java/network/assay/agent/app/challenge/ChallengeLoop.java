@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import network.assay.agent.app.link.GrpcChallenges;
 import network.assay.agent.app.link.ReceivedChallenge;
 import network.assay.agent.execute.DeviceSigner;
@@ -17,6 +18,8 @@ import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.oracle.verify.challenge.ClassConfirmation.SignedResult;
+import network.assay.oracle.verify.telemetry.ConfirmationProof;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +49,7 @@ public final class ChallengeLoop implements AutoCloseable {
   private final Map<Address, Thread> listeners = new ConcurrentHashMap<>();
   private final Thread answering;
   private volatile String standing = "not challenged yet";
+  private volatile List<ConfirmationProof> confirmations = List.of();
   private volatile long slot = -1;
   private volatile boolean closed;
 
@@ -94,6 +98,18 @@ public final class ChallengeLoop implements AutoCloseable {
     return standing;
   }
 
+  /** The last two challenges that confirmed the class, newest first. */
+  public List<ConfirmationProof> confirmations() {
+    return confirmations;
+  }
+
+  private void remember(ChallengeAnswer.Said said) {
+    List<SignedResult> results =
+        said.results().stream().map(one -> new SignedResult(one.message(), one.signature())).toList();
+    Stream<ConfirmationProof> newest = Stream.of(new ConfirmationProof(said.profile(), results));
+    confirmations = Stream.concat(newest, confirmations.stream().limit(1)).toList();
+  }
+
   private void listen(Address oracle) {
     while (Thread.currentThread().equals(listeners.get(oracle))) {
       try {
@@ -140,6 +156,7 @@ public final class ChallengeLoop implements AutoCloseable {
           LOG.info("slot {}: {}", slot, standing);
           together.clear();
           if (said.finding().holds()) {
+            remember(said);
             long of = slot;
             Thread.ofVirtual().start(() -> tell(said, of));
           }

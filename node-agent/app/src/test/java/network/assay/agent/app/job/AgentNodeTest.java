@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.foreign.Arena;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import network.assay.agent.gpu.FakeNvml;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,6 +91,8 @@ class AgentNodeTest {
                 "2",
                 "ASSAY_AGENT_TELEMETRY",
                 "{\"sampleMs\": 100, \"batchMs\": 300}",
+                "ASSAY_AGENT_PUBLISH_READINGS", // the simulated oracles have no telemetry port
+                "false",
                 "ASSAY_AGENT_HEALTH_PORT",
                 "0"));
     return new AgentConfig(
@@ -157,6 +163,46 @@ class AgentNodeTest {
         runOneJob(market, net, config);
       }
     }
+  }
+
+  @Test
+  void aGpuFaultWithdrawsTheOfferUntilTheOperatorClearsIt() throws Exception {
+    List<Address> oracles =
+        IntStream.range(0, 4).mapToObj(i -> FakeNet.key("oracle " + i).address()).toList();
+    List<Bytes32> pins = NetServers.oraclePins(certificates);
+    try (AnvilMarket market = new AnvilMarket(folder, oracles, pins);
+        Arena arena = Arena.ofShared()) {
+      Domains domains =
+          Domains.of(31337, market.deployment().market(), market.deployment().committee());
+      FakeNet net = new FakeNet(new WordRuntime(), WordRuntime.MODEL, domains, pins);
+      market.anvil.fund(providerKey.address());
+      market.giveTokens(providerKey.address(), STAKE);
+      FakeNvml driver = new FakeNvml(arena);
+      Gpu gpu = driver.open();
+      try (NetServers servers = new NetServers(net, certificates);
+ AgentNode node =
+          AgentNode.start(config(market, net, servers), ports -> ports.withGpu(gpu))) {
+        BooleanSupplier offered =
+            () -> !net.offers.isEmpty() && net.offers.getLast().message().concurrentMax() > 0;
+        Agents.await("an offer", offered);
+        driver.raiseXid(0, 79);
+        Agents.await("its withdrawal", () -> !offered.getAsBoolean());
+        assertThat(get(node, "/health").body()).contains("DEGRADED", "agent faults --clear");
+        assertThat(faults(node)).contains("GPU-0000-0: Xid 79");
+
+        assertThat(faults(node, "--clear")).contains("There is no GPU fault.");
+        Agents.await("a new offer", offered);
+      }
+    }
+  }
+
+  private static String faults(AgentNode node, String... options) {
+    StringWriter out = new StringWriter();
+    Stream<String> command = Stream.of("agent", "faults", "--port", "" + node.healthPort());
+    String[] words = Stream.concat(command, Stream.of(options)).toArray(String[]::new);
+    assertThat(AgentCommand.execute(new PrintWriter(out, true), new PrintWriter(out), words))
+        .isZero();
+    return out.toString();
   }
 
   private static Ports withACard(Ports ports) {

@@ -1,0 +1,93 @@
+package network.assay.agent.app;
+
+import java.util.List;
+import java.util.Optional;
+import network.assay.agent.app.challenge.ChallengeLoop;
+import network.assay.agent.app.fault.GpuFaults;
+import network.assay.agent.app.link.GrpcOracles;
+import network.assay.agent.app.readings.GpuMonitor;
+import network.assay.agent.app.readings.HourProver;
+import network.assay.agent.app.readings.ReadingsPublisher;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.protocol.telemetry.Schedule;
+import network.assay.contracts.service.telemetry.BatchSender;
+import network.assay.contracts.service.telemetry.BatchTransport;
+import network.assay.contracts.service.telemetry.ChainClock;
+import network.assay.contracts.service.telemetry.TelemetryClient;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Wires GPU fault detection and the continuous readings. */
+@Configuration(proxyBeanMethods = false)
+class TelemetryConfiguration {
+  private static final Logger LOG = LoggerFactory.getLogger(TelemetryConfiguration.class);
+
+  @Bean
+  GpuFaults gpuFaults(AgentSettings settings) {
+    return new GpuFaults(settings.dataFolder());
+  }
+
+  @Bean
+  ChainClock chainClock() {
+    return new ChainClock();
+  }
+
+  @Bean
+  @Nullable ReadingsPublisher readings(
+      AgentConfig config,
+      AgentService service,
+      AssayContracts contracts,
+      GrpcOracles oracles,
+      ChainClock clock,
+      Optional<ChallengeLoop> challenges) {
+    if (!config.settings().publishReadings() || service.ports().gpu().read().isEmpty()) {
+      return null;
+    }
+    ReportCalls reports = ReportCalls.of(contracts).orElse(null);
+    if (reports == null) {
+      LOG.info("GPU readings are not published: the address book has no NetworkReports.");
+      return null;
+    }
+    LOG.info("GPU readings are public. To send none, set \"publishReadings\" to false.");
+    Schedule schedule = reports.schedule();
+    return new ReadingsPublisher(
+        schedule,
+        reports::classes,
+        new BatchSender(
+            schedule, reports.domain(), config.deviceKey(), config.settings().dataFolder(), clock),
+        new HourProver(
+            schedule,
+            config.deviceKey().address(),
+            service.ports().tee(),
+            () -> challenges.map(ChallengeLoop::confirmations).orElse(List.of())),
+        () -> transport(oracles));
+  }
+
+  private static BatchTransport transport(GrpcOracles oracles) {
+    return BatchTransport.overHttp(
+        new TelemetryClient(
+            oracles.endpoints().values().stream()
+                .map(ingress -> TelemetryClient.urlOf(ingress.host(), ingress.port()))
+                .toList()));
+  }
+
+  @Bean
+  GpuMonitor gpuMonitor(
+      AgentService service,
+      GpuFaults faults,
+      Optional<ReadingsPublisher> publisher,
+      ChainClock clock) {
+    return new GpuMonitor(
+        service.ports().gpu(),
+        faults,
+        publisher,
+        () -> {
+          clock.observe(service.chainTimeS());
+          return clock.nowMs();
+        });
+  }
+}

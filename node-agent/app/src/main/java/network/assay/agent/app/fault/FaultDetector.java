@@ -1,0 +1,86 @@
+package network.assay.agent.app.fault;
+
+import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U32;
+import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U64;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import network.assay.agent.app.fault.GpuFault.Kind;
+import network.assay.agent.execute.GpuErrors;
+import network.assay.contracts.protocol.TelemetrySample;
+
+/** Decides which of the driver's reports are serious faults. For one thread. */
+public final class FaultDetector {
+  /**
+   * Xids of the hardware and its firmware. Others, such as 13, 31 and 43, are left out because a
+   * consumer's program can cause them, and could then take a device off the market.
+   */
+  private static final Map<Long, String> SERIOUS_XIDS =
+      Map.of(
+          48L, "double-bit ECC error",
+          62L, "internal micro-controller halt",
+          64L, "a bad memory page or row could not be retired",
+          74L, "NVLink error",
+          79L, "the GPU has fallen off the bus",
+          95L, "uncontained ECC error",
+          119L, "GSP timeout",
+          120L, "GSP error",
+          140L, "unrecovered ECC error");
+
+  /** A vendor's tool may fail a few times under load. */
+  private static final long SILENCE_MAX_S = 60;
+
+  private final GpuFaults faults;
+  private final List<String> uuids;
+  private final Map<Integer, Long> answeredAtS = new HashMap<>();
+
+  public FaultDetector(GpuFaults faults, List<String> uuids) {
+    this.faults = faults;
+    this.uuids = List.copyOf(uuids);
+  }
+
+  /** Checks one sample of all GPUs. {@code errors} is empty if the driver has no error state. */
+  public void check(List<TelemetrySample.Gpu> readings, List<GpuErrors> errors, long nowS) {
+    List<GpuFault> found = new ArrayList<>();
+    for (int index = 0; index < readings.size(); index++) {
+      boolean isNamed = index < uuids.size() && !uuids.get(index).isEmpty();
+      String gpu = isNamed ? uuids.get(index) : "GPU " + index;
+      GpuErrors state = index < errors.size() ? errors.get(index) : GpuErrors.NONE;
+      if (!isSilent(readings.get(index))) {
+        answeredAtS.put(index, nowS);
+      }
+      if (state.lost() || nowS - answeredAtS.getOrDefault(index, nowS) > SILENCE_MAX_S) {
+        found.add(new GpuFault(gpu, Kind.LOST, "the GPU no longer responds", nowS));
+      }
+      found.addAll(reported(gpu, state, nowS));
+    }
+    faults.observe(found);
+  }
+
+  private static List<GpuFault> reported(String gpu, GpuErrors state, long nowS) {
+    List<GpuFault> found = new ArrayList<>();
+    state.xids().stream()
+        .distinct()
+        .filter(SERIOUS_XIDS::containsKey)
+        .map(xid -> "Xid %d, %s".formatted(xid, SERIOUS_XIDS.get(xid)))
+        .forEach(detail -> found.add(new GpuFault(gpu, Kind.XID, detail, nowS)));
+    if (state.uncorrected().orElse(0) > 0) {
+      String detail = "uncorrectable memory errors: " + state.uncorrected().getAsLong();
+      found.add(new GpuFault(gpu, Kind.UNCORRECTABLE_ECC, detail, nowS));
+    }
+    if (state.remapFailed()) {
+      String detail = "a bad memory row could not be remapped";
+      found.add(new GpuFault(gpu, Kind.ROW_REMAP_FAILED, detail, nowS));
+    }
+    return found;
+  }
+
+  private static boolean isSilent(TelemetrySample.Gpu reading) {
+    return reading.powerMw() == UNKNOWN_U32
+        && reading.tempMilliC() == UNKNOWN_U32
+        && reading.utilPermille() == UNKNOWN_U32
+        && reading.memUsedKiB() == UNKNOWN_U64;
+  }
+}
