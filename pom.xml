@@ -43,6 +43,7 @@
     <secp256k1.version>0.23.0</secp256k1.version>
     <ipkcs11wrapper.version>1.0.9</ipkcs11wrapper.version>
     <sqlite.version>3.54.1.0</sqlite.version>
+    <hivemq-mqtt.version>1.4.2</hivemq-mqtt.version>
     <oshi.version>7.5.0</oshi.version>
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
@@ -120,6 +121,9 @@
       <dependency><groupId>fr.acinq.secp256k1</groupId><artifactId>secp256k1-kmp-jni-jvm-linux</artifactId><version>${secp256k1.version}</version></dependency>
       <dependency><groupId>org.xipki</groupId><artifactId>ipkcs11wrapper</artifactId><version>${ipkcs11wrapper.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
+      <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId><version>${hivemq-mqtt.version}</version>
+        <!-- Kotlin's library brings an older version, and nothing reads them at run time. -->
+        <exclusions><exclusion><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></exclusion></exclusions></dependency>
       <dependency><groupId>com.github.oshi</groupId><artifactId>oshi-core</artifactId><version>${oshi.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>

@@ -14,6 +14,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-mqtt-client</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></dependency>

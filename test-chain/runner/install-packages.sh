@@ -21,6 +21,8 @@ if [[ $1 == all ]]; then
   [[ -x /bin/busybox ]] || packages+=(busybox-static)
   has docker-registry || packages+=(docker-registry)
   has softhsm2-util || packages+=(softhsm2)
+  # Device readings travel through a real MQTT broker.
+  has mosquitto || [[ -x /usr/sbin/mosquitto ]] || packages+=(mosquitto)
   # promtool checks the alert rules and the dashboard's queries.
   has promtool || packages+=(prometheus)
   # GPU kernels run on the CPU: OpenCL through PoCL, CUDA in an emulation that g++ compiles.

@@ -35,7 +35,11 @@ class AgentController {
   private final Optional<InferenceService> inference;
   private final Optional<GpuFaults> faults;
 
-  AgentController(AgentControl agent, Health health, Optional<InferenceService> inference, Optional<GpuFaults> faults) {
+  AgentController(
+      AgentControl agent,
+      Health health,
+      Optional<InferenceService> inference,
+      Optional<GpuFaults> faults) {
     this.faults = faults;
     this.agent = agent;
     this.health = health;

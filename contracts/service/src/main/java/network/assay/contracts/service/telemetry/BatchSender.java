@@ -23,14 +23,25 @@ public final class BatchSender {
 
   /** Refusals that sending the same batch again cannot change. */
   private static final Set<String> FINAL_REFUSALS =
-      Set.of("TOO_LARGE", "MALFORMED", "WRONG_SIGNATURE", "LATE", "UNKNOWN_CLASS", "WRONG_CLASS", "SLOT_FULL", "LOW_STAKE", "UNKNOWN_DEVICE");
+      Set.of(
+          "TOO_LARGE",
+          "MALFORMED",
+          "WRONG_SIGNATURE",
+          "LATE",
+          "UNKNOWN_CLASS",
+          "WRONG_CLASS",
+          "SLOT_FULL",
+          "LOW_STAKE",
+          "UNKNOWN_DEVICE");
 
   /** Makes a batch's proofs. */
   @FunctionalInterface
   public interface Prover {
     Prover NONE = (_, _, _) -> Proofs.NONE;
 
-    /** {@code payloadHashes} are those that this sender signed in the hour, ending with this one. */
+    /**
+     * {@code payloadHashes} are those that this sender signed in the hour, ending with this one.
+     */
     Proofs prove(long slot, Bytes32 beacon, List<Bytes32> payloadHashes);
   }
 
@@ -112,7 +123,7 @@ public final class BatchSender {
         journal.keep(
             SignedBatch.sign(
                 domain, key, draft.classFileHash(), slot, beacon.hash(), draft.payload(), proofs));
-    journal.deleteBefore(slot - 2 * schedule.slotsPerHour());
+    journal.deleteBefore(slot - 2L * schedule.slotsPerHour());
     return batch;
   }
 

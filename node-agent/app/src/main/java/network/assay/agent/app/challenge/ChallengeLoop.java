@@ -105,7 +105,9 @@ public final class ChallengeLoop implements AutoCloseable {
 
   private void remember(ChallengeAnswer.Said said) {
     List<SignedResult> results =
-        said.results().stream().map(one -> new SignedResult(one.message(), one.signature())).toList();
+        said.results().stream()
+            .map(one -> new SignedResult(one.message(), one.signature()))
+            .toList();
     Stream<ConfirmationProof> newest = Stream.of(new ConfirmationProof(said.profile(), results));
     confirmations = Stream.concat(newest, confirmations.stream().limit(1)).toList();
   }

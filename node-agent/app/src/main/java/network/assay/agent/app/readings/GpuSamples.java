@@ -41,9 +41,13 @@ final class GpuSamples {
     for (int gpu = 0; gpu < readings.size(); gpu++) {
       Map<Metric, BigDecimal> values = values(readings.get(gpu));
       GpuErrors state = gpu < errors.size() ? errors.get(gpu) : GpuErrors.NONE;
-      state.uncorrected().ifPresent(count ->
-          values.put(Metric.DCGM_FI_DEV_ECC_DBE_VOL_TOTAL, BigDecimal.valueOf(count)));
-      state.xids().forEach(xid -> values.put(Metric.DCGM_FI_DEV_XID_ERRORS, BigDecimal.valueOf(xid)));
+      state
+          .uncorrected()
+          .ifPresent(
+              count -> values.put(Metric.DCGM_FI_DEV_ECC_DBE_VOL_TOTAL, BigDecimal.valueOf(count)));
+      state
+          .xids()
+          .forEach(xid -> values.put(Metric.DCGM_FI_DEV_XID_ERRORS, BigDecimal.valueOf(xid)));
       for (var value : values.entrySet()) {
         samples
             .computeIfAbsent(new Channel(gpu, value.getKey()), _ -> new ArrayList<>())
@@ -101,10 +105,10 @@ final class GpuSamples {
     // The error count rarely changes, so it is sent once a slot.
     (metric == Metric.DCGM_FI_DEV_ECC_DBE_VOL_TOTAL ? List.of(all.getLast()) : all)
         .stream()
-        .collect(
-            Collectors.groupingBy(
-                sample -> sample.timeMs() - (sample.timeMs() - slotStartMs) % periodMs))
-        .forEach((timeMs, period) -> rows.put(timeMs, reduce(metric, period)));
+            .collect(
+                Collectors.groupingBy(
+                    sample -> sample.timeMs() - (sample.timeMs() - slotStartMs) % periodMs))
+            .forEach((timeMs, period) -> rows.put(timeMs, reduce(metric, period)));
     return rows;
   }
 

@@ -29,7 +29,8 @@ public record HourProver(
     long hour = schedule.hourOf(slot);
     long slotsLeft = schedule.lastSlot(hour) - slot;
     // An active hour always has a batch in its last third, so earlier ones need no confirmation.
-    byte[] confirmation = slotsLeft * 3 < schedule.slotsPerHour() ? confirmation(hour) : new byte[0];
+    byte[] confirmation =
+        slotsLeft * 3 < schedule.slotsPerHour() ? confirmation(hour) : new byte[0];
     if (slotsLeft == 0 && tee.attests()) {
       try {
         Bytes32 reportData = Proofs.reportData(device, beacon, payloadHashes);

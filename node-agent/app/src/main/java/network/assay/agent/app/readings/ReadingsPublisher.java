@@ -56,8 +56,11 @@ public final class ReadingsPublisher {
     return schedule;
   }
 
-  /** Takes a sample. The first one of a new slot starts the last slot's delivery on the executor. */
-  void add(long timeMs, List<TelemetrySample.Gpu> readings, List<GpuErrors> errors, Executor executor) {
+  /**
+   * Takes a sample. The first one of a new slot starts the last slot's delivery on the executor.
+   */
+  void add(
+      long timeMs, List<TelemetrySample.Gpu> readings, List<GpuErrors> errors, Executor executor) {
     long current = schedule.slotAt(timeMs / 1_000);
     if (current > slot) {
       long ended = slot;

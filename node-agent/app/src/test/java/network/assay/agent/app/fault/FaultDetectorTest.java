@@ -98,6 +98,8 @@ class FaultDetectorTest {
   @Test
   void aDamagedFileIsNotTakenForNoFault() throws IOException {
     Files.writeString(folder.resolve("gpu-faults.json"), "{\"act");
-    assertThatThrownBy(this::restart).isInstanceOf(ConfigProblem.class).hasMessageContaining("gpu-faults.json");
+    assertThatThrownBy(this::restart)
+        .isInstanceOf(ConfigProblem.class)
+        .hasMessageContaining("gpu-faults.json");
   }
 }

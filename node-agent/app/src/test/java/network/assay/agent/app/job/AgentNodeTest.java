@@ -7,9 +7,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.foreign.Arena;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
-import network.assay.agent.gpu.FakeNvml;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -19,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.app.AgentConfig;
 import network.assay.agent.app.AgentNode;
@@ -28,6 +27,7 @@ import network.assay.agent.app.AgentStatus;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Signed;
+import network.assay.agent.gpu.FakeNvml;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceLeaf;
@@ -180,8 +180,8 @@ class AgentNodeTest {
       FakeNvml driver = new FakeNvml(arena);
       Gpu gpu = driver.open();
       try (NetServers servers = new NetServers(net, certificates);
- AgentNode node =
-          AgentNode.start(config(market, net, servers), ports -> ports.withGpu(gpu))) {
+          AgentNode node =
+              AgentNode.start(config(market, net, servers), ports -> ports.withGpu(gpu))) {
         BooleanSupplier offered =
             () -> !net.offers.isEmpty() && net.offers.getLast().message().concurrentMax() > 0;
         Agents.await("an offer", offered);

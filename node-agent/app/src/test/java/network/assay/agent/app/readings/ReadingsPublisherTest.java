@@ -99,7 +99,8 @@ class ReadingsPublisherTest implements BatchTransport, ChallengeFacts, Clock {
     long startS = SCHEDULE.hourStartS(HOUR);
     var errors = new GpuErrors(OptionalLong.of(0), List.of(), false, false);
     for (nowS = startS + 300L * fromSlot; nowS <= startS + 300L * toSlot; nowS += 2) {
-      List<TelemetrySample.Gpu> sample = IntStream.range(0, cards).mapToObj(_ -> reading()).toList();
+      List<TelemetrySample.Gpu> sample =
+          IntStream.range(0, cards).mapToObj(_ -> reading()).toList();
       agent.add(nowS * 1_000, sample, Collections.nCopies(cards, errors), Runnable::run);
     }
     return agent;
@@ -108,27 +109,37 @@ class ReadingsPublisherTest implements BatchTransport, ChallengeFacts, Clock {
   private TelemetrySample.Gpu reading() {
     long energyMj = (nowS - SCHEDULE.hourStartS(HOUR)) * 300_000 + 123_456_789_012L;
     return new TelemetrySample.Gpu(
-        Bytes32.ZERO, 900 + random.nextInt(100), 290_000 + random.nextInt(20_000), 70L << 20, 61_000 + random.nextInt(2_000), energyMj);
+        Bytes32.ZERO,
+        900 + random.nextInt(100),
+        290_000 + random.nextInt(20_000),
+        70L << 20,
+        61_000 + random.nextInt(2_000),
+        energyMj);
   }
 
   private List<DeviceScore> scores(String... names) {
     List<Device> devices =
-        List.of(names).stream().map(name -> new Device(key(name).address(), Address.ZERO, MODEL)).toList();
+        List.of(names).stream()
+            .map(name -> new Device(key(name).address(), Address.ZERO, MODEL))
+            .toList();
     var judge = new TelemetryProofJudge(SCHEDULE, DOMAIN, this, Optional.of(rules()));
-    return HourScores.compute(SCHEDULE, HOUR, List.of(GPU), devices, received, List.of(), judge).devices();
+    return HourScores.compute(SCHEDULE, HOUR, List.of(GPU), devices, received, List.of(), judge)
+        .devices();
   }
 
   private static HardwareRules rules() {
     String policy =
         """
         {"version": 1, "name": "test",
-         "families": {"tdx": {"tcbStatuses": ["UpToDate"], "accept": [{"mrtd": "%s"}]}}}"""
+         "families": {"tdx": {"tcbStatuses": ["UpToDate"], "accept": [{"mrtd": "%s"}]}}}\
+        """
             .formatted(TdxSimulator.MRTD);
     TrustAnchors.Builder anchors = TrustAnchors.builder();
     for (byte[] platform : List.of(PLATFORM, OTHER_PLATFORM)) {
       anchors.trust(Anchor.INTEL_SGX, Cert.parse(new TdxSimulator(platform).root()));
     }
-    return new DocumentRules(Verifiers.all(), anchors.build(), PolicyParser.parse(policy.getBytes(UTF_8)));
+    return new DocumentRules(
+        Verifiers.all(), anchors.build(), PolicyParser.parse(policy.getBytes(UTF_8)));
   }
 
   @Test
@@ -167,7 +178,8 @@ class ReadingsPublisherTest implements BatchTransport, ChallengeFacts, Clock {
   void aChallengeConfirmsTheHour() {
     var profile = new ClassProfile(MODEL, 4_096, 100, 0, 10_000, 200, 1_000, 3_600);
     var result =
-        new ChallengeResult(1, HOUR, key("a").address(), profile.structHash(), Bytes32.ZERO, 1, 10_000);
+        new ChallengeResult(
+            1, HOUR, key("a").address(), profile.structHash(), Bytes32.ZERO, 1, 10_000);
     var signed = ORACLES.stream().map(key -> new SignedResult(result, result.sign(DOMAIN, key)));
     confirmations = List.of(new ConfirmationProof(profile, signed.toList()));
 
@@ -209,9 +221,11 @@ class ReadingsPublisherTest implements BatchTransport, ChallengeFacts, Clock {
     SignedBatch honest = received.removeLast();
     run(agent("b", Tee.none()), 11, 12);
     byte[] forged = received.removeLast().payload();
-    var proofs = new Proofs(new byte[0], List.of(Keccak.hash(forged)), honest.proofs().attestation());
+    var proofs =
+        new Proofs(new byte[0], List.of(Keccak.hash(forged)), honest.proofs().attestation());
     Bytes32 beacon = honest.readings().beacon();
-    received.add(SignedBatch.sign(DOMAIN, key("a"), GPU.fileHash(), honest.slot(), beacon, forged, proofs));
+    received.add(
+        SignedBatch.sign(DOMAIN, key("a"), GPU.fileHash(), honest.slot(), beacon, forged, proofs));
 
     assertThat(scores("a").getFirst().grade()).isEqualTo(HourGrade.SIGNED);
   }

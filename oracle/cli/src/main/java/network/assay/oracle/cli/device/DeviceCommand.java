@@ -7,5 +7,11 @@ import picocli.CommandLine.Command;
 @Command(
     name = "device",
     description = "Register a device, send its signed readings and see how they were scored.",
-    subcommands = {CheckCommand.class})
+    subcommands = {
+      InitCommand.class,
+      SendCommand.class,
+      ExplainCommand.class,
+      BridgeCommand.class,
+      CheckCommand.class
+    })
 public final class DeviceCommand {}
