@@ -56,6 +56,13 @@ class DemoTest {
     assertThat(report.slashes())
         .extracting(DemoReport.SlashRow::jobId, DemoReport.SlashRow::taken)
         .containsExactly(tuple(escape.id(), "3000000"));
+    assertThat(report.devices())
+        .extracting(
+            DemoReport.DeviceRow::name,
+            device -> device.quality() >= 670,
+            device -> device.deductions().toString().contains("range"),
+            device -> Long.parseLong(device.reward()) > 0)
+        .containsExactly(tuple("honest", true, false, true), tuple("forged", false, true, false));
     assertThat(report.oracleCount()).isEqualTo(4);
     assertThat(report.gas()).containsKeys("settle", "slash");
     JsonNode json = new JsonMapper().readTree(report.toJson());

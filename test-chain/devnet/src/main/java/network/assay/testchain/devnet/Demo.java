@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -33,7 +34,7 @@ import network.assay.oracle.replay.ModelRegistry;
 /**
  * A whole network, end to end. A consumer chats with a real model ({@link ChatDemo}) and buys three
  * embedding jobs. One provider is honest, one never answers, and one runs coarser models than it
- * declares and tries to escape when it is sampled.
+ * declares and tries to escape when it is sampled. Two weather stations send readings ({@link TelemetryDemo}).
  */
 public final class Demo {
   private static final String PLAIN = "cpu-x86-64";
@@ -70,13 +71,14 @@ public final class Demo {
                     TokenSales.dearer(
                         InferenceCheats.fourBitWeights(folder.resolve("cheat-weights")))));
     CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
-    try (Devnet devnet = Devnet.startWithOpeningWindow(kind, folder, providers, progress, 15)) {
+    try (Devnet devnet = Devnet.start(kind, folder, providers, progress, ShortCalendar.SECONDS, OptionalLong.of(15))) {
       return new Demo(devnet, progress).run(model);
     }
   }
 
   private DemoReport run(CompletableFuture<Optional<LocalModel>> model) {
-    try (ConsumerClient consumer = devnet.consumerClient()) {
+    try (ConsumerClient consumer = devnet.consumerClient();
+        TelemetryDemo stations = TelemetryDemo.start(devnet)) {
       // A quote keeps its place for a minute: so each is asked for once, and used.
       ConsumerClient.Quote premium = awaitQuote(consumer, PREMIUM);
       ConsumerClient.Quote plain = awaitQuote(consumer, PLAIN);
@@ -107,7 +109,7 @@ public final class Demo {
           300,
           () -> consumer.receipt(JobIds.text(JobIds.of(third, 1))).isPresent());
       awaitMoney();
-      return report(consumer, before, orders, chats);
+      return report(consumer, before, orders, chats, stations.tell(progress, failures));
     }
   }
 
@@ -260,7 +262,8 @@ public final class Demo {
       ConsumerClient consumer,
       Map<String, BigInteger> before,
       List<Bytes32> orders,
-      List<DemoReport.ChatRow> chats) {
+      List<DemoReport.ChatRow> chats,
+      List<DemoReport.DeviceRow> devices) {
     ChainStory story = story();
     List<String> receipts = receipts(consumer, story);
     new DemoChecks(devnet, story, failures).check(orders, HONEST_PRICE, CHEAT_PRICE);
@@ -275,7 +278,8 @@ public final class Demo {
         receipts,
         devnet.layout().deployment().toString(),
         List.copyOf(failures),
-        chats);
+        chats,
+        devices);
   }
 
   private List<DemoReport.JobRow> rows(ChainStory story) {

@@ -30,7 +30,8 @@ public record DemoReport(
     List<String> receipts,
     String deployment,
     List<String> failures,
-    List<ChatRow> chats) {
+    List<ChatRow> chats,
+    List<DeviceRow> devices) {
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -70,6 +71,14 @@ public record DemoReport(
       String audit,
       String refunded,
       String receipt) {}
+
+  /**
+   * One device in a reported hour, and the rewards that its owner claimed.
+   *
+   * @param quality unflagged readings for each thousand required
+   */
+  public record DeviceRow(
+      String name, String device, long hour, int quality, List<String> deductions, String reward) {}
 
   public String toJson() {
     return JSON.writeValueAsString(this);
@@ -117,6 +126,18 @@ public record DemoReport(
         payments.stream()
             .map(
                 p -> List.of(p.who(), dollars(p.before()), dollars(p.after()), dollars(p.change())))
+            .toList());
+    out.println();
+    table(
+        out,
+        List.of("weather station", "quality", "deductions", "reward claimed"),
+        devices.stream()
+            .map(d ->
+                List.of(
+                    d.name(),
+                    d.quality() / 10 + " %",
+                    Integer.toString(d.deductions().size()),
+                    dollars(d.reward())))
             .toList());
     for (SlashRow slash : slashes) {
       out.printf(

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -186,7 +188,7 @@ public final class Devnet implements AutoCloseable {
       CourtParams court,
       int oracleCount) {
     Devnet devnet = new Devnet(folder, providers, progress, market, court, oracleCount);
-    return devnet.prepared(start, devnet::deploy);
+    return devnet.prepared(start, () -> devnet.deploy(plan -> plan));
   }
 
   private Devnet prepared(BiFunction<Path, Address, TestChain> start, Runnable provideContracts) {
@@ -231,15 +233,29 @@ public final class Devnet implements AutoCloseable {
     return started(prepare(kind, folder, providers, progress));
   }
 
-  /** The same with a short opening window, for a story in which a provider withholds an opening. */
-  public static Devnet startWithOpeningWindow(
+  /**
+   * The same with shortened telemetry hours and reward weeks.
+   *
+   * @param openingWindowS for a story in which a provider withholds an opening
+   */
+  public static Devnet start(
       TestChain.Kind kind,
       Path folder,
       List<ProviderSetup> providers,
       Progress progress,
-      long windowS) {
-    Devnet devnet = prepare(kind, folder, providers, progress);
-    devnet.files.setOpeningWindow(windowS);
+      ShortCalendar calendar,
+      OptionalLong openingWindowS) {
+    Devnet devnet =
+        new Devnet(
+            folder,
+            providers,
+            progress,
+            MarketParams.development(),
+            CourtParams.development(),
+            DevnetFiles.ORACLES);
+    devnet.prepared(
+        (data, funder) -> TestChain.start(kind, data, funder), () -> devnet.deploy(calendar::applyTo));
+    openingWindowS.ifPresent(devnet.files::setOpeningWindow);
     return started(devnet);
   }
 
@@ -299,10 +315,10 @@ public final class Devnet implements AutoCloseable {
     sender.start();
   }
 
-  private void deploy() {
+  private void deploy(UnaryOperator<DeploymentPlan> adjust) {
     DevnetPanel panel = new DevnetPanel(layout);
     Deployment deployment =
-        new Deployer(rpc, sender).deploy(panel.namedIn(plan(sender.address()), court));
+        new Deployer(rpc, sender).deploy(adjust.apply(panel.namedIn(plan(sender.address()), court)));
     contracts = new AssayContracts(rpc, deployment);
     try {
       Files.write(layout.deployment(), deployment.toJson());
@@ -464,6 +480,14 @@ public final class Devnet implements AutoCloseable {
     Funding funding = new Funding(sender);
     BigInteger wei = BigInteger.TEN.pow(20);
     funding.submit(List.of(TxIntent.pay("gas money " + UUID.randomUUID(), account, wei)));
+    funding.await();
+  }
+
+  /** Gives new accounts ETH for gas and test dollars, and waits for the transfers. */
+  void fundWallets(List<Address> accounts) {
+    Funding funding = new Funding(sender);
+    funding.gasMoney(accounts);
+    funding.dollars(contracts, accounts, PROVIDER_DOLLARS);
     funding.await();
   }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -254,7 +255,9 @@ final class DevnetCommands implements Runnable {
               }
             }));
     CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
-    try (Devnet devnet = Devnet.start(TestChain.Kind.parse(chain), folder, providers, progress)) {
+    TestChain.Kind kind = TestChain.Kind.parse(chain);
+    try (Devnet devnet =
+        Devnet.start(kind, folder, providers, progress, ShortCalendar.MINUTES, OptionalLong.empty())) {
       Optional<Manifest> chat = model.join().map(LocalModel::manifest);
       if (chat.isPresent()) {
         devnet.list(chat.get());

@@ -35,6 +35,9 @@ final class DevnetFiles {
   /** Of a session with any provider: 50 millionths of a test dollar. */
   private static final String PRICE_PER_REQUEST = "50";
 
+  /** Devices find an oracle's telemetry port by this distance from its ingress port. */
+  private static final int TELEMETRY_PORT_OFFSET = 3;
+
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
@@ -53,7 +56,7 @@ final class DevnetFiles {
       Address address =
           KeyFiles.loadOrGenerate(made(folder).resolve("oracle.key"), Optional.empty()).address();
       Bytes32 pin = NodeCertificate.loadOrGenerate(folder.resolve("tls.pem")).pin();
-      int port = LoopbackPorts.reserveRange(2);
+      int port = LoopbackPorts.reserveRange(TELEMETRY_PORT_OFFSET + 1);
       oracles.add(new OracleSeat(i, address, pin, port, port + 1));
     }
   }
@@ -132,6 +135,8 @@ final class DevnetFiles {
       config.put("peerListen", "127.0.0.1:" + seat.peerPort());
       config.put("healthListen", "127.0.0.1:0");
       config.put("peers", peers);
+      int telemetryPort = seat.ingressPort() + TELEMETRY_PORT_OFFSET;
+      config.put("telemetry", Map.of("listen", "127.0.0.1:" + telemetryPort));
       config.put("observationTimeoutMs", 3_000);
       config.put("roundTimeoutMs", 2_000);
       config.put("staggerMs", 3_000);
@@ -201,7 +206,7 @@ final class DevnetFiles {
             .withAgentEndpoint(
                 new NetworkDescription.AgentEndpoint("127.0.0.1:" + grpcPort, coordinatorPin));
     write(
-        layout.coordinator().resolve(NetworkDescription.FILE_NAME),
+        layout.description(),
         JSON.readValue(description.toJson(), new TypeReference<>() {}));
   }
 

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.KeyFiles;
 
 /**
@@ -39,6 +40,10 @@ public record DevnetLayout(Path folder) {
 
   public Path coordinatorConfig() {
     return coordinator().resolve("coordinator.json");
+  }
+
+  public Path description() {
+    return coordinator().resolve(NetworkDescription.FILE_NAME);
   }
 
   public Path agent(String name) {
