@@ -43,7 +43,6 @@ import tools.jackson.databind.json.JsonMapper;
     description = "Manage a development network that keeps running and has a funded wallet.")
 final class DevnetCommands implements Runnable {
   private static final Duration START_LIMIT = Duration.ofMinutes(20);
-  private static final long IMAGE_BYTES_MAX = 512L << 20;
 
   /** Of a container, token base units: 0.36 an hour. */
   private static final BigInteger PER_SECOND = BigInteger.valueOf(100);
@@ -158,7 +157,7 @@ final class DevnetCommands implements Runnable {
       throw new DevnetException("--images: want a folder of OCI layouts, got " + images);
     }
     ContainerHome home =
-        ContainerHome.open(boxes(folder), List.of(images), IMAGE_BYTES_MAX, IMAGE_BYTES_MAX);
+        ContainerHome.open(boxes(folder), List.of(images), DevnetFiles.IMAGE_BYTES_MAX, DevnetFiles.IMAGE_BYTES_MAX);
     Optional<String> unfit = Sandboxes.byName("auto", home).unfit();
     if (unfit.isPresent()) {
       throw new DevnetException("--images: no container can run here: " + unfit.get());
@@ -379,7 +378,7 @@ final class DevnetCommands implements Runnable {
   private static void removeContainers(Path folder) throws Exception {
     if (Files.isDirectory(boxes(folder))) {
       ContainerHome home =
-          ContainerHome.open(boxes(folder), List.of(), IMAGE_BYTES_MAX, IMAGE_BYTES_MAX);
+          ContainerHome.open(boxes(folder), List.of(), DevnetFiles.IMAGE_BYTES_MAX, DevnetFiles.IMAGE_BYTES_MAX);
       if (Sandboxes.byName("podman", home).unfit().isEmpty()) {
         Sandboxes.dropImages(home);
       }

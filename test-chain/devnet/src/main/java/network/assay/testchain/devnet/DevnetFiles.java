@@ -30,6 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class DevnetFiles {
   static final int ORACLES = 4;
+  static final long IMAGE_BYTES_MAX = 16L << 30;
   static final BigInteger STAKE = BigInteger.valueOf(100_000_000);
 
   /** Of a session with any provider: 50 millionths of a test dollar. */
@@ -295,9 +296,9 @@ final class DevnetFiles {
         "imageFolders",
         List.of(setup.images().toAbsolutePath().toString()),
         "imageBytesMax",
-        512L << 20,
+        IMAGE_BYTES_MAX,
         "cacheBytesMax",
-        1L << 30,
+        2 * IMAGE_BYTES_MAX,
         "most",
         most,
         "egress",

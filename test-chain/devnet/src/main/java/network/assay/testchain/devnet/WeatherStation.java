@@ -27,7 +27,7 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
   /** Registers the station, and returns its address. */
   Address register() {
     JsonNode registered = asOwner("device", "init", "--class", "weather", "--dir", folder().toString());
-    return Address.parse(registered.path("device").asString());
+    return Address.fromHex(registered.path("device").asString());
   }
 
   /** Sends readings until the thread is interrupted. */
