@@ -45,7 +45,7 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
   }
 
   private String readings() {
-    StringBuilder csv = new StringBuilder("time,temperature\n");
+    StringBuilder csv = new StringBuilder("time,temperature (°C)\n");
     for (int i = 0; i < READINGS; i++) {
       Instant time = Instant.parse("2026-01-01T00:00:00Z").plusSeconds(i * PERIOD_S);
       csv.append(String.format(Locale.ROOT, "%s,%.3f\n", time, celsiusOfReading.applyAsDouble(i)));
