@@ -34,7 +34,8 @@ import network.assay.oracle.replay.ModelRegistry;
 /**
  * A whole network, end to end. A consumer chats with a real model ({@link ChatDemo}) and buys three
  * embedding jobs. One provider is honest, one never answers, and one runs coarser models than it
- * declares and tries to escape when it is sampled. Two weather stations send readings ({@link TelemetryDemo}).
+ * declares and tries to escape when it is sampled. Two weather stations send readings ({@link
+ * TelemetryDemo}).
  */
 public final class Demo {
   private static final String PLAIN = "cpu-x86-64";
@@ -71,7 +72,9 @@ public final class Demo {
                     TokenSales.dearer(
                         InferenceCheats.fourBitWeights(folder.resolve("cheat-weights")))));
     CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
-    try (Devnet devnet = Devnet.start(kind, folder, providers, progress, ShortCalendar.SECONDS, OptionalLong.of(15))) {
+    try (Devnet devnet =
+        Devnet.start(
+            kind, folder, providers, progress, ShortCalendar.SECONDS, OptionalLong.of(15))) {
       return new Demo(devnet, progress).run(model);
     }
   }

@@ -16,10 +16,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
 import network.assay.agent.app.AgentStatus;
@@ -254,7 +254,8 @@ public final class Devnet implements AutoCloseable {
             CourtParams.development(),
             DevnetFiles.ORACLES);
     devnet.prepared(
-        (data, funder) -> TestChain.start(kind, data, funder), () -> devnet.deploy(calendar::applyTo));
+        (data, funder) -> TestChain.start(kind, data, funder),
+        () -> devnet.deploy(calendar::applyTo));
     openingWindowS.ifPresent(devnet.files::setOpeningWindow);
     return started(devnet);
   }
@@ -318,7 +319,8 @@ public final class Devnet implements AutoCloseable {
   private void deploy(UnaryOperator<DeploymentPlan> adjust) {
     DevnetPanel panel = new DevnetPanel(layout);
     Deployment deployment =
-        new Deployer(rpc, sender).deploy(adjust.apply(panel.namedIn(plan(sender.address()), court)));
+        new Deployer(rpc, sender)
+            .deploy(adjust.apply(panel.namedIn(plan(sender.address()), court)));
     contracts = new AssayContracts(rpc, deployment);
     try {
       Files.write(layout.deployment(), deployment.toJson());

@@ -157,7 +157,11 @@ final class DevnetCommands implements Runnable {
       throw new DevnetException("--images: want a folder of OCI layouts, got " + images);
     }
     ContainerHome home =
-        ContainerHome.open(boxes(folder), List.of(images), DevnetFiles.IMAGE_BYTES_MAX, DevnetFiles.IMAGE_BYTES_MAX);
+        ContainerHome.open(
+            boxes(folder),
+            List.of(images),
+            DevnetFiles.IMAGE_BYTES_MAX,
+            DevnetFiles.IMAGE_BYTES_MAX);
     Optional<String> unfit = Sandboxes.byName("auto", home).unfit();
     if (unfit.isPresent()) {
       throw new DevnetException("--images: no container can run here: " + unfit.get());
@@ -256,7 +260,8 @@ final class DevnetCommands implements Runnable {
     CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
     TestChain.Kind kind = TestChain.Kind.parse(chain);
     try (Devnet devnet =
-        Devnet.start(kind, folder, providers, progress, ShortCalendar.MINUTES, OptionalLong.empty())) {
+        Devnet.start(
+            kind, folder, providers, progress, ShortCalendar.MINUTES, OptionalLong.empty())) {
       Optional<Manifest> chat = model.join().map(LocalModel::manifest);
       if (chat.isPresent()) {
         devnet.list(chat.get());
@@ -336,6 +341,7 @@ final class DevnetCommands implements Runnable {
     if (Files.isDirectory(folder.resolve("keys"))) {
       removeContainers(folder);
       remove(folder);
+      spec.commandLine().getErr().println("Deleted " + folder + ", with its chain and keys.");
     }
     out().println(state.isPresent() ? "down" : "was not up");
     return 0;
@@ -378,7 +384,8 @@ final class DevnetCommands implements Runnable {
   private static void removeContainers(Path folder) throws Exception {
     if (Files.isDirectory(boxes(folder))) {
       ContainerHome home =
-          ContainerHome.open(boxes(folder), List.of(), DevnetFiles.IMAGE_BYTES_MAX, DevnetFiles.IMAGE_BYTES_MAX);
+          ContainerHome.open(
+              boxes(folder), List.of(), DevnetFiles.IMAGE_BYTES_MAX, DevnetFiles.IMAGE_BYTES_MAX);
       if (Sandboxes.byName("podman", home).unfit().isEmpty()) {
         Sandboxes.dropImages(home);
       }

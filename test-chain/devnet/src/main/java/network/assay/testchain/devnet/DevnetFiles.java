@@ -206,9 +206,7 @@ final class DevnetFiles {
         NetworkDescription.of(deployment, List.of(rpc), listed, Optional.of(coordinatorUrl()))
             .withAgentEndpoint(
                 new NetworkDescription.AgentEndpoint("127.0.0.1:" + grpcPort, coordinatorPin));
-    write(
-        layout.description(),
-        JSON.readValue(description.toJson(), new TypeReference<>() {}));
+    write(layout.description(), JSON.readValue(description.toJson(), new TypeReference<>() {}));
   }
 
   /** Of a folder of OCI layouts; none where it holds archives alone. */

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.network.NetworkDescription;
 
 /**
  * Where a development network keeps what: one folder, one sub-folder a role. Its keys are worth

@@ -1,7 +1,7 @@
 package network.assay.testchain.devnet;
 
-import network.assay.contracts.client.assay.TelemetryParams;
 import network.assay.contracts.client.assay.DeploymentPlan;
+import network.assay.contracts.client.assay.TelemetryParams;
 
 /**
  * Shortened telemetry slots and hours, reward weeks and veto windows, so that a user of a

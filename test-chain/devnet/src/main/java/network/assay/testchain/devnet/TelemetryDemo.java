@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,12 +40,14 @@ final class TelemetryDemo implements AutoCloseable {
 
   private record Hour(PostedReport posted, DeviceScore honest, DeviceScore forged) {}
 
-  private record Outcome(Hour hour, BigDecimal feedValue, String honestReward, String forgedReward) {}
+  private record Outcome(
+      Hour hour, BigDecimal feedValue, String honestReward, String forgedReward) {}
 
   private TelemetryDemo(Devnet devnet) {
     this.devnet = devnet;
     reports = ReportCalls.of(devnet.contracts()).orElseThrow();
-    honest = new WeatherStation(devnet, "honest", i -> 12 + 5 * Math.sin(i / 46.0) + 0.1 * Math.sin(i));
+    honest =
+        new WeatherStation(devnet, "honest", i -> 12 + 5 * Math.sin(i / 46.0) + 0.1 * Math.sin(i));
     forged = new WeatherStation(devnet, "forged", i -> 70 + i % 7);
     outcome = CompletableFuture.supplyAsync(this::run, threads);
   }
@@ -71,7 +72,9 @@ final class TelemetryDemo implements AutoCloseable {
   /** The newest report, if the honest station was active and both sent readings in its hour. */
   private Optional<Hour> latestHour(List<Address> devices) {
     try (TelemetryClient oracles =
-        TelemetryClient.of(NetworkDescription.parse(Files.readAllBytes(devnet.layout().description()), "the demo"))) {
+        TelemetryClient.of(
+            NetworkDescription.parse(
+                Files.readAllBytes(devnet.layout().description()), "the demo"))) {
       Optional<PostedReport> posted = reports.latest();
       return posted
           .flatMap(it -> PublishedScores.fetch(oracles, it.report().scoresRoot()))
@@ -84,7 +87,8 @@ final class TelemetryDemo implements AutoCloseable {
   }
 
   private BigDecimal feedValue(PostedReport posted) {
-    long value = Objects.requireNonNull(reports.named(posted.report().feedValues()).get(FEED), FEED);
+    long value =
+        Objects.requireNonNull(reports.named(posted.report().feedValues()).get(FEED), FEED);
     return reports.feeds().stream()
         .filter(feed -> feed.name().equals(FEED))
         .map(feed -> BigDecimal.valueOf(value, feed.decimals()))
@@ -97,7 +101,9 @@ final class TelemetryDemo implements AutoCloseable {
   }
 
   private static <T> T await(String what, Supplier<Optional<T>> poll) {
-    for (long end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() < end; Waiting.pause(POLL)) {
+    for (long end = System.nanoTime() + TIMEOUT.toNanos();
+        System.nanoTime() < end;
+        Waiting.pause(POLL)) {
       Optional<T> found = poll.get();
       if (found.isPresent()) {
         return found.get();
@@ -123,8 +129,13 @@ final class TelemetryDemo implements AutoCloseable {
     hour.forged().deductions().stream()
         .limit(1)
         .forEach(first -> progress.say("One station forged its readings: " + first.describe()));
-    progress.say("Contracts can read the feed %s: %s °C, from the honest station alone.".formatted(FEED, end.feedValue()));
-    progress.say("The honest station's owner claimed a reward of $" + DemoReport.dollars(end.honestReward()) + ".");
+    progress.say(
+        "Contracts can read the feed %s: %s °C, from the honest station alone."
+            .formatted(FEED, end.feedValue()));
+    progress.say(
+        "The honest station's owner claimed a reward of $"
+            + DemoReport.dollars(end.honestReward())
+            + ".");
     if (hour.forged().eligible() || !end.forgedReward().equals("0")) {
       failures.add("The station with forged readings was counted or rewarded.");
     }
@@ -133,7 +144,8 @@ final class TelemetryDemo implements AutoCloseable {
         row(forged, hour, hour.forged(), end.forgedReward()));
   }
 
-  private static DemoReport.DeviceRow row(WeatherStation station, Hour hour, DeviceScore score, String reward) {
+  private static DemoReport.DeviceRow row(
+      WeatherStation station, Hour hour, DeviceScore score, String reward) {
     return new DemoReport.DeviceRow(
         station.name(),
         score.device().hex(),

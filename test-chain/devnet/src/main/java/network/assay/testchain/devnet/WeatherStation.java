@@ -26,7 +26,8 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
 
   /** Registers the station, and returns its address. */
   Address register() {
-    JsonNode registered = asOwner("device", "init", "--class", "weather", "--dir", folder().toString());
+    JsonNode registered =
+        asOwner("device", "init", "--class", "weather", "--dir", folder().toString());
     return Address.fromHex(registered.path("device").asString());
   }
 
@@ -38,7 +39,14 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
       PrintWriter out = new PrintWriter(log, true);
       var _ =
           OracleCliCommand.execute(
-              out, out, "device", "send", "--dir", folder().toString(), "--replay", file.toString());
+              out,
+              out,
+              "device",
+              "send",
+              "--dir",
+              folder().toString(),
+              "--replay",
+              file.toString());
     } catch (IOException e) {
       throw new DevnetException("Cannot write to " + folder() + ".", e);
     }
@@ -64,7 +72,8 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     String[] line = Stream.concat(Stream.of(words), options).toArray(String[]::new);
-    if (OracleCliCommand.execute(new PrintWriter(out, true), new PrintWriter(err, true), line) != 0) {
+    if (OracleCliCommand.execute(new PrintWriter(out, true), new PrintWriter(err, true), line)
+        != 0) {
       throw new DevnetException("assay " + String.join(" ", words) + " failed: " + err + out);
     }
     return JsonMapper.shared().readTree(out.toString());
