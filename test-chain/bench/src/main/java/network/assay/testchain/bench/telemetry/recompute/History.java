@@ -15,7 +15,10 @@ import network.assay.contracts.client.assay.FeeCalls;
 import network.assay.contracts.client.reports.Distributor;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.RewardCalls;
+import network.assay.contracts.client.reports.RewardRoot;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.rewards.RewardLedger;
 import network.assay.testchain.bench.cheats.chain.Keys;
 import network.assay.testchain.bench.telemetry.recompute.ScriptedChain.Rig;
@@ -129,6 +132,15 @@ final class History {
           return new NetworkReport(
               hour, honest.previousReport(), honest.manifestHash(), honest.scoresRoot(), values);
         });
+  }
+
+  /** Publishes the next week's root with a hash that no ledger has. */
+  void forgeRoot() {
+    Distributor distributor = rewards.distributors().getFirst();
+    RewardRoot last = distributor.published(startS / WEEK_S).orElseThrow().root();
+    chain.passTo(startS + 2 * WEEK_S);
+    Bytes32 forged = Keccak.hashUtf8("forged");
+    oracles.post(rewards, new RewardRoot(last.distributor(), last.week() + 1, last.week(), forged, last.total(), last.pages()));
   }
 
   /** What the figures must be, by JSON pointer. No statistics code had a part in these. */

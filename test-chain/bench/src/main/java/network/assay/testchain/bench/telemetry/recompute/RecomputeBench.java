@@ -35,13 +35,20 @@ import tools.jackson.databind.JsonNode;
  * the chain, {@code assay stats recompute}, and a coordinator that starts with an empty database.
  */
 public final class RecomputeBench {
+  private static final int UNAVAILABLE = 1;
+  private static final int DIFFERENT = 4;
+
   private final Path folder;
   private final ScriptedChain chain;
   private final ScriptedOracles oracles;
   private final Progress progress;
   private final PartResults results;
 
-  private record Run(int exitCode, JsonNode json) {}
+  private record Run(int exitCode, JsonNode json) {
+    boolean found(int code, String text) {
+      return exitCode == code && json.path("findings").toString().contains(text);
+    }
+  }
 
   private RecomputeBench(
       Path folder,
@@ -74,12 +81,18 @@ public final class RecomputeBench {
     try (CoordinatorNode coordinator = CoordinatorNode.start(coordinatorConfig())) {
       compare(history, URI.create("http://127.0.0.1:" + coordinator.httpPort()));
     }
+    results.goal(Goal.atLeast("planted faults that were found", plantFaults(history), 3, "faults"));
+  }
+
+  /** A false feed value, then its manifest withheld, then a false reward root. */
+  private long plantFaults(History history) {
     NetworkReport forged = history.forge();
-    int detected = recompute().exitCode() == 4 ? 1 : 0;
+    boolean feed = recompute().found(DIFFERENT, "The feed gpu-hours-sold");
     oracles.withhold(forged.manifestHash());
-    detected += recompute().exitCode() == 1 ? 1 : 0;
-    results.goal(
-        Goal.atLeast("false feed value and withheld input detected", detected, 2, "faults"));
+    boolean input = recompute().found(UNAVAILABLE, forged.manifestHash().hex());
+    history.forgeRoot();
+    boolean root = recompute().found(DIFFERENT, "The root");
+    return Stream.of(feed, input, root).filter(found -> found).count();
   }
 
   private void compare(History history, URI coordinator) {

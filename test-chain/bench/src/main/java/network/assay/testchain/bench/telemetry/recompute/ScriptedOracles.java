@@ -20,6 +20,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.reports.Distributor;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.client.reports.RewardCalls;
 import network.assay.contracts.client.reports.RewardRoot;
 import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes;
@@ -140,10 +141,13 @@ final class ScriptedOracles implements AutoCloseable {
     WeeklyRewards.Draft draft = weekly.draft(distributor, 0, week).orElseThrow();
     RewardRoot.pagesOf(draft.ledger())
         .forEach(page -> chain.send(Keys.RELAYER, weekly.calls().postPage(ID, page)));
-    RewardRoot root = draft.root();
-    var quorum = ScriptedChain.quorum(root.digest(reports.domain()));
-    chain.send(Keys.RELAYER, weekly.calls().publish(ID, root, COMMITTEE.epoch(), quorum));
+    post(weekly.calls(), draft.root());
     return draft;
+  }
+
+  void post(RewardCalls rewards, RewardRoot root) {
+    var quorum = ScriptedChain.quorum(root.digest(reports.domain()));
+    chain.send(Keys.RELAYER, rewards.publish(ID, root, COMMITTEE.epoch(), quorum));
   }
 
   void withhold(Bytes32 hash) {
