@@ -36,7 +36,9 @@ record CoordinatorFigures(JsonNode figures, JsonNode nodes) {
                 .formatted(base, route, period.fromS(), period.toS()));
     BoundedHttp.Answer answer = http.get(url);
     if (!answer.isOk()) {
-      throw new IOException(url + " responded with status " + answer.status() + ".");
+      throw new IOException(
+          "%s responded with status %d. Check that it is a coordinator, that it has read the chain, and that the period is at most 366 days."
+              .formatted(url, answer.status()));
     }
     return Json.read(answer.body().toArray(), JsonNode.class, "the coordinator's " + route);
   }

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -51,11 +53,7 @@ public final class StatsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    if (action != null && !action.equals(RECOMPUTE)) {
-      throw new CommandLine.ParameterException(
-          spec.commandLine(), "Unknown action '" + action + "'. The only one is 'recompute'.");
-    }
-    StatsOptions.Sources sources = options.sources();
+    StatsOptions.Sources sources = checkedSources();
     long chainId = sources.deployment().chainId();
     var hardware = policy.rules(chainId);
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(sources.rpc(), chainId));
@@ -75,6 +73,20 @@ public final class StatsCommand implements Callable<Integer> {
       spec.commandLine().getOut().flush();
       return result.exitCode();
     }
+  }
+
+  private StatsOptions.Sources checkedSources() {
+    if (action != null && !action.equals(RECOMPUTE)) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(), "Unknown action '" + action + "'. The only one is 'recompute'.");
+    }
+    StatsOptions.Sources sources = options.sources();
+    boolean hasReports = sources.deployment().find(ReportCalls.CONTRACT).isPresent();
+    if (action != null && hasReports && sources.oracles().isEmpty()) {
+      throw new ConfigProblem(
+          "Recomputing needs the oracles' inputs. Give --network, or --oracle http://HOST:7704.");
+    }
+    return sources;
   }
 
   private Statistics compared(Period period, Function<Period, Statistics> read) throws IOException {

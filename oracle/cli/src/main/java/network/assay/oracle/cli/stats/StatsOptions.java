@@ -16,6 +16,9 @@ import picocli.CommandLine.Option;
 final class StatsOptions {
   private static final long DEFAULT_SPAN_S = 30 * 86_400L;
 
+  /** The contracts keep times in 40 bits. A larger number is probably in milliseconds. */
+  private static final long TIME_MAX_S = (1L << 40) - 1;
+
   @Option(
       names = "--network",
       paramLabel = "URL|FILE",
@@ -95,9 +98,9 @@ final class StatsOptions {
   Period period(long block, long blockS) {
     long endS = toS == null ? blockS + 1 : toS;
     long startS = fromS == null ? Math.max(0, endS - DEFAULT_SPAN_S) : fromS;
-    if (startS < 0 || startS >= endS) {
+    if (startS < 0 || startS >= endS || endS > TIME_MAX_S) {
       throw new ConfigProblem(
-          "The period %d to %d is not valid. --from must be 0 or more, and before --to."
+          "The period %d to %d is not valid. Give Unix seconds, with --from before --to."
               .formatted(startS, endS));
     }
     return new Period(startS, endS, block);

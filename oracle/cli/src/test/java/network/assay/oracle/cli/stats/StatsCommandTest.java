@@ -2,6 +2,16 @@ package network.assay.oracle.cli.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.oracle.cli.attest.AttestPinCommand;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -49,6 +59,19 @@ class StatsCommandTest {
     assertThat(run("stats", "--json", "--deployment", "no-such-book.json")).isEqualTo(3);
     assertThat(Json.mapper().readTree(output.toString()).path("error").asString())
         .contains("no-such-book.json");
+  }
+
+  @Test
+  void thePolicyOptionTakesAPolicyAndRefusesAnythingElse(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("policy.json");
+    PolicyOptions options =
+        CommandLine.populateCommand(new PolicyOptions(), "--attestation-policy", file.toString());
+    try (InputStream shipped = AttestPinCommand.class.getResourceAsStream("default-policy.json")) {
+      Files.copy(Objects.requireNonNull(shipped), file);
+    }
+    assertThat(options.rules(1)).isPresent();
+    Files.writeString(file, "not a policy");
+    assertThatThrownBy(() -> options.rules(1)).isInstanceOf(ConfigProblem.class);
   }
 
   @Test

@@ -17,6 +17,9 @@ import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 import network.assay.contracts.protocol.telemetry.score.ProofJudge;
 import network.assay.contracts.service.stats.HourReports;
 import network.assay.contracts.service.stats.JobLedger;
+import network.assay.contracts.service.telemetry.TelemetryClient;
+import network.assay.coordinator.app.figures.ReportReader;
+import network.assay.coordinator.app.store.Database;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.bench.telemetry.recompute.ScriptedChain.Rig;
@@ -39,6 +42,30 @@ class RecomputeTest {
   }
 
   @Test
+  @Tag("deep")
+  void aCoordinatorDropsAReportThatLeftTheChain() throws IOException {
+    try (ScriptedChain chain = new ScriptedChain(folder);
+        ScriptedOracles oracles = new ScriptedOracles(chain);
+        TelemetryClient client = new TelemetryClient(List.of(oracles.url()));
+        Database database = Database.embedded(folder.resolve("database"))) {
+      Fleet fleet = new Fleet(chain, oracles.reports(), new SplittableRandom(1));
+      var reader = new ReportReader(database, oracles.reports(), client, () -> 1);
+      var roots = database.jdbc().sql("SELECT scores_root FROM network_reports WHERE scored");
+      long hour = chain.nowS() / 3_600;
+      chain.passTo(chain.nowS() + 3_600);
+      chain.reorganiseAway(() -> {
+        var _ = oracles.report(hour, fleet.batches(hour), report -> report);
+        reader.step();
+        assertThat(roots.query().listOfRows()).hasSize(1);
+      });
+      Bytes32 root = oracles.report(hour, fleet.batches(hour), report -> report).scoresRoot();
+      reader.step();
+      assertThat(roots.query((row, _) -> Bytes32.of(row.getBytes(1))).list()).containsExactly(root);
+    }
+  }
+
+  @Test
+  @Tag("deep")
   void afterAReorganisationTheLedgerForgetsAndTheOldManifestIsRefused() {
     try (ScriptedChain chain = new ScriptedChain(folder)) {
       Rig gpu = chain.register("gpu", "gpu/x");
