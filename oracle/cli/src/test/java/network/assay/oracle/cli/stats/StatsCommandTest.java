@@ -1,27 +1,27 @@
 package network.assay.oracle.cli.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Objects;
-import network.assay.contracts.service.ConfigProblem;
-import network.assay.oracle.cli.attest.AttestPinCommand;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.cli.attest.AttestPinCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -45,7 +45,8 @@ class StatsCommandTest {
   }
 
   private static Statistics with(Finding... findings) {
-    return new Statistics(new Period(0, 60, 7), JOBS, TelemetryFigures.NONE, null, List.of(findings));
+    return new Statistics(
+        new Period(0, 60, 7), JOBS, TelemetryFigures.NONE, null, List.of(findings));
   }
 
   @Test
@@ -87,7 +88,8 @@ class StatsCommandTest {
   void everyFigureThatACoordinatorGetsWrongIsNamed() {
     ObjectNode shown = Json.mapper().valueToTree(with());
     JsonNode honest = nodes("{'device':'0xd','soldS':60,'paid':'2500000'}");
-    assertThat(new CoordinatorFigures(shown, honest).compare(JOBS, TelemetryFigures.NONE)).isEmpty();
+    assertThat(new CoordinatorFigures(shown, honest).compare(JOBS, TelemetryFigures.NONE))
+        .isEmpty();
     shown.put("paid", "2500001").putObject("soldS");
     shown.withObject("/work").put("rerun", 2);
     shown.withObject("/telemetry").remove("gpuHours");

@@ -140,7 +140,10 @@ final class History {
     RewardRoot last = distributor.published(startS / WEEK_S).orElseThrow().root();
     chain.passTo(startS + 2 * WEEK_S);
     Bytes32 forged = Keccak.hashUtf8("forged");
-    oracles.post(rewards, new RewardRoot(last.distributor(), last.week() + 1, last.week(), forged, last.total(), last.pages()));
+    oracles.post(
+        rewards,
+        new RewardRoot(
+            last.distributor(), last.week() + 1, last.week(), forged, last.total(), last.pages()));
   }
 
   /** What the figures must be, by JSON pointer. No statistics code had a part in these. */
