@@ -41,7 +41,8 @@ import picocli.CommandLine.Option;
  * says them once.
  */
 final class ClientOptions {
-  private static final int KEY_BYTES_MAX = 64 * 1024;
+  /** For keys and address books. */
+  private static final int FILE_BYTES_MAX = 1 << 20;
 
   private static final Pattern KEY = Pattern.compile("(0x)?[0-9a-fA-F]{64}");
 
@@ -302,9 +303,9 @@ final class ClientOptions {
       throw new ConsumerException("MISSING_OPTION", missing);
     }
     try {
-      if (Files.size(file) > KEY_BYTES_MAX) {
+      if (Files.size(file) > FILE_BYTES_MAX) {
         throw new ConsumerException(
-            "TOO_LONG", file + " is larger than " + KEY_BYTES_MAX + " bytes");
+            "TOO_LONG", file + " is larger than " + FILE_BYTES_MAX + " bytes");
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {
