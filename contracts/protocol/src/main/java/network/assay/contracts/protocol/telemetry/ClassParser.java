@@ -134,11 +134,7 @@ final class ClassParser {
               amount(in, "max", field),
               in.has("perMinute") ? amount(in, "perMinute", field) : 0,
               in.integerOr("timesPeak", 1, 100, 0));
-      case "flat" ->
-          new Rule.Flat(
-              in.integer("readings", 2, 1000),
-              in.integerOr("seconds", 0, 86_400, 0),
-              in.integerOr("timesUsual", 1, 100, 0));
+      case "flat" -> flat(in, field);
       case "counter" -> new Rule.Counter(amount(in, "perMinute", field));
       case "linear" ->
           new Rule.Linear(in.number("factor"), in.has("offset") ? scaled(in, "offset", field) : 0);
@@ -147,6 +143,16 @@ final class ClassParser {
               in.integer("metres", 0, 100_000), in.integer("metresPerSecond", 0, 10_000));
       default -> new Rule.Copy(in.integer("distinct", 4, 64));
     };
+  }
+
+  private static Rule.Flat flat(Members in, Field field) {
+    return new Rule.Flat(
+        in.integer("readings", 2, 1000),
+        in.integerOr("seconds", 0, 86_400, 0),
+        in.integerOr("timesUsual", 1, 100, 0),
+        in.flag("catchUp"),
+        in.flag("belowPeak"),
+        in.has("coarseAt") ? positive(in, "coarseAt", field) : 0);
   }
 
   private static Rule.Range range(Members in, Field field) {

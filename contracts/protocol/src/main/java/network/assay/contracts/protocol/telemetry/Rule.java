@@ -38,8 +38,14 @@ public record Rule(List<Integer> fields, Check check, Condition condition) {
   /**
    * The fields do not stay constant for {@code readings} and {@code seconds}, and for {@code
    * timesUsual} times as long as they recently did.
+   *
+   * @param catchUp applies only to a run that ends in an unusually large change
+   * @param belowPeak exempts a run at the highest value, where a device may be at its limit
+   * @param coarseAt exempts a sensor whose values are all multiples of this; 0 exempts none
    */
-  public record Flat(int readings, long seconds, int timesUsual) implements Check {}
+  public record Flat(
+      int readings, long seconds, int timesUsual, boolean catchUp, boolean belowPeak, long coarseAt)
+      implements Check {}
 
   /** The value only grows, at a bounded rate, or restarts from zero. */
   public record Counter(long perMinute) implements Check {}

@@ -12,6 +12,8 @@ import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.bench.telemetry.agreement.AgreementBench;
 import network.assay.testchain.bench.telemetry.intake.IntakeBench;
 import network.assay.testchain.bench.telemetry.recompute.RecomputeBench;
+import network.assay.testchain.bench.telemetry.traces.ScoringBench;
+import network.assay.testchain.bench.telemetry.traces.TracesBench;
 import network.assay.testchain.devnet.DevnetLogging;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,6 +25,8 @@ import picocli.CommandLine.Option;
 public final class TelemetryBenchCommand extends BenchmarkCommand {
   enum Part {
     GAS,
+    TRACES,
+    SCORING,
     AGREEMENT,
     INTAKE,
     RECOMPUTE,
@@ -43,6 +47,14 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
       defaultValue = "1",
       description = "Seed of the simulations. Default: ${DEFAULT-VALUE}.")
   private long seed = 1;
+
+  @Option(
+      names = "--traces",
+      paramLabel = "FOLDER",
+      description =
+          "Real traces, in subfolders named after their class. Default: ../shared/data beside the "
+              + "checkout.")
+  private Path traces = Path.of(System.getProperty("assay.home", "."), "../shared/data");
 
   @Override
   protected BenchReport measure(Path folder) throws Exception {
@@ -65,6 +77,8 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
   private void measure(Part part, Path folder, PartResults results) throws Exception {
     switch (part) {
       case GAS -> ReportGasBench.measure(folder, results);
+      case TRACES -> TracesBench.measure(traces, quick ? 3 : 25, seed, progress(), results);
+      case SCORING -> ScoringBench.measure(quick ? 200 : 10_000, progress(), results);
       case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
       case INTAKE -> IntakeBench.measure(quick, folder, progress(), results);
       case RECOMPUTE ->

@@ -28,15 +28,15 @@ final class Jumps {
   private final Schedule schedule;
   private final Series series;
   private final Rule rule;
-  private final BitSet impossible;
+  private final BitSet unreliable;
   private final BitSet jumped = new BitSet();
 
-  Jumps(DeviceClass deviceClass, Schedule schedule, Series series, Rule rule, BitSet impossible) {
+  Jumps(DeviceClass deviceClass, Schedule schedule, Series series, Rule rule, BitSet unreliable) {
     this.deviceClass = deviceClass;
     this.schedule = schedule;
     this.series = series;
     this.rule = rule;
-    this.impossible = impossible;
+    this.unreliable = unreliable;
   }
 
   void flagInto(Findings findings) {
@@ -64,7 +64,7 @@ final class Jumps {
   }
 
   private boolean usable(int row) {
-    return !impossible.get(row)
+    return !unreliable.get(row)
         && series.has(rule.field(), row)
         && series.has(rule.fields().getLast(), row);
   }
@@ -116,24 +116,19 @@ final class Jumps {
 
   /**
    * The limit that follows from the past day's peak, which stands in for a size that the class
-   * cannot know. It needs half a day of readings. The search ends at a peak that allows the change.
+   * cannot know. The search ends at a peak that allows the change.
    */
   private long peakLimit(int from, long distance) {
     if (!(rule.check() instanceof Rule.Step step) || step.timesPeak() == 0) {
       return 0;
     }
     long limit = 0;
-    int row = from;
-    while (row >= 0 && from - row < PEAK_ROWS_MAX && elapsedMs(row, from) <= DAY_MS) {
-      if (usable(row) && !jumped.get(row)) {
+    for (int row = from; row >= Math.max(0, from - PEAK_ROWS_MAX) && limit < distance; row--) {
+      if (usable(row) && (row == from || !jumped.get(row)) && elapsedMs(row, from) <= DAY_MS) {
         limit = Math.max(limit, Math.abs(series.value(rule.field(), row)) * step.timesPeak());
       }
-      if (limit >= distance) {
-        return limit;
-      }
-      row--;
     }
-    return elapsedMs(row + 1, from) < DAY_MS / 2 ? Long.MAX_VALUE : limit;
+    return limit;
   }
 
   private long elapsedMs(int from, int to) {

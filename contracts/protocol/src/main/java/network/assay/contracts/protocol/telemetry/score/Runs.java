@@ -1,5 +1,6 @@
 package network.assay.contracts.protocol.telemetry.score;
 
+import java.util.BitSet;
 import network.assay.contracts.protocol.telemetry.Rule;
 import network.assay.contracts.protocol.telemetry.Series;
 
@@ -11,6 +12,7 @@ final class Runs {
   private final int[] first;
   private final int[] last;
   private final int[] length;
+  private final BitSet afterPause = new BitSet();
   private int size;
 
   Runs(Series series, Rule rule) {
@@ -22,6 +24,7 @@ final class Runs {
     for (int row = 0; row < series.size(); row++) {
       if (rule.appliesTo(series, row)) {
         if (!open || !same(series, fields, last[size - 1], row)) {
+          afterPause.set(size, !open);
           first[size++] = row;
         }
         last[size - 1] = row;
@@ -44,6 +47,11 @@ final class Runs {
 
   int size() {
     return size;
+  }
+
+  /** Whether rows that fail the rule's condition lie just before the run. */
+  boolean followsPause(int run) {
+    return afterPause.get(run);
   }
 
   int first(int run) {

@@ -55,6 +55,9 @@ final class Stretches {
       long hash = seed;
       int values = 0;
       for (int run = start; run < Math.min(runs.size(), start + RUNS_MAX); run++) {
+        if (run > start && runs.followsPause(run)) {
+          break;
+        }
         for (int[] seen : seenAt) {
           values += seen[run] < start ? 1 : 0;
         }

@@ -65,8 +65,8 @@ public record TraceScore(
 
   private static int quality(CheckedSeries series, long hour) {
     long fromMs = Math.max(Schedule.DEFAULT.hourStartS(hour) * 1000, series.timeMs(0));
-    long toMs =
-        Math.min(Schedule.DEFAULT.hourEndS(hour) * 1000, series.timeMs(series.readings() - 1) + 1);
+    long endMs = series.timeMs(series.readings() - 1) + series.deviceClass().periodS() * 1000;
+    long toMs = Math.min(Schedule.DEFAULT.hourEndS(hour) * 1000, endMs);
     return series.coverage(fromMs, toMs).quality();
   }
 }

@@ -1,0 +1,48 @@
+package network.assay.testchain.bench.telemetry.traces;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.PartResults;
+import network.assay.testchain.devnet.Progress;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class TracesBenchTest {
+  private static final Path DATA = Path.of("../../../shared/data");
+
+  private final Progress progress = new Progress(new PrintWriter(new StringWriter()));
+  private final PartResults results = new PartResults();
+
+  @Test
+  void atMostOnePerCentOfRealHealthyReadingsIsFlagged() throws IOException {
+    assumeTrue(Files.isDirectory(DATA.resolve("devices")), "needs the traces in ../shared/data");
+
+    TracesBench.measure(DATA, 0, 1, progress, results);
+
+    assertThat(results.goals()).hasSize(4).allMatch(Goal::met);
+  }
+
+  @Test
+  @Tag("deep")
+  void theShippedClassesMeetTheirGoalsOnRealTraces() throws IOException {
+    assumeTrue(Files.isDirectory(DATA.resolve("devices")), "needs the traces in ../shared/data");
+
+    TracesBench.measure(DATA, 10, 1, progress, results);
+
+    assertThat(results.goals()).hasSize(4 + Fault.values().length).allMatch(Goal::met);
+  }
+
+  @Test
+  void simulatedHonestCardsAreAllActive() {
+    ScoringBench.measure(20, progress, results);
+
+    assertThat(results.goals().getFirst().value()).isEqualTo(20);
+  }
+}
