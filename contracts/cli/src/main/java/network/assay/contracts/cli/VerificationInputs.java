@@ -11,6 +11,7 @@ import java.util.Optional;
 import network.assay.contracts.cli.config.DurableFile;
 import network.assay.contracts.cli.explorer.ContractSource;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.deploy.ReportsArguments;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
@@ -80,7 +81,7 @@ final class VerificationInputs {
         path + ":" + own,
         metadata.at("/compiler/version").asString(),
         standardJson(metadata),
-        deployed.constructorArguments());
+        ReportsArguments.of(deployed));
   }
 
   private String standardJson(JsonNode metadata) {
@@ -108,7 +109,7 @@ final class VerificationInputs {
   private static void requireSameCode(
       String name, JsonNode artifact, Deployment.Contract deployed) {
     String code = artifact.path("bytecode").path("object").asString();
-    String arguments = deployed.constructorArguments().substring(2);
+    String arguments = ReportsArguments.of(deployed).substring(2);
     Bytes32 hash = Keccak.hash(Hex.decode(code + arguments, 1 << 17));
     if (!hash.equals(deployed.initCodeHash())) {
       throw new ConfigProblem(

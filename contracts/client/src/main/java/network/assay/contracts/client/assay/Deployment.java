@@ -21,6 +21,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.util.RawValue;
 
 /**
  * The address book of one deployment.
@@ -51,7 +52,7 @@ public record Deployment(
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** There are some twenty-five contracts. */
+  /** There are some thirty contracts. */
   private static final int CONTRACTS_MAX = 100;
 
   private static final int ARGUMENTS_MAX = 100;
@@ -61,7 +62,7 @@ public record Deployment(
    *
    * @param codeHash keccak256 of its run-time code, immutables included
    * @param initCodeHash keccak256 of what created it
-   * @param constructorArguments ABI-encoded, 0x
+   * @param constructorArguments ABI-encoded, 0x; empty for NetworkReports, whose arguments are long
    * @param arguments the same for people, each with its unit and the view that gives it back
    */
   public record Contract(
@@ -247,7 +248,9 @@ public record Deployment(
     out.put("market", market.hex());
     out.put("settlement", settlement.hex());
     Map<String, Object> made = new LinkedHashMap<>();
-    contracts.forEach((name, each) -> made.put(name, members(each)));
+    // One line for each contract, because released clients read at most 64 KiB.
+    contracts.forEach((name, each) ->
+        made.put(name, new RawValue(JsonMapper.shared().writeValueAsString(members(each)))));
     out.put("contracts", made);
     return MAPPER.writeValueAsBytes(out);
   }

@@ -17,7 +17,6 @@ import network.assay.contracts.bindings.abi.JobMarketAbi;
 import network.assay.contracts.bindings.abi.LensAbi;
 import network.assay.contracts.bindings.abi.ModelCatalogAbi;
 import network.assay.contracts.bindings.abi.ModelRegistryAbi;
-import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.OpeningDemandsAbi;
 import network.assay.contracts.bindings.abi.OracleCommitteeAbi;
 import network.assay.contracts.bindings.abi.OracleStakeAbi;
@@ -34,7 +33,6 @@ import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.bindings.abi.TokenVaultAbi;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.TelemetryParams;
-import network.assay.contracts.client.reports.NetworkFeeds;
 import network.assay.contracts.protocol.Address;
 
 /** The encoded constructor arguments of each contract. An instance serves one contract. */
@@ -284,16 +282,10 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
 
   String networkReports() {
     TelemetryParams telemetry = plan.telemetry();
-    String words =
-        NetworkReportsAbi.constructor(
-            link("committee"),
-            link("governor"),
-            a.add("slotS", telemetry.slotS(), "seconds that a batch of readings covers"),
-            a.add("hourS", telemetry.hourS(), "seconds that a report covers"),
-            NetworkFeeds.network(),
-            telemetry.classes().stream().map(NetworkFeeds::spec).toList());
-    var _ =
-        a.add("classes", telemetry.classIds(), "device classes, with the hashes of their files");
+    String words = ReportsArguments.encode(link("committee"), link("governor"), telemetry);
+    var _ = a.add("slotS", telemetry.slotS(), "seconds that a batch of readings covers");
+    var _ = a.add("hourS", telemetry.hourS(), "seconds that a report covers");
+    var _ = a.add("classes", telemetry.classIds(), "device classes and their file hashes");
     return words;
   }
 

@@ -288,7 +288,7 @@ public final class Deployer {
         step.address(),
         Keccak.hash(Hex.decode(code, 1 << 17)),
         step.initCodeHash(),
-        step.constructorArguments(),
+        ReportsArguments.inBook(step),
         step.arguments());
   }
 }

@@ -276,6 +276,13 @@ class WholeDeploymentTest {
   }
 
   @Test
+  void releasedClientsCanReadTheAddressBook() {
+    // Each further oracle adds 240 bytes, and a committee has up to 31.
+    assertThat(at.toJson().length + 27 * 240).isLessThanOrEqualTo(65_536);
+    assertThat(Deployment.parse(at.toJson())).isEqualTo(at);
+  }
+
+  @Test
   void aContractOrdersComputeIsToldTheResultAndPaysByIt() throws Exception {
     Order order = order(1);
     Offer offer = offer();
