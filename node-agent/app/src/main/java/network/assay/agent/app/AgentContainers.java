@@ -91,7 +91,7 @@ final class AgentContainers {
         throw new ConfigProblem("containers: " + unfit.get());
       }
       Set<RunId> gone = sandbox.sweep(wanted(journal));
-      CardPool cards = CardPool.of(gpu.uuids(), Cdi.standard().names());
+      CardPool cards = cards(gpu.uuids(), Cdi.standard().names());
       LOG.info(
           "containers: {}, {} GPUs; {} left over and removed",
           sandbox.describe(),
@@ -104,6 +104,21 @@ final class AgentContainers {
       Thread.currentThread().interrupt();
       throw new ConfigProblem("containers: interrupted while opening the sandbox", e);
     }
+  }
+
+  private static CardPool cards(List<String> uuids, Set<String> cdiNames) {
+    CardPool pool = CardPool.of(uuids, cdiNames);
+    for (int index = 0; index < uuids.size(); index++) {
+      String uuid = uuids.get(index);
+      if (pool.cards().stream().noneMatch(card -> card.uuid().equals(uuid))) {
+        LOG.warn(
+            "GPU {} is {}.",
+            index,
+            CardPool.unsupported(uuid, index, cdiNames)
+                .orElse("not offered for containers: it has no nvidia.com/gpu CDI name (nvidia-ctk cdi generate)"));
+      }
+    }
+    return pool;
   }
 
   private static Set<RunId> wanted(Journal journal) {

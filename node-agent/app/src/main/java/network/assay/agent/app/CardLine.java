@@ -44,7 +44,8 @@ public record CardLine(
                   ? Optional.empty()
                   : Optional.of(card.memoryBytes()),
               CardPool.device(card.uuid(), index, cdiNames, "nvidia.com/gpu"),
-              reading.map(CardLine::health).orElse("gone: the driver does not list it any more")));
+              reading.map(CardLine::health).orElse("gone: the driver does not list it any more")
+ + CardPool.unsupported(card.uuid(), index, cdiNames).map(why -> "; " + why).orElse("")));
     }
     return lines;
   }

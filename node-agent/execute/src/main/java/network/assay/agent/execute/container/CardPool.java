@@ -60,6 +60,23 @@ public record CardPool(List<Card> cards) {
   }
 
   /**
+   * Why containers cannot use a card although the CDI files cover it. NVIDIA's toolkit lists only
+   * the instances of a card in MIG mode, and under WSL only the device {@code all}.
+   */
+  public static Optional<String> unsupported(String uuid, int index, Set<String> cdiNames) {
+    List<String> names = cdiNames.stream().filter(name -> name.startsWith(NVIDIA + "=")).toList();
+    if (device(uuid, index, cdiNames, NVIDIA).isPresent()) {
+      return Optional.empty();
+    }
+    if (names.stream().anyMatch(name -> name.matches(".*=(" + index + ":\\d+|MIG-.*)"))) {
+      return Optional.of("unsupported for containers: it is in MIG mode, and jobs get whole GPUs");
+    }
+    return names.equals(List.of(NVIDIA + "=all"))
+        ? Optional.of("unsupported for containers: CDI lists only the device \"all\", as under WSL")
+        : Optional.empty();
+  }
+
+  /**
    * So many cards that nobody has.
    *
    * @param taken identifiers

@@ -115,8 +115,20 @@ final class Cuda implements Accelerator {
           "the GPU is out of memory: stop other programs on it, or request less");
     }
     if (code != 0) {
-      throw new EngineException("CUDA: " + function + " answered " + code);
+      throw new EngineException("CUDA: " + function + " answered " + code + advice(code));
     }
+  }
+
+  /** What a provider can do about the CUresult values that a machine's setup causes. */
+  private static String advice(int code) {
+    return switch (code) {
+      case 46 -> ". Another process has exclusive use of the GPU, or its compute mode is prohibited.";
+      case 100 -> ". CUDA sees no GPU: check CUDA_VISIBLE_DEVICES, and whether MIG mode is on.";
+      case 222 -> ". The CUDA toolkit is newer than the driver: update the driver, or install the toolkit version that nvidia-smi shows.";
+      case 802 -> ". The system is not ready: start the fabric manager, or in confidential mode set the ready state (nvidia-smi conf-compute -srs 1).";
+      case 803 -> ". The driver's library and kernel module differ in version: reboot.";
+      default -> "";
+    };
   }
 
   /** As {@link #check}, with the card's context in this thread. */

@@ -1,5 +1,8 @@
 package network.assay.agent.gpu.matrix;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,6 +15,8 @@ public final class Engines {
   public static final List<String> NAMES =
       List.of("auto", "cublas", "onnx", "cuda", "cuda-bf16", "opencl", "java");
 
+  private static final System.Logger LOG = System.getLogger(Engines.class.getName());
+  private static final String CUDA_DRIVER = "libcuda.so.1";
   private static final int SELF_TEST_SIZE = 128;
 
   private Engines() {}
@@ -51,20 +56,37 @@ public final class Engines {
   }
 
   private static MatrixEngine best(int card) {
-    return firstOf(card, "cublas", "cuda")
-        .or(() -> openClCards().isEmpty() ? firstOf(card, "onnx") : Optional.of(openCl(card)))
-        .orElseGet(JavaEngine::new);
+    return best(
+        name -> open(name, card),
+        NativeLibrary.open(CUDA_DRIVER).isPresent(),
+        () -> !openClCards().isEmpty(),
+        warning -> LOG.log(System.Logger.Level.WARNING, warning));
   }
 
-  private static Optional<MatrixEngine> firstOf(int card, String... names) {
-    for (String name : names) {
+  /**
+   * The first engine that opens. All give the same bits, but a slower one earns a lower class, so
+   * every CUDA failure on a machine with NVIDIA's driver is reported.
+   */
+  static MatrixEngine best(
+      Function<String, MatrixEngine> open,
+      boolean hasDriver,
+      BooleanSupplier hasOpenClCard,
+      Consumer<String> warn) {
+    for (String name : hasDriver ? List.of("cublas", "cuda") : List.<String>of()) {
       try {
-        return Optional.of(open(name, card));
-      } catch (EngineException unavailable) {
-        // The next one is slower and gives the same bits. Its description shows which was taken.
+        return open.apply(name);
+      } catch (EngineException e) {
+        warn.accept("GPU engine " + name + " failed, so a slower one is used: " + e.getMessage());
       }
     }
-    return Optional.empty();
+    if (hasOpenClCard.getAsBoolean()) {
+      return open.apply("opencl");
+    }
+    try {
+      return open.apply("onnx");
+    } catch (EngineException _) {
+      return open.apply("java");
+    }
   }
 
   private static MatrixEngine openCl(int card) {
@@ -111,7 +133,7 @@ public final class Engines {
   }
 
   private static Cuda cuda(int card, Cuda.Path path) {
-    Optional<NativeLibrary> driver = NativeLibrary.open("libcuda.so.1");
+    Optional<NativeLibrary> driver = NativeLibrary.open(CUDA_DRIVER);
     if (driver.isEmpty()) {
       throw new EngineException("no NVIDIA driver here (libcuda.so.1): install it, or use opencl");
     }

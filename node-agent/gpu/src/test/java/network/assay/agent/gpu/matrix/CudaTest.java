@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
@@ -119,6 +120,20 @@ class CudaTest {
     }
     assertThat(driver.call("emulateWrongProducts", 1)).isZero();
     assertThatThrownBy(open::get).hasMessageContaining("wrong product");
+    assertThat(driver.call("emulateInitError", 802)).isZero();
+    assertFallbackIsReported(open);
+  }
+
+  private static void assertFallbackIsReported(Supplier<MatrixEngine> notReady) {
+    List<String> warnings = new ArrayList<>();
+    Function<String, MatrixEngine> open =
+        name -> name.startsWith("cu") ? notReady.get() : new JavaEngine();
+    Engines.best(open, false, () -> false, warnings::add).close();
+    assertThat(warnings).as("a machine without NVIDIA's driver").isEmpty();
+    Engines.best(open, true, () -> false, warnings::add).close();
+    assertThat(warnings)
+        .hasSize(2)
+        .allSatisfy(warning -> assertThat(warning).contains("cuInit answered 802", "ready state"));
   }
 
   @Test

@@ -141,7 +141,9 @@ static void run_block(unsigned threads) {
 }
 
 extern "C" {
-int cuInit(int) { return 0; }
+static int error_in_init = 0;
+int emulateInitError(int error) { return error_in_init = error, 0; }
+int cuInit(int) { return error_in_init; }
 int cuDeviceGet(int* device, int number) { return *device = 0, number == 0 ? 0 : 101; }
 int cuDeviceGetName(char* text, int length, int) { return strncpy(text, "Emulated card", length), 0; }
 int cuDeviceTotalMem_v2(size_t* bytes, int) { return *bytes = 1 << 30, 0; }
