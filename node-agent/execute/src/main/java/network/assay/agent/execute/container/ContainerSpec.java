@@ -1,5 +1,6 @@
 package network.assay.agent.execute.container;
 
+import network.assay.contracts.protocol.admission.ContainerRules;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +44,6 @@ public record ContainerSpec(
   private static final int LIST_MAX = 256;
   private static final int FILES_MAX = 64;
   private static final int TEXT_MAX = 32 * 1024;
-  private static final Pattern ENV_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
   private static final Pattern CDI_NAME =
       Pattern.compile("[a-z0-9][a-z0-9.-]{0,99}/[A-Za-z0-9._-]{1,99}=[A-Za-z0-9._:-]{1,99}");
 
@@ -61,7 +61,10 @@ public record ContainerSpec(
     atMost("devices", devices.size(), FILES_MAX);
     argv.forEach(word -> Texts.requireNoNul("a command argument", word, TEXT_MAX));
     env.forEach((name, value) -> {
-      matches("an environment variable's name", ENV_NAME, name);
+      if (!ContainerRules.isEnvName(name)) {
+        throw new IllegalArgumentException(
+            "want an environment variable's name of letters, digits and '_', got \"" + Texts.cut(name) + "\"");
+      }
       Texts.requireNoNul("an environment variable", value, TEXT_MAX);
     });
     if (imageName.isPresent() && !ImageReference.isName(imageName.get())) {

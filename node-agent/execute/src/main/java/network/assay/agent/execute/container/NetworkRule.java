@@ -1,7 +1,7 @@
 package network.assay.agent.execute.container;
 
 import java.util.List;
-import java.util.regex.Pattern;
+import network.assay.contracts.protocol.admission.ContainerRules;
 
 /** Whom a container may talk to. */
 public sealed interface NetworkRule {
@@ -11,8 +11,6 @@ public sealed interface NetworkRule {
 
   /** Only these, each as {@code host:port}; nothing else, by no way. */
   record Egress(List<String> targets) implements NetworkRule {
-    private static final Pattern TARGET =
-        Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?:[1-9][0-9]{0,4}");
     private static final int TARGETS_MAX = 32;
 
     public Egress {
@@ -22,7 +20,7 @@ public sealed interface NetworkRule {
             "want 1 to " + TARGETS_MAX + " targets of egress, got " + targets.size());
       }
       for (String target : targets) {
-        if (!TARGET.matcher(target).matches()) {
+        if (!ContainerRules.isEgressTarget(target)) {
           throw new IllegalArgumentException(
               "want a target of egress as host:port, got \"" + Texts.cut(target) + "\"");
         }

@@ -39,6 +39,8 @@ final class PodmanEngine implements Engine {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String JOURNAL_LABEL = "network.assay.journal";
   private static final String RUN_LABEL = "network.assay.run";
+  private static final String UID_MAP = "--uidmap=0:" + PodmanSetup.OWNER + ":65536";
+  private static final String GID_MAP = "--gidmap=0:" + PodmanSetup.OWNER + ":65536";
   private static final int NO_COMMAND = 127;
   private static final int NOT_EXECUTABLE = 126;
 
@@ -146,7 +148,33 @@ final class PodmanEngine implements Engine {
       throw ImageRefusedException.mismatch("want image id " + id + " after loading, got another");
     }
     cache.add(digest, id, image.unpackedBytes(), handle -> podman("rmi", handle).ok());
+    mapUsers(id, new RunId("map-" + digest.hex().substring(0, 16)), timeout);
     return id;
+  }
+
+  /**
+   * Podman may change the owner of every file of an image when it creates the first container of
+   * it. A container that never starts keeps that out of the first job's paid time.
+   */
+  private void mapUsers(String id, RunId run, Duration timeout)
+      throws SandboxException, InterruptedException {
+    RunFolder folder = RunFolder.of(home.runs(), run);
+    List<String> words = new ArrayList<>(List.of("create", "--pull=never", UID_MAP, GID_MAP));
+    words.addAll(identity(folder));
+    words.addAll(List.of("--network=none", "--image-volume=ignore", id, "none"));
+    try {
+      // If it fails, the job's own container reports why.
+      Commands.Answer _ = Commands.run(setup.environment(), timeout, setup.command(words));
+    } finally {
+      Commands.Answer _ = podman("rm", "--force", "--ignore", name(folder));
+    }
+  }
+
+  private List<String> identity(RunFolder folder) {
+    return List.of(
+        "--name=" + name(folder),
+        "--label=" + JOURNAL_LABEL + "=" + home.journalId(),
+        "--label=" + RUN_LABEL + "=" + folder.run());
   }
 
   private String name(RunFolder folder) {
@@ -252,9 +280,6 @@ final class PodmanEngine implements Engine {
         new ArrayList<>(
             List.of(
                 "--cidfile=" + folder.engineId(),
-                "--name=" + name(folder),
-                "--label=" + JOURNAL_LABEL + "=" + home.journalId(),
-                "--label=" + RUN_LABEL + "=" + folder.run(),
                 "--log-driver=passthrough",
                 "--cgroup-parent=/" + setup.cgroup(),
                 "--cgroupns=private",
@@ -272,9 +297,7 @@ final class PodmanEngine implements Engine {
                 "--systemd=false",
                 "--sdnotify=ignore",
                 "--no-healthcheck",
-                "--stop-timeout=0",
-                "--uidmap=0:" + PodmanSetup.OWNER + ":65536",
-                "--gidmap=0:" + PodmanSetup.OWNER + ":65536"));
+                "--stop-timeout=0", UID_MAP, GID_MAP));
     words.addAll(
         List.of(
             "--memory=" + limits.memoryBytes() + "b",
@@ -290,6 +313,7 @@ final class PodmanEngine implements Engine {
     if (spec.network() instanceof NetworkRule.Egress) {
       words.add("--volume=" + folder.hosts() + ":/etc/hosts:ro");
     }
+    words.addAll(identity(folder));
     words.addAll(environment(spec, image, folder));
     if (!spec.workingDirectory().isEmpty()) {
       words.add("--workdir=" + spec.workingDirectory());

@@ -1,5 +1,9 @@
 package network.assay.testchain.bench.jobs;
 
+import java.time.Duration;
+import tools.jackson.databind.node.ObjectNode;
+import network.assay.contracts.service.Json;
+import network.assay.testchain.devnet.TestChain;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,6 +36,9 @@ final class ContainerStarts {
   private static final String NAME = "boxes";
   private static final int WARMING = 3;
 
+  /** Long enough to stage an image or an input of several gigabytes. */
+  private static final Duration RESULT_TIMEOUT = Duration.ofMinutes(10);
+
   private ContainerStarts() {}
 
   /**
@@ -42,12 +49,29 @@ final class ContainerStarts {
    */
   record Measured(List<Long> accepted, List<Long> begun) {}
 
+  /** A measurement on a network whose provider has the image of this digest. */
+  @FunctionalInterface
+  interface Measurement<T> {
+    T run(ConsumerClient consumer, String image) throws IOException;
+  }
+
   /** Warm: the image is there, the agent has run some before. */
   static Measured warm(String engine, Path folder, int jobs, Progress progress)
       throws IOException, InterruptedException {
+    return onNetwork(engine, folder, 0, progress, (consumer, image) -> measure(consumer, image, jobs));
+  }
+
+  /**
+   * Runs a measurement on a new network.
+   *
+   * @param largeBytes the padding of the image, and the size of input that the provider takes
+   */
+  static <T> T onNetwork(
+      String engine, Path folder, long largeBytes, Progress progress, Measurement<T> measurement)
+      throws IOException, InterruptedException {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     Path images = folder.resolve("images");
-    String image = TestImage.busybox(images.resolve("busybox")).text();
+    String image = TestImage.padded(images.resolve("busybox"), largeBytes).text();
     ContainerHome home =
         ContainerHome.open(folder.resolve("boxes"), List.of(images), 64L << 20, 256L << 20);
     Optional<String> unfit = Sandboxes.byName(engine, home).unfit();
@@ -57,14 +81,25 @@ final class ContainerStarts {
     ProviderSetup provider =
         ProviderSetup.honest(NAME, "cpu/boxes", LiveJobs.CHEAP, 8)
             .withContainers(new ProviderSetup.ContainerSetup(engine, home.state(), images));
-    try (Devnet devnet = Devnet.startInstant(folder.resolve("net"), List.of(provider), progress);
-        ConsumerClient consumer = devnet.consumerClient()) {
-      JobRequest request = request(image);
-      LiveJobs.awaitPrice(consumer, request, LiveJobs.CHEAP);
-      return measure(consumer, request, jobs);
+    try (Devnet devnet =
+        Devnet.prepare(TestChain::startInstant, folder.resolve("net"), List.of(provider), progress)) {
+      raiseLimits(devnet.layout().agentConfig(NAME), 2 * largeBytes + (256L << 20));
+      devnet.startRoles(true);
+      try (ConsumerClient consumer = devnet.consumerClient()) {
+        LiveJobs.awaitPrice(consumer, request(image), LiveJobs.CHEAP);
+        return measurement.run(consumer, image);
+      }
     } finally {
       drop(engine, home);
     }
+  }
+
+  private static void raiseLimits(Path agentConfig, long bytes) throws IOException {
+    ObjectNode config = (ObjectNode) Json.mapper().readTree(Files.readString(agentConfig));
+    ObjectNode containers = config.withObjectProperty("containers");
+    containers.put("imageBytesMax", bytes).put("cacheBytesMax", bytes);
+    containers.withObjectProperty("most").put("diskBytes", bytes);
+    Files.writeString(agentConfig, Json.writePretty(config));
   }
 
   private static void drop(String engine, ContainerHome home)
@@ -80,8 +115,8 @@ final class ContainerStarts {
     }
   }
 
-  private static Measured measure(ConsumerClient consumer, JobRequest request, int jobs)
-      throws IOException {
+  static Measured measure(ConsumerClient consumer, String image, int jobs) throws IOException {
+    JobRequest request = request(image);
     List<Long> accepted = new ArrayList<>();
     List<Long> begun = new ArrayList<>();
     for (int i = 0; i < jobs + WARMING; i++) {
@@ -103,8 +138,8 @@ final class ContainerStarts {
   }
 
   /** Not until it is FINAL: on a chain without new blocks no time passes. */
-  private static void finish(ConsumerClient consumer, String order) {
-    long until = System.nanoTime() + LiveJobs.LIMIT.toNanos();
+  static void finish(ConsumerClient consumer, String order) {
+    long until = System.nanoTime() + RESULT_TIMEOUT.toNanos();
     while (!consumer.status(order).newest().hasResult()) {
       if (System.nanoTime() > until) {
         throw new DevnetException("no result: " + consumer.status(order));

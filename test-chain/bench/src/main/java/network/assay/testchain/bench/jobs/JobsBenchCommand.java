@@ -30,6 +30,7 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     TRANSITIONS,
     WARM,
     CONTAINER,
+    LARGE,
     LOST
   }
 
@@ -50,6 +51,12 @@ public final class JobsBenchCommand extends BenchmarkCommand {
       defaultValue = "15",
       description = "Number of warm starts to measure. Default: ${DEFAULT-VALUE}.")
   private int starts;
+
+  @Option(
+      names = "--large-mib",
+      defaultValue = "2048",
+      description = "Size of the large image and the large input, in MiB. Default: ${DEFAULT-VALUE}.")
+  private int largeMib;
 
   private final Map<String, Long> figures = new LinkedHashMap<>();
   private final List<Goal> goals = new ArrayList<>();
@@ -78,6 +85,9 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.CONTAINER)) {
       container(folder, progress);
     }
+    if (parts.contains(Part.LARGE)) {
+      large(Files.createDirectory(folder.resolve("g")), progress);
+    }
     if (parts.contains(Part.LOST)) {
       lost(Files.createDirectory(folder.resolve("l")), progress);
     }
@@ -97,6 +107,26 @@ public final class JobsBenchCommand extends BenchmarkCommand {
               median(ms.begun()),
               1_000,
               "ms"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DevnetException("interrupted", e);
+    }
+  }
+
+  private void large(Path folder, Progress progress) throws IOException {
+    long bytes = (long) largeMib << 20;
+    figures.put("large_bytes", bytes);
+    try {
+      LargeInput.Measured input =
+          ContainerStarts.onNetwork("podman", folder, bytes, progress, (consumer, image) -> {
+            List<Long> ms = ContainerStarts.measure(consumer, image, starts).begun();
+            spread("submit_to_running_large_image", ms);
+            goals.add(Goal.atMost("cached image of " + largeMib + " MiB, submit → first instruction, p50", median(ms), 2_000, "ms"));
+            return LargeInput.transfer(consumer, image, folder.resolve("input"), bytes);
+          });
+      figures.put("large_input_ms", input.ms());
+      figures.put("large_input_memory_growth_bytes", input.growthBytes());
+      goals.add(Goal.atMost("input of " + largeMib + " MiB, growth of all roles' live memory", input.growthBytes() >> 20, 64, "MiB"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new DevnetException("interrupted", e);
