@@ -115,7 +115,8 @@ final class AgentContainers {
             "GPU {} is {}.",
             index,
             CardPool.unsupported(uuid, index, cdiNames)
-                .orElse("not offered for containers: it has no nvidia.com/gpu CDI name (nvidia-ctk cdi generate)"));
+                .orElse(
+                    "not offered for containers: it has no nvidia.com/gpu CDI name (nvidia-ctk cdi generate)"));
       }
     }
     return pool;

@@ -45,7 +45,9 @@ public record CardLine(
                   : Optional.of(card.memoryBytes()),
               CardPool.device(card.uuid(), index, cdiNames, "nvidia.com/gpu"),
               reading.map(CardLine::health).orElse("gone: the driver does not list it any more")
- + CardPool.unsupported(card.uuid(), index, cdiNames).map(why -> "; " + why).orElse("")));
+                  + CardPool.unsupported(card.uuid(), index, cdiNames)
+                      .map(why -> "; " + why)
+                      .orElse("")));
     }
     return lines;
   }

@@ -1,6 +1,5 @@
 package network.assay.agent.execute.container;
 
-import network.assay.contracts.protocol.admission.ContainerRules;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.FilePackage;
+import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.image.ImageReference;
 
 /**
@@ -63,7 +63,9 @@ public record ContainerSpec(
     env.forEach((name, value) -> {
       if (!ContainerRules.isEnvName(name)) {
         throw new IllegalArgumentException(
-            "want an environment variable's name of letters, digits and '_', got \"" + Texts.cut(name) + "\"");
+            "want an environment variable's name of letters, digits and '_', got \""
+                + Texts.cut(name)
+                + "\"");
       }
       Texts.requireNoNul("an environment variable", value, TEXT_MAX);
     });

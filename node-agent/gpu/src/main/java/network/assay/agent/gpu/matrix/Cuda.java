@@ -122,10 +122,13 @@ final class Cuda implements Accelerator {
   /** What a provider can do about the CUresult values that a machine's setup causes. */
   private static String advice(int code) {
     return switch (code) {
-      case 46 -> ". Another process has exclusive use of the GPU, or its compute mode is prohibited.";
+      case 46 ->
+          ". Another process has exclusive use of the GPU, or its compute mode is prohibited.";
       case 100 -> ". CUDA sees no GPU: check CUDA_VISIBLE_DEVICES, and whether MIG mode is on.";
-      case 222 -> ". The CUDA toolkit is newer than the driver: update the driver, or install the toolkit version that nvidia-smi shows.";
-      case 802 -> ". The system is not ready: start the fabric manager, or in confidential mode set the ready state (nvidia-smi conf-compute -srs 1).";
+      case 222 ->
+          ". The CUDA toolkit is newer than the driver: update the driver, or install the toolkit version that nvidia-smi shows.";
+      case 802 ->
+          ". The system is not ready: start the fabric manager, or in confidential mode set the ready state (nvidia-smi conf-compute -srs 1).";
       case 803 -> ". The driver's library and kernel module differ in version: reboot.";
       default -> "";
     };

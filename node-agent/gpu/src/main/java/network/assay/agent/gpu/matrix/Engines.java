@@ -1,11 +1,11 @@
 package network.assay.agent.gpu.matrix;
 
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import network.assay.agent.execute.Gpu;
 import network.assay.contracts.protocol.Bytes32;
 

@@ -297,7 +297,9 @@ final class PodmanEngine implements Engine {
                 "--systemd=false",
                 "--sdnotify=ignore",
                 "--no-healthcheck",
-                "--stop-timeout=0", UID_MAP, GID_MAP));
+                "--stop-timeout=0",
+                UID_MAP,
+                GID_MAP));
     words.addAll(
         List.of(
             "--memory=" + limits.memoryBytes() + "b",

@@ -1,14 +1,11 @@
 package network.assay.testchain.bench.jobs;
 
-import java.time.Duration;
-import tools.jackson.databind.node.ObjectNode;
-import network.assay.contracts.service.Json;
-import network.assay.testchain.devnet.TestChain;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +17,7 @@ import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.container.TestImage;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.service.Json;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.testchain.bench.report.Sleep;
@@ -27,6 +25,8 @@ import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
+import network.assay.testchain.devnet.TestChain;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Containers from the consumer's submission to their own first instruction: the container says the
@@ -58,7 +58,8 @@ final class ContainerStarts {
   /** Warm: the image is there, the agent has run some before. */
   static Measured warm(String engine, Path folder, int jobs, Progress progress)
       throws IOException, InterruptedException {
-    return onNetwork(engine, folder, 0, progress, (consumer, image) -> measure(consumer, image, jobs));
+    return onNetwork(
+        engine, folder, 0, progress, (consumer, image) -> measure(consumer, image, jobs));
   }
 
   /**
@@ -82,7 +83,8 @@ final class ContainerStarts {
         ProviderSetup.honest(NAME, "cpu/boxes", LiveJobs.CHEAP, 8)
             .withContainers(new ProviderSetup.ContainerSetup(engine, home.state(), images));
     try (Devnet devnet =
-        Devnet.prepare(TestChain::startInstant, folder.resolve("net"), List.of(provider), progress)) {
+        Devnet.prepare(
+            TestChain::startInstant, folder.resolve("net"), List.of(provider), progress)) {
       raiseLimits(devnet.layout().agentConfig(NAME), 2 * largeBytes + (256L << 20));
       devnet.startRoles(true);
       try (ConsumerClient consumer = devnet.consumerClient()) {

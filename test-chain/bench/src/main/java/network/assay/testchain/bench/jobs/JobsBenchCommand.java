@@ -55,7 +55,8 @@ public final class JobsBenchCommand extends BenchmarkCommand {
   @Option(
       names = "--large-mib",
       defaultValue = "2048",
-      description = "Size of the large image and the large input, in MiB. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Size of the large image and the large input, in MiB. Default: ${DEFAULT-VALUE}.")
   private int largeMib;
 
   private final Map<String, Long> figures = new LinkedHashMap<>();
@@ -118,15 +119,30 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     figures.put("large_bytes", bytes);
     try {
       LargeInput.Measured input =
-          ContainerStarts.onNetwork("podman", folder, bytes, progress, (consumer, image) -> {
-            List<Long> ms = ContainerStarts.measure(consumer, image, starts).begun();
-            spread("submit_to_running_large_image", ms);
-            goals.add(Goal.atMost("cached image of " + largeMib + " MiB, submit → first instruction, p50", median(ms), 2_000, "ms"));
-            return LargeInput.transfer(consumer, image, folder.resolve("input"), bytes);
-          });
+          ContainerStarts.onNetwork(
+              "podman",
+              folder,
+              bytes,
+              progress,
+              (consumer, image) -> {
+                List<Long> ms = ContainerStarts.measure(consumer, image, starts).begun();
+                spread("submit_to_running_large_image", ms);
+                goals.add(
+                    Goal.atMost(
+                        "cached image of " + largeMib + " MiB, submit → first instruction, p50",
+                        median(ms),
+                        2_000,
+                        "ms"));
+                return LargeInput.transfer(consumer, image, folder.resolve("input"), bytes);
+              });
       figures.put("large_input_ms", input.ms());
       figures.put("large_input_memory_growth_bytes", input.growthBytes());
-      goals.add(Goal.atMost("input of " + largeMib + " MiB, growth of all roles' live memory", input.growthBytes() >> 20, 64, "MiB"));
+      goals.add(
+          Goal.atMost(
+              "input of " + largeMib + " MiB, growth of all roles' live memory",
+              input.growthBytes() >> 20,
+              64,
+              "MiB"));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new DevnetException("interrupted", e);
