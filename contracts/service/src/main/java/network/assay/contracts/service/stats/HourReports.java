@@ -8,6 +8,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.PostedReport;
 import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.ProtocolException;
@@ -19,6 +20,7 @@ import network.assay.contracts.protocol.telemetry.agreement.InputSource;
 import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 import network.assay.contracts.protocol.telemetry.score.Device;
 import network.assay.contracts.protocol.telemetry.score.HourMemory;
+import network.assay.contracts.protocol.telemetry.score.HourScorer;
 import network.assay.contracts.protocol.telemetry.score.HourScores;
 import network.assay.contracts.protocol.telemetry.score.ProofJudge;
 
@@ -71,10 +73,21 @@ public final class HourReports {
     List<DeviceClass> classes = reports.classes(hour);
     Schedule schedule = reports.schedule();
     List<HourMemory> lookBack = dayBefore(hour, previous).stream().map(this::memory).toList();
-    HourScores scores =
-        HourScores.compute(
-            schedule, hour, classes, devices(manifest), inputs.batches(), lookBack, judge);
-    memories.put(manifest.hash(), HourMemory.of(schedule, hour, classes, inputs.batches()));
+    Map<Address, RegisteredDevice> devices = ledger.devices(manifest.lastBlock());
+    HourScorer scorer = new HourScorer(schedule, hour, classes, lookBack, judge);
+    inputs.forEachDevice(
+        source,
+        reports.domain(),
+        (address, batches) -> {
+          RegisteredDevice known = devices.get(address);
+          if (known != null && known.active()) {
+            scorer.add(new Device(address, known.provider(), known.deviceClass()), batches);
+          } else {
+            scorer.memory().remember(schedule, classes, address, batches);
+          }
+        });
+    HourScores scores = scorer.finish();
+    memories.put(manifest.hash(), scorer.memory());
     List<Long> feeds = reports.feedValues(feeds(manifest, classes, scores));
     var report = new NetworkReport(hour, previous, manifest.hash(), scores.root(), feeds);
     byDigest.put(report.digest(reports.domain()), report);
@@ -99,13 +112,6 @@ public final class HourReports {
     if (!expected.equals(actual)) {
       throw new ProtocolException("INVALID_HOUR_MANIFEST", what + " " + expected, actual);
     }
-  }
-
-  private List<Device> devices(Manifest manifest) {
-    return ledger.devices(manifest.lastBlock()).values().stream()
-        .filter(RegisteredDevice::active)
-        .map(each -> new Device(each.device(), each.provider(), each.deviceClass()))
-        .toList();
   }
 
   /**
@@ -138,12 +144,17 @@ public final class HourReports {
   private HourMemory memory(NetworkReport report) {
     return memories.computeIfAbsent(
         report.manifestHash(),
-        hash ->
-            HourMemory.of(
-                reports.schedule(),
-                report.hour(),
-                reports.classes(report.hour()),
-                load(hash).batches()));
+        hash -> {
+          List<DeviceClass> classes = reports.classes(report.hour());
+          HourMemory memory = new HourMemory(report.hour());
+          load(hash)
+              .forEachDevice(
+                  source,
+                  reports.domain(),
+                  (device, batches) ->
+                      memory.remember(reports.schedule(), classes, device, batches));
+          return memory;
+        });
   }
 
   private Map<String, Long> feeds(Manifest manifest, List<DeviceClass> classes, HourScores scores) {

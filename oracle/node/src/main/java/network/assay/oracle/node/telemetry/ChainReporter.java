@@ -27,20 +27,13 @@ final class ChainReporter implements Reporter {
   private final TelemetryParts parts;
   private final ReportCalls reports;
   private final TelemetryStore store;
-  private final Archive archive;
   private final HourReports scoring;
   private final Metrics metrics;
 
-  ChainReporter(
-      TelemetryParts parts,
-      TelemetryStore store,
-      Archive archive,
-      HourReports scoring,
-      Metrics metrics) {
+  ChainReporter(TelemetryParts parts, TelemetryStore store, HourReports scoring, Metrics metrics) {
     this.parts = parts;
     this.reports = parts.reports();
     this.store = store;
-    this.archive = archive;
     this.scoring = scoring;
     this.metrics = metrics;
   }
@@ -86,9 +79,7 @@ final class ChainReporter implements Reporter {
     long startNanos = System.nanoTime();
     HourReport scored;
     try {
-      scored =
-          scoring.compute(
-              new HourInputs(manifest, HourInputs.batches(archive, counted, reports.domain())));
+      scored = scoring.compute(new HourInputs(manifest, counted));
     } catch (ProtocolException e) {
       LOG.warn("Hour {} cannot be scored yet: {}", manifest.hour(), e.getMessage());
       return Optional.empty();

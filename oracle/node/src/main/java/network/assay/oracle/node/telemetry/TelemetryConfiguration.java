@@ -77,9 +77,8 @@ public class TelemetryConfiguration {
   }
 
   @Bean
-  ChainReporter reporter(
-      TelemetryStore store, Archive archive, HourReports scoring, OracleEngine engine) {
-    return new ChainReporter(parts, store, archive, scoring, engine.metrics());
+  ChainReporter reporter(TelemetryStore store, HourReports scoring, OracleEngine engine) {
+    return new ChainReporter(parts, store, scoring, engine.metrics());
   }
 
   @Bean

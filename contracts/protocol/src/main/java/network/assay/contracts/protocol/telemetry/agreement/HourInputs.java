@@ -2,8 +2,11 @@ package network.assay.contracts.protocol.telemetry.agreement;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -12,17 +15,22 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.telemetry.SignedBatch;
 
 /**
- * A manifest and the batches that count under it.
+ * A manifest and the ids of the batches that count under it.
  *
- * @param batches ordered by device, slot and digest; both batches of a conflict are included
+ * @param counted ordered by device, slot and digest; both batches of a conflict are included
  */
-public record HourInputs(Manifest manifest, List<SignedBatch> batches) {
+public record HourInputs(Manifest manifest, List<BatchId> counted) {
+  /**
+   * Bounds the memory of {@link #forEachDevice}: about 40 MB if every batch has the largest size.
+   */
+  private static final int BATCHES_AT_ONCE = 128;
+
   public HourInputs {
-    batches = List.copyOf(batches);
+    counted = List.copyOf(counted);
   }
 
   /**
-   * Fetches an hour's inputs, and checks every hash and signature.
+   * Fetches a manifest and its lists, and checks every hash and signature.
    *
    * @throws ProtocolException if an input is unavailable or the manifest is invalid
    */
@@ -38,12 +46,30 @@ public record HourInputs(Manifest manifest, List<SignedBatch> batches) {
         require(source, "list", manifest.lists(), hashes).stream()
             .map(bytes -> BatchList.decode(bytes, domain))
             .toList();
-    List<BatchId> counted = manifest.count(committeeOfEpoch.apply(manifest.epoch()), lists);
-    return new HourInputs(manifest, batches(source, counted, domain));
+    return new HourInputs(
+        manifest, manifest.count(committeeOfEpoch.apply(manifest.epoch()), lists));
   }
 
-  /** Fetches and checks the given batches, such as a part of a large hour. */
-  public static List<SignedBatch> batches(
+  /**
+   * Fetches and checks the batches of a few devices at a time, because a whole hour may not fit in
+   * memory. Each device is passed once, with all of its batches.
+   *
+   * @throws ProtocolException if a batch is unavailable
+   */
+  public void forEachDevice(
+      InputSource source, Eip712Domain domain, BiConsumer<Address, List<SignedBatch>> action) {
+    for (int from = 0, to; from < counted.size(); from = to) {
+      to = Math.min(from + BATCHES_AT_ONCE, counted.size());
+      while (to < counted.size() && counted.get(to).device().equals(counted.get(to - 1).device())) {
+        to++;
+      }
+      batches(source, counted.subList(from, to), domain).stream()
+          .collect(Collectors.groupingBy(SignedBatch::device))
+          .forEach(action);
+    }
+  }
+
+  private static List<SignedBatch> batches(
       InputSource source, List<BatchId> ids, Eip712Domain domain) {
     List<Bytes32> digests = ids.stream().map(BatchId::digest).toList();
     return require(source, "batch", digests, (hash, bytes) -> isBatch(hash, bytes, domain)).stream()

@@ -9,6 +9,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Field;
+import network.assay.contracts.protocol.telemetry.Rule;
 import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.protocol.telemetry.Series;
 
@@ -47,6 +48,23 @@ final class CheckedSeries {
       for (int row = first; required && row < series.size(); row++) {
         complete.set(row, complete.get(row) && series.has(field, row));
       }
+    }
+    if (deviceClass.fields().stream().noneMatch(Field::required)) {
+      requireWatchedField(series);
+    }
+  }
+
+  /** Otherwise a device could send only a constant, such as its position, and pass every rule. */
+  private void requireWatchedField(Series series) {
+    List<Integer> watched =
+        deviceClass.rules().stream()
+            .filter(rule -> rule.check() instanceof Rule.Flat)
+            .flatMap(rule -> rule.fields().stream())
+            .toList();
+    if (!watched.isEmpty()) {
+      IntStream.range(first, series.size())
+          .filter(row -> watched.stream().noneMatch(field -> series.has(field, row)))
+          .forEach(complete::clear);
     }
   }
 

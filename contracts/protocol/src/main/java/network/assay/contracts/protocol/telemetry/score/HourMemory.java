@@ -54,7 +54,8 @@ public final class HourMemory {
     }
   }
 
-  HourMemory(long hour) {
+  /** An empty memory, for {@link #remember}. */
+  public HourMemory(long hour) {
     this.hour = hour;
   }
 
@@ -66,10 +67,17 @@ public final class HourMemory {
     HourMemory memory = new HourMemory(hour);
     counted.stream()
         .collect(Collectors.groupingBy(SignedBatch::device))
-        .forEach((device, batches) ->
-            DeviceHour.read(schedule, hour, classes, batches)
-                .ifPresent(read -> memory.add(device, read)));
+        .forEach((device, batches) -> memory.remember(schedule, classes, device, batches));
     return memory;
+  }
+
+  /** Adds a device with all of its counted batches. */
+  public void remember(
+      Schedule schedule,
+      Collection<DeviceClass> classes,
+      Address device,
+      List<SignedBatch> batches) {
+    DeviceHour.read(schedule, hour, classes, batches).ifPresent(read -> add(device, read));
   }
 
   public long hour() {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -118,13 +119,42 @@ class ManifestTest {
           return found;
         };
 
-    assertThat(HourInputs.load(source, manifest.hash(), DOMAIN, _ -> COMMITTEE).batches())
-        .extracting(SignedBatch::encode)
-        .containsExactly(batch.encode());
+    HourInputs inputs = HourInputs.load(source, manifest.hash(), DOMAIN, _ -> COMMITTEE);
+    List<SignedBatch> fetched = new ArrayList<>();
+    inputs.forEachDevice(source, DOMAIN, (_, batches) -> fetched.addAll(batches));
+    assertThat(fetched).extracting(SignedBatch::encode).containsExactly(batch.encode());
 
     stored.put(id.digest(), batch("[2]").encode());
-    assertThatThrownBy(() -> HourInputs.load(source, manifest.hash(), DOMAIN, _ -> COMMITTEE))
+    assertThatThrownBy(() -> inputs.forEachDevice(source, DOMAIN, (_, _) -> {}))
         .hasMessageStartingWith("INPUT_UNAVAILABLE: want the batch " + id.digest());
+  }
+
+  @Test
+  void aLargeHourIsFetchedInPartsThatKeepEachDeviceTogether() {
+    Map<Bytes32, byte[]> stored = new HashMap<>();
+    List<BatchId> ids = new ArrayList<>();
+    for (PrivateKey key : KEYS) {
+      for (long slot = 0; slot < 50; slot++) {
+        SignedBatch batch =
+            SignedBatch.sign(
+                DOMAIN, key, hash("class"), slot, hash("b"), "[]".getBytes(UTF_8), Proofs.NONE);
+        stored.put(batch.digest(DOMAIN), batch.encode());
+        ids.add(new BatchId(key.address(), slot, batch.digest(DOMAIN)));
+      }
+    }
+    List<Integer> fetched = new ArrayList<>();
+    InputSource source =
+        (hashes, _) -> {
+          fetched.add(hashes.size());
+          return stored;
+        };
+    List<Integer> passed = new ArrayList<>();
+
+    new HourInputs(manifest(List.of()), ids)
+        .forEachDevice(source, DOMAIN, (_, batches) -> passed.add(batches.size()));
+
+    assertThat(fetched).containsExactly(150, 100);
+    assertThat(passed).containsExactly(50, 50, 50, 50, 50);
   }
 
   private static SignedBatch batch(String payload) {

@@ -105,6 +105,22 @@ class HourScoresTest {
     return HourScores.compute(SCHEDULE, HOUR, CLASSES, devices, batches, lookBack, JUDGE);
   }
 
+  @ParameterizedTest
+  @CsvSource({"latitude, 0", "power, 1000", "output, 1000"})
+  void anInverterMustReportItsOutputInSomeForm(String field, int quality) {
+    DeviceClass solar = DeviceClasses.builtIn("solar").orElseThrow();
+    Series.Builder series = Series.builder(solar);
+    for (int row = 0; row < 4; row++) {
+      series.put(HOUR * 3_600_000 + row * 900_000L, field, BigDecimal.ZERO);
+    }
+    send(1, 1, solar, series.build());
+
+    HourScores scores =
+        HourScores.compute(SCHEDULE, HOUR, List.of(solar), devices, batches, List.of(), JUDGE);
+
+    assertThat(of(scores, 1).quality()).isEqualTo(quality);
+  }
+
   private static DeviceScore of(HourScores scores, int device) {
     return scores.device(key(device).address()).orElseThrow();
   }
