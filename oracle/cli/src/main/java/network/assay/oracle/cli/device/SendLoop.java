@@ -35,6 +35,9 @@ record SendLoop(
   /** Time for a logger to write a slot's last line. */
   private static final long SETTLE_MS = 5_000;
 
+  /** A slot that is this close to its deadline at the start is left out. */
+  private static final long DELIVERY_MS = 15_000;
+
   private static final long SLEEP_MAX_MS = 1_000;
 
   /** Runs until the source has ended or {@code batchesMax} batches were sent. */
@@ -61,7 +64,9 @@ record SendLoop(
   /** The oldest slot that oracles still accept, if it has readings. */
   private long firstSlot(Map<String, Series> parts, boolean isOpen) {
     long current = currentSlot();
-    if (hasReadings(parts, current - 1, current - 1)) {
+    long leftMs = schedule.deadlineS(current - 1) * 1_000 - clock.nowMs();
+    boolean isInTime = leftMs > Math.min(DELIVERY_MS, schedule.slotS() * 1_000 / 3);
+    if (isInTime && hasReadings(parts, current - 1, current - 1)) {
       return current - 1;
     }
     if (!hasReadings(parts, current, current + 1)) {

@@ -58,6 +58,7 @@ class SendLoopTest implements BatchTransport {
   private final Queue<String> replies = new ArrayDeque<>();
   private final ChainClock clock = new ChainClock(() -> 0);
   private DeviceClass deviceClass = DeviceClasses.builtIn("weather").orElseThrow();
+  private Runnable onNote = () -> {};
   private Optional<String> selected = Optional.empty();
 
   /** The slot from {@code START_S} has just ended. */
@@ -75,7 +76,7 @@ class SendLoopTest implements BatchTransport {
             _ -> deviceClass,
             source,
             new Payloads(selected),
-            _ -> {})
+            _ -> onNote.run())
         .run(batchesMax, outcomes::add);
     return outcomes;
   }
@@ -121,6 +122,15 @@ class SendLoopTest implements BatchTransport {
   }
 
   @Test
+  void aSlotAtItsDeadlineIsLeftOutAtTheStart() throws Exception {
+    nowS = START_S + 7;
+    onNote = () -> clock.observe(START_S + 9); // the announced wait is over at once
+    assertThat(send(temperatures(START_S, START_S + 8), 99))
+        .extracting(outcome -> SCHEDULE.slotStartS(outcome.slot()) - START_S)
+        .containsExactly(4L);
+  }
+
+  @Test
   void anOldOrFutureLogIsRefusedWithItsTime() {
     assertThatThrownBy(() -> send(temperatures(START_S - 3_600, START_S - 3_500), 99))
         .hasMessageContainingAll("2027-01-15T07:01:39Z", "--zone", "--replay");
@@ -158,7 +168,7 @@ class SendLoopTest implements BatchTransport {
   @Test
   void pipedLinesWithoutATimeGetTheirArrivalTime() throws Exception {
     deviceClass = DeviceClasses.builtIn("gpu").orElseThrow();
-    var pipe = new ByteArrayInputStream("power.draw [W]\r\n71.23 W\r\n".getBytes(UTF_8));
+    var pipe = new ByteArrayInputStream("\ufeffpower.draw [W]\r\n71.23 W\r\n".getBytes(UTF_8));
     send(StreamSource.start(pipe, parser(UTC), () -> START_S * 1_000 + 1_500, 12_000), 1);
     assertThat(parts(0).get("gpu0").timeMs(0)).isEqualTo(START_S * 1_000 + 1_500);
   }

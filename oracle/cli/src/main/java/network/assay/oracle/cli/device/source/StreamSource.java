@@ -20,6 +20,7 @@ import network.assay.oracle.cli.device.trace.Trace;
  */
 public final class StreamSource implements ReadingSource {
   private static final String NAME = "standard input";
+  private static final String UTF8_BOM = "\u00ef\u00bb\u00bf";
   private static final int LINE_BYTES_MAX = 64 * 1024;
   private static final int KEPT_BYTES_MAX = 16 << 20;
 
@@ -71,7 +72,7 @@ public final class StreamSource implements ReadingSource {
 
   private synchronized void add(String text) {
     if (header.isBlank()) {
-      header = text;
+      header = text.replaceFirst("^" + UTF8_BOM, "");
     } else if (!text.isBlank() && !text.equals(header)) {
       long now = nowMs.getAsLong();
       lines.addLast(new Line(now, text));
