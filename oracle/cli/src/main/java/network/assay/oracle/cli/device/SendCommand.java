@@ -56,8 +56,11 @@ final class SendCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "FILE", description = "The readings, or - for standard input.")
-  private String input = "";
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "The readings. Default, or -: standard input.")
+  private String input = STANDARD_INPUT;
 
   @Option(names = "--follow", description = "Keep sending while a logger appends to the file.")
   private boolean follow;
@@ -165,6 +168,7 @@ final class SendCommand implements Callable<Integer> {
 
   private ReadingSource source(Schedule schedule, ChainClock clock, TraceParser parser) {
     if (input.equals(STANDARD_INPUT)) {
+      note("Reading standard input.");
       long keptMs = STREAM_SLOTS_KEPT * schedule.slotS() * 1_000;
       return StreamSource.start(System.in, parser, clock::nowMs, keptMs);
     }
