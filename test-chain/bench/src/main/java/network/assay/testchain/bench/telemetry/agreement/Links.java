@@ -51,7 +51,7 @@ final class Links implements Peers {
   public Map<Address, List<HourStatus>> hours() {
     return ask((peer, _) -> {
       List<HourStatus> statuses = new ArrayList<>();
-      for (HourStatus honest : world.oracles.get(peer).process.agreement().statuses()) {
+      for (HourStatus honest : world.oracles.get(peer).running.agreement().statuses()) {
         statuses.addAll(world.adversary.statuses(peer, self, honest));
       }
       return Optional.of(statuses);
@@ -68,7 +68,7 @@ final class Links implements Peers {
     return ask((peer, key) ->
         peers.contains(key)
             ? world.adversary.signature(
-                peer, digest, world.oracles.get(peer).process.signer().signatureOf(digest))
+                peer, digest, world.oracles.get(peer).running.signer().signatureOf(digest))
             : Optional.empty());
   }
 

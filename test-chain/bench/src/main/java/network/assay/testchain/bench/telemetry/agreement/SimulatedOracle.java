@@ -34,7 +34,7 @@ final class SimulatedOracle implements Reporter, BatchExchange.Sink {
 
   final int index;
   final Map<Manifest, Bytes32> roots = new HashMap<>();
-  Running process;
+  Running running;
 
   private final Simulation world;
   private final Links links;
@@ -47,7 +47,7 @@ final class SimulatedOracle implements Reporter, BatchExchange.Sink {
     this.world = world;
     this.index = index;
     this.links = new Links(world, index);
-    this.process = start();
+    this.running = start();
   }
 
   private Running start() {
@@ -61,10 +61,10 @@ final class SimulatedOracle implements Reporter, BatchExchange.Sink {
 
   void step() {
     if (world.random.nextInt(ROUNDS_PER_RESTART) == 0) {
-      process = start();
+      running = start();
     }
-    process.exchanges().forEach(BatchExchange::step);
-    process.agreement().step(world.nowS);
+    running.exchanges().forEach(BatchExchange::step);
+    running.agreement().step(world.nowS);
   }
 
   void accept(BatchId batch) {

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -65,6 +66,7 @@ final class Simulation {
   private final NavigableMap<Long, List<Post>> posts = new TreeMap<>();
   private final Set<BatchId> timely = new HashSet<>();
   private final Set<BatchId> inTime = new HashSet<>();
+  private LongPredicate quiet = _ -> false;
   private long identicalRoots;
   private long timelyCounted;
   private long falseCounted;
@@ -91,6 +93,15 @@ final class Simulation {
   }
 
   Outcome run(int hours) {
+    return run(hours, _ -> false);
+  }
+
+  /**
+   * @param quiet the hours whose only batch reaches one oracle at the last moment, so that some
+   *     manifests count it and others nothing; they are left out of the identical roots
+   */
+  Outcome run(int hours, LongPredicate quiet) {
+    this.quiet = quiet;
     long endS = SCHEDULE.hourStartS(FIRST_HOUR + hours);
     for (; nowS < endS + SCHEDULE.hourS(); nowS += ROUND_S) {
       if (nowS < endS && nowS % SCHEDULE.slotS() == 0) {
@@ -107,6 +118,13 @@ final class Simulation {
 
   /** Besides the honest devices, one makes the lists differ and another sends too late. */
   private void planSlot(long slot) {
+    if (quiet.test(SCHEDULE.hourOf(slot))) {
+      if (slot == SCHEDULE.firstSlot(SCHEDULE.hourOf(slot))) {
+        SimulatedOracle one = oracles.get(random.nextInt(oracles.size()));
+        send(batch(1, slot), SCHEDULE.deadlineS(slot) - ROUND_S, List.of(one));
+      }
+      return;
+    }
     for (int device = 1; device <= HONEST_DEVICES; device++) {
       BatchId batch = batch(device, slot);
       timely.add(batch);
@@ -176,7 +194,7 @@ final class Simulation {
     boolean identical =
         root(counted).equals(root)
             && honest.stream().allMatch(o -> o.roots.getOrDefault(manifest, root).equals(root));
-    identicalRoots += identical ? 1 : 0;
+    identicalRoots += identical && !quiet.test(manifest.hour()) ? 1 : 0;
     oracles.forEach(oracle -> oracle.forgetBefore(manifest.hour()));
     adversary.forgetBefore(manifest.hour());
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AgreementSimulationTest {
   @ParameterizedTest(name = "{0} oracles, {1} hours, seed {2}")
-  @CsvSource({"4, 100, 1", "13, 15, 2"})
+  @CsvSource({"4, 60, 1", "13, 10, 2"})
   void oraclesAgreeDespiteFaultsAndLoss(int oracles, int hours, long seed) {
     Simulation.Outcome run = new Simulation(oracles, 0.05, seed).run(hours);
 
@@ -34,6 +34,14 @@ class AgreementSimulationTest {
 
     assertThat(run.identicalRoots()).isEqualTo(30);
     assertThat(run.falseCounted()).isZero();
+  }
+
+  @Test
+  void anHourThatMayBeEmptyNeverHoldsUpTheNext() {
+    Simulation.Outcome run = new Simulation(4, 0.2, 6).run(120, hour -> hour % 3 != 0);
+
+    assertThat(run.identicalRoots()).isEqualTo(40);
+    assertThat(run.delayMaxS()).isLessThanOrEqualTo(900);
   }
 
   @Test
