@@ -40,7 +40,7 @@ pod:
 
 # Settings of every oracle.
 oracle:
-  ports: {ingress: 7701, peer: 7702}
+  ports: {ingress: 7701, peer: 7702, telemetry: 7704}
   # Use LoadBalancer if agents or other oracles run outside the cluster.
   service: {type: ClusterIP}
   persistence: {size: 20Gi}

@@ -7,11 +7,12 @@
   "name" (printf "%s-oracle-%s" $.Release.Name $name)
   "values" $values
   "files" (list "oracle.key" "tls.pem")
-  "expose" (list "ingress" "peer")
+  "expose" (list "ingress" "peer" "telemetry")
   "settings" (dict
     "ORACLE_KEY_FILE" "/run/assay/oracle.key"
     "TLS_FILE" "/run/assay/tls.pem"
     "INGRESS_LISTEN" (printf "0.0.0.0:%d" (int $values.ports.ingress))
+    "TELEMETRY__LISTEN" (printf "0.0.0.0:%d" (int $values.ports.telemetry))
     "PEER_LISTEN" (printf "0.0.0.0:%d" (int $values.ports.peer))) }}
 ---
 {{ include "assay.statefulSet" $oracle }}

@@ -66,6 +66,7 @@ record ChartInstallation(Shell shell, Devnet devnet, ExternalDatabase database) 
       values.add(entry + ".service.clusterIP=" + oracleIp(i));
       values.add(entry + ".ports.ingress=" + port(i, "ingressListen"));
       values.add(entry + ".ports.peer=" + port(i, "peerListen"));
+      values.add(entry + ".ports.telemetry=" + (port(i, "ingressListen") + 3));
       values.add(entry + ".ports.management=" + (9100 + i));
     }
     install("first", values);

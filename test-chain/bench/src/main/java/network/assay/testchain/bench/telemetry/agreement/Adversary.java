@@ -59,8 +59,10 @@ final class Adversary {
     this.world = world;
   }
 
+  /** It releases an hour's members when the next hour closes, or more than f would be faulty. */
   boolean controls(int member, long hour) {
-    return Math.floorMod(member - hour, world.committee.n()) < world.committee.f();
+    return Math.floorMod(member - hour, world.committee.n()) < world.committee.f()
+        && world.nowS < SCHEDULE.hourDeadlineS(hour + 1);
   }
 
   void backdate(BatchId batch) {
