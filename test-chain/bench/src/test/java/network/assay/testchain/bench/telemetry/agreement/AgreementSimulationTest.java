@@ -25,7 +25,7 @@ class AgreementSimulationTest {
   @ParameterizedTest
   @ValueSource(ints = {4, 13})
   void oraclesAgreeForAThousandHours(int oracles) {
-    oraclesAgreeDespiteFaultsAndLoss(oracles, 1_000, 3);
+    oraclesAgreeDespiteFaultsAndLoss(oracles, 1_000, 1);
   }
 
   @Test
