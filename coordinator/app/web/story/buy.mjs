@@ -43,10 +43,27 @@ async function stranger(browser, options = {}) {
   return { context, page, wallet, click, clicks: () => clicks, strangers };
 }
 
+/** Ordinary words that a line break splits; hashes and code may break anywhere. */
+function brokenWords() {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const broken = [];
+  for (let text = texts.nextNode(); text; text = texts.nextNode()) {
+    if (text.parentElement.closest(".mono, code, pre, textarea, .unseen, .skip")) continue;
+    for (const word of text.data.matchAll(/\b[A-Za-z]{2,20}\b/g)) {
+      const range = new Range();
+      range.setStart(text, word.index);
+      range.setEnd(text, word.index + word[0].length);
+      if (new Set([...range.getClientRects()].map((box) => box.top)).size > 1) broken.push(word[0]);
+    }
+  }
+  return broken;
+}
+
 async function look(page, name) {
   await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
   const wide = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
   assert.ok(wide <= 0, `${name} is ${wide} pixels wider than the screen`);
+  assert.deepEqual(await page.evaluate(brokenWords), [], `broken words on ${name}`);
   await page.evaluate(axe);
   const { violations } = await page.evaluate(() => window.axe.run(document, { resultTypes: ["violations"] }));
   const serious = violations.filter((each) => ["serious", "critical"].includes(each.impact));
@@ -318,6 +335,9 @@ async function ownCommand(browser) {
   await said(page, "These nodes have fewer GPUs.");
   await look(page, "12-no-gpu");
   await page.selectOption("#gpus", "0");
+  await page.selectOption("#memory", "4096");
+  await said(page, "the most memory on offer is 1 GiB");
+  await page.selectOption("#memory", "256");
   await page.waitForSelector("#pay:enabled");
   await look(page, "12-command");
   const text = await page.inputValue("#text");
@@ -333,6 +353,8 @@ async function ownCommand(browser) {
   await said(page, "Is it what you ordered?");
   await said(page, "Counting lines, words and bytes.");
   await printedIsSealed(page);
+  assert.match(await page.textContent("#command pre"), /^\/bin\/sh -c 'echo "Counting/);
+  assert.match(await page.textContent("#result .wallet"), /^Accept the result with /);
   await look(page, "13-delivered");
   const counts = (await fileOf(page, "a[download='counts.txt']")).trim().split(/\s+/).map(Number);
   assert.deepEqual(counts, [text.split("\n").length - 1, text.split(/\s+/).length, Buffer.byteLength(text)]);
@@ -341,6 +363,26 @@ async function ownCommand(browser) {
   await look(page, "14-taken");
   assert.equal(wallet.asked.filter((method) => method.includes("sign")).length, 2, "a payment, and that the result is taken");
   assert.deepEqual(strangers, []);
+  await context.close();
+}
+
+/** A filter leaves the dearer of two providers, and its button buys from it, not from the cheaper one. */
+async function fromMarket(browser) {
+  const { context, page } = await stranger(browser, SMALL);
+  await page.goto(`${url}/market?work=embeddings`);
+  assert.equal(await page.locator(".market tbody tr").count(), 2);
+  await page.fill("#memory", "1");
+  await page.click("text=Apply filters");
+  await said(page, "1 of 2 devices");
+  const price = await page.textContent("[data-label='Per job']");
+  await page.click("text=Buy a job");
+  await said(page, `Pay ${price} from a wallet`);
+  await page.screenshot({ path: join(folder, "15-from-market.png") });
+  await page.click("#price-bar");
+  await page.click("#pay:enabled");
+  await page.click(".wallet");
+  await page.waitForSelector("#result a[download='embeddings.json']");
+  await said(page, `${price} paid into escrow`);
   await context.close();
 }
 
@@ -385,7 +427,7 @@ async function byKeyboard(browser) {
 /** Every page on a small dark screen; `look` judges them. */
 async function smallPages(browser, order, storageState) {
   const { context, page } = await stranger(browser, { ...SMALL, storageState });
-  const paths = { buy: "/", job: `/jobs/${order}`, "job-unknown": `/jobs/0x${"7".repeat(64)}`, verify: "/verify", reclaim: "/reclaim", network: "/network", nodes: "/nodes", faucet: "/faucet", problem: "/jobs/nonsense" };
+  const paths = { buy: "/", market: "/market", job: `/jobs/${order}`, "job-unknown": `/jobs/0x${"7".repeat(64)}`, verify: "/verify", reclaim: "/reclaim", network: "/network", nodes: "/nodes", faucet: "/faucet", problem: "/jobs/nonsense" };
   for (const [name, path] of Object.entries(paths)) {
     await page.goto(url + path, { waitUntil: "load" });
     if (name === "buy") await page.waitForSelector("#pay");
@@ -430,7 +472,7 @@ async function lookAtFailure(browser) {
 async function otherPages(browser) {
   const { context, page, wallet } = await stranger(browser);
   await open(page, "/"); // once more: by now the server is warm, and this browser has never been here
-  for (const name of ["network", "nodes", "faucet"]) {
+  for (const name of ["market", "network", "nodes", "faucet"]) {
     await open(page, `/${name}`);
     await look(page, name);
   }
@@ -461,6 +503,7 @@ try {
   await moneyBack(browser, safe);
   await safeOrders(safe);
   if (containers === "true") await ownCommand(browser);
+  if (containers === "true") await fromMarket(browser);
   writeFileSync(join(folder, "story.json"), JSON.stringify({ ...done, times }));
   const words = times.map((each) => `${each.path} ${each.paintMs} ms (first byte ${each.answerMs})`);
   process.stdout.write(`largest contentful paint, goal 1000 ms: ${words.join(", ")}\n`);

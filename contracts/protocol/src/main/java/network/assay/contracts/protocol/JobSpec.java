@@ -32,6 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param deleteAfterS input and result go so many seconds after the job's end; 0 leaves it to
  *     whoever keeps them
  * @param replicas of a container that several owners run
+ * @param longPassages of embeddings: paragraphs are cut at 4,096 code points instead of 600
  */
 public record JobSpec(
     int version,
@@ -43,10 +44,12 @@ public record JobSpec(
     int resultBytesMax,
     Optional<ContainerJob> container,
     long deleteAfterS,
-    Optional<Replicas> replicas) {
+    Optional<Replicas> replicas,
+    boolean longPassages) {
   /** Ten years. */
   public static final long DELETE_AFTER_S_MAX = 315_360_000L;
 
+  private static final String LONG_PASSAGES = "longPassages";
   private static final String DELETE_AFTER = "deleteAfterS";
   private static final String REPLICAS = "replicas";
   private static final String FEATURES = "features";
@@ -100,6 +103,25 @@ public record JobSpec(
         "1 to " + DELETE_AFTER_S_MAX,
         deleteAfterS);
     replicas.ifPresent(several -> requireRepeatable(container, several, resultBytesMax));
+    require(
+        !longPassages || workload.equals(Workload.EMBEDDINGS.text()),
+        LONG_PASSAGES,
+        "an embeddings job",
+        workload);
+  }
+
+  /** A job without long passages. */
+  public JobSpec(int version, String workload, Bytes32 model, String precision, Bytes32 inputRoot,
+      int inputBytes, int resultBytesMax, Optional<ContainerJob> container, long deleteAfterS,
+      Optional<Replicas> replicas) {
+    this(version, workload, model, precision, inputRoot, inputBytes, resultBytesMax, container,
+        deleteAfterS, replicas, false);
+  }
+
+  /** The same embeddings with or without long passages, which older software cannot read. */
+  public JobSpec withLongPassages(boolean enabled) {
+    return new JobSpec(version, workload, model, precision, inputRoot, inputBytes, resultBytesMax,
+        container, deleteAfterS, replicas, enabled);
   }
 
   /**
@@ -161,7 +183,8 @@ public record JobSpec(
         resultBytesMax,
         container,
         seconds,
-        replicas);
+        replicas,
+        longPassages);
   }
 
   /** A job of version 1. */
@@ -337,6 +360,7 @@ public record JobSpec(
     }
     Shape shape;
     long deleteAfterS;
+    boolean longPassages;
     try {
       JsonNode tree = MAPPER.readTree(bytes);
       deleteAfterS = takeDeleteAfter(tree);
@@ -357,6 +381,7 @@ public record JobSpec(
                 .deletedAfter(deleteAfterS);
         return several == null ? spec : spec.replicated(Replicas.read(several));
       }
+      longPassages = takeLongPassages(tree);
       shape = MAPPER.treeToValue(tree, Shape.class);
     } catch (JacksonException e) {
       throw new ProtocolException(
@@ -376,7 +401,17 @@ public record JobSpec(
         shape.resultBytesMax(),
         Optional.empty(),
         deleteAfterS,
-        Optional.empty());
+        Optional.empty(),
+        longPassages);
+  }
+
+  /** Only true is taken, since older software refuses the member whatever its value. */
+  private static boolean takeLongPassages(JsonNode tree) {
+    JsonNode value = tree instanceof ObjectNode object ? object.remove(LONG_PASSAGES) : null;
+    if (value != null) {
+      require(value.isBoolean() && value.booleanValue(), LONG_PASSAGES, "true", value);
+    }
+    return value != null;
   }
 
   /** An empty list is refused, because software that knows no features refuses it too. */
@@ -412,7 +447,7 @@ public record JobSpec(
       return containerBytes(container.get());
     }
     String text =
-        "{\"version\":%d,\"workload\":\"%s\",\"model\":\"%s\",\"precision\":\"%s\",\"inputRoot\":\"%s\",\"inputBytes\":%d,\"resultBytesMax\":%d%s}"
+        "{\"version\":%d,\"workload\":\"%s\",\"model\":\"%s\",\"precision\":\"%s\",\"inputRoot\":\"%s\",\"inputBytes\":%d,\"resultBytesMax\":%d%s%s}"
             .formatted(
                 version,
                 workload,
@@ -421,7 +456,8 @@ public record JobSpec(
                 inputRoot,
                 inputBytes,
                 resultBytesMax,
-                deleteAfterS == 0 ? "" : ",\"" + DELETE_AFTER + "\":" + deleteAfterS);
+                deleteAfterS == 0 ? "" : ",\"" + DELETE_AFTER + "\":" + deleteAfterS,
+                longPassages ? ",\"" + LONG_PASSAGES + "\":true" : "");
     return text.getBytes(StandardCharsets.UTF_8);
   }
 

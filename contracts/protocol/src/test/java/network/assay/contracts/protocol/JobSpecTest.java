@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import network.assay.contracts.protocol.work.Passages;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,19 @@ class JobSpecTest {
     assertThatThrownBy(() -> JobSpec.parse(text.getBytes(StandardCharsets.UTF_8)))
         .isInstanceOf(ProtocolException.class)
         .hasMessageContaining("MALFORMED_SPEC");
+  }
+
+  @Test
+  void longPassagesAreWrittenOnlyWhenAskedFor() {
+    JobSpec spec = SPEC.withLongPassages(true).deletedAfter(5);
+    assertThat(JobSpec.parse(spec.toBytes())).isEqualTo(spec);
+    assertThat(new String(SPEC.toBytes(), StandardCharsets.UTF_8)).doesNotContain("longPassages");
+    String off = new String(spec.toBytes(), StandardCharsets.UTF_8).replace("true", "false");
+    assertThatThrownBy(() -> JobSpec.parse(off.getBytes(StandardCharsets.UTF_8)))
+        .hasMessageContaining("longPassages");
+    byte[] text = "word ".repeat(200).getBytes(StandardCharsets.UTF_8);
+    assertThat(Passages.split(SPEC, text)).hasSize(2);
+    assertThat(Passages.split(spec, text)).hasSize(1);
   }
 
   @Test

@@ -32,7 +32,7 @@ final class LimitsText {
             "the most %s on offer is %s, and the job asks for %s"
                 .formatted(
                     resource.label(),
-                    resource.format(largest.get(resource).orElseThrow()),
+                    resource.format(largest.limit(resource)),
                     resource.format(needs.get(resource).orElseThrow())))
         .collect(Collectors.joining("; "));
   }

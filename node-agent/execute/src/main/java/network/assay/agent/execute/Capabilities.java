@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Refusal;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.admission.Resources;
+import network.assay.contracts.protocol.work.Passages;
 
 /** What this agent can run: what its offers declare, and what it checks each order against. */
 public record Capabilities(WorkloadRuntime runtime, Optional<Containers> containers) {
@@ -29,6 +30,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
     return containers
         .map(Capabilities::limits)
         .orElse(Resources.NONE)
+        .with(Resource.PASSAGE, Passages.LONG_PASSAGE_CODE_POINTS_MAX)
         .with(Resource.RESULT, EvidenceBundle.CIPHERTEXT_BYTES_MAX);
   }
 

@@ -62,14 +62,14 @@ public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
   @Override
   public WorkPlan plan(JobSpec spec, byte[] input) throws WorkRefusedException {
     Ready _ = ready(spec);
-    return new WorkPlan(passages(input).size(), EmbeddingModel.DIMENSIONS);
+    return new WorkPlan(passages(spec, input).size(), EmbeddingModel.DIMENSIONS);
   }
 
   @Override
   public void run(JobSpec spec, byte[] input, int firstUnit, UnitSink sink)
       throws WorkRefusedException, InterruptedException {
     EmbeddingModel model = ready(spec).model();
-    List<String> passages = passages(input);
+    List<String> passages = passages(spec, input);
     for (int unit = firstUnit; unit < passages.size(); unit++) {
       if (Thread.interrupted()) {
         throw new InterruptedException("stopped before passage " + unit);
@@ -98,9 +98,9 @@ public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
     return ready;
   }
 
-  private static List<String> passages(byte[] input) throws WorkRefusedException {
+  private static List<String> passages(JobSpec spec, byte[] input) throws WorkRefusedException {
     try {
-      return Passages.split(input);
+      return Passages.split(spec, input);
     } catch (Passages.RefusedException e) {
       throw new WorkRefusedException(e.reason() + ": " + e.getMessage(), e);
     }

@@ -31,7 +31,7 @@ final class EmbeddingsRules implements WorkRules {
   @Override
   public Finding input(byte[] input, JobSpec spec) {
     try {
-      return Finding.accepted(Passages.split(input).size() + " passages");
+      return Finding.accepted(Passages.split(spec, input).size() + " passages");
     } catch (Passages.RefusedException refused) {
       return Finding.rejected(
           "INPUT_" + refused.reason(),
@@ -53,7 +53,7 @@ final class EmbeddingsRules implements WorkRules {
     if (model.isEmpty() || band.isEmpty()) {
       return;
     }
-    List<String> passages = Passages.split(usable.bundle().input());
+    List<String> passages = Passages.split(usable.spec(), usable.bundle().input());
     RowMap rowMap = RowMap.of(passages, model.get());
     Finding counts = counts(commit, rowMap);
     findings.add(new Checked(Check.COUNTS, counts));

@@ -2,6 +2,7 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
+import network.assay.oracle.replay.EmbeddingModel;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
@@ -53,6 +55,10 @@ class PaidRequestTest {
   private static final byte[] INPUT = "A passage of a job.".getBytes(UTF_8);
   private static final Bytes32 RESULT_SECRET = Keccak.hashUtf8("the payer's own key");
 
+  /** About 1,800 characters, and more than 256 tokens. */
+  private static final String LONG_TEXT =
+      "The ferry leaves at eight. ".repeat(30) + "The bread is in the oven. ".repeat(40);
+
   private final HttpClient http = HttpClient.newHttpClient();
 
   @Test
@@ -72,6 +78,7 @@ class PaidRequestTest {
       buysInASession(devnet, folder);
       asksAModel(devnet, folder);
       spendsABudget(devnet, folder);
+      embedsALongText(devnet, folder);
     }
   }
 
@@ -151,6 +158,21 @@ class PaidRequestTest {
     var _ = CheckedReceipt.accepted(devnet, "chat", proof);
   }
 
+  /** The text is one passage that the model cuts at 256 tokens, and the oracles agree. */
+  private void embedsALongText(Devnet devnet, Path folder) throws Exception {
+    JsonNode said = node(devnet, folder, "long-text.mjs");
+    try (EmbeddingModel model = EmbeddingModel.load(ModelRegistry.MINI_LM_FP32)) {
+      assertThat(model.tokens(LONG_TEXT)).hasSize(EmbeddingModel.TOKENS_MAX);
+      for (JsonNode response : List.of(said.path("job"), said.path("session"))) {
+        assertThat(response.path("data").size()).isEqualTo(2);
+        assertThat(JSON.treeToValue(response.at("/data/0/embedding"), float[].class))
+            .containsExactly(model.run(LONG_TEXT).embedding(), within(1e-6f));
+      }
+    }
+    String job = "/v1/jobs/" + said.at("/job/assay/order").asString("");
+    until("the long text's verdict", () -> get(devnet, job).toString().contains("\"OK\""));
+  }
+
   /** The second request is for another model than the owner allowed, the fifth one too many. */
   private static void spendsABudget(Devnet devnet, Path folder) throws Exception {
     BigInteger before = devnet.contracts().money().tokenBalance(devnet.consumer().address());
@@ -223,6 +245,7 @@ class PaidRequestTest {
     builder.environment().put("ASSAY_BOOK", devnet.layout().deployment().toString());
     builder.environment().put("ASSAY_RPC", devnet.chain().rpc().toString());
     builder.environment().put("ASSAY_JOB", jobBody());
+    builder.environment().put("ASSAY_TEXT", LONG_TEXT);
     Process process = builder.start();
     boolean ended = process.waitFor(10, TimeUnit.MINUTES);
     process.destroyForcibly();

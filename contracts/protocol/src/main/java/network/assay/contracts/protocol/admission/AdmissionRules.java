@@ -65,7 +65,7 @@ public final class AdmissionRules {
                         "OVER_DEVICE_LIMIT",
                         "The job asks for %s, but this device gives at most %s.",
                         resource.describe(needs.get(resource).orElseThrow()),
-                        resource.format(limits.get(resource).orElseThrow()))));
+                        resource.format(limits.limit(resource)))));
   }
 
   /** How many passages one embeddings job can have with this {@code resultBytesMax}. */
@@ -76,7 +76,7 @@ public final class AdmissionRules {
 
   private static Optional<Refusal> input(JobSpec spec, byte[] input) {
     return switch (spec.kind()) {
-      case EMBEDDINGS -> passages(spec, Passages.split(input).size());
+      case EMBEDDINGS -> passages(spec, Passages.split(spec, input).size());
       case MATRIX -> result(spec, MatrixResult.bytes(MatrixInput.parse(input)));
       case TRAINING -> Optional.empty();
       case CHAT -> {

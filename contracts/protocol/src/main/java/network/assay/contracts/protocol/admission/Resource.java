@@ -3,6 +3,7 @@ package network.assay.contracts.protocol.admission;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
+import network.assay.contracts.protocol.work.Passages;
 
 /** Something that a job needs an amount of, and that an offer limits. */
 public enum Resource {
@@ -16,6 +17,8 @@ public enum Resource {
   LOG("logBytesMax", "log"),
   PORTS("ports", "served ports"),
   RESULT("resultBytesMax", "result size"),
+  /** Of embeddings. An agent that does not declare it takes no long passages. */
+  PASSAGE("passageCodePointsMax", "passage length"),
   /** Only offers name it: a specification does not say how large its image is. */
   IMAGE("imageBytesMax", "image size");
 
@@ -34,6 +37,11 @@ public enum Resource {
     return key;
   }
 
+  /** The limit of an offer that declares none. */
+  long defaultLimit() {
+    return this == PASSAGE ? Passages.PASSAGE_CODE_POINTS_MAX : Long.MAX_VALUE;
+  }
+
   /** Its name in a sentence. */
   public String label() {
     return label;
@@ -45,6 +53,7 @@ public enum Resource {
       case MEMORY, DISK, LOG, RESULT, IMAGE -> bytes(amount);
       case CPU -> thousandths(amount) + (amount == 1_000 ? " core" : " cores");
       case TIME -> thousandths(amount) + " s";
+      case PASSAGE -> amount + " characters";
       case GPUS, PROCESSES, FILES, PORTS -> Long.toString(amount);
     };
   }

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.StoredFile;
+import network.assay.contracts.protocol.work.Passages;
 
 /**
  * Amounts of resources: what a job needs, or the most that a device gives to one job. A resource
@@ -32,12 +33,14 @@ public record Resources(Map<Resource, Long> amounts) {
 
   /** What a job needs, as far as its specification says. */
   public static Resources of(JobSpec spec) {
+    Resources builtIn =
+        spec.longPassages() ? NONE.with(Resource.PASSAGE, Passages.LONG_PASSAGE_CODE_POINTS_MAX) : NONE;
     return spec.container()
         .map(job ->
             of(job.limits())
                 .with(Resource.GPUS, job.gpus())
                 .with(Resource.PORTS, job.serve().size()))
-        .orElse(NONE)
+        .orElse(builtIn)
         .with(Resource.RESULT, spec.resultBytesMax());
   }
 
@@ -96,6 +99,11 @@ public record Resources(Map<Resource, Long> amounts) {
     return amount == null ? OptionalLong.empty() : OptionalLong.of(amount);
   }
 
+  /** The amount as a limit, with the default for one that is not declared. */
+  public long limit(Resource resource) {
+    return get(resource).orElse(resource.defaultLimit());
+  }
+
   public Resources with(Resource resource, long amount) {
     Map<Resource, Long> changed = new HashMap<>(amounts);
     changed.put(resource, amount);
@@ -111,13 +119,13 @@ public record Resources(Map<Resource, Long> amounts) {
 
   /** Whether these needs are within the limits. */
   public boolean fits(Resources limits) {
-    return limits.amounts.isEmpty() || exceeding(limits).isEmpty();
+    return amounts.isEmpty() || exceeding(limits).isEmpty();
   }
 
   /** The resources of which these needs are above the limits. */
   public List<Resource> exceeding(Resources limits) {
     return Arrays.stream(Resource.values())
-        .filter(resource -> get(resource).orElse(0) > limits.get(resource).orElse(Long.MAX_VALUE))
+        .filter(resource -> get(resource).orElse(0) > limits.limit(resource))
         .toList();
   }
 }

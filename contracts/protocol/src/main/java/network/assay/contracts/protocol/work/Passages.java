@@ -6,6 +6,7 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import network.assay.contracts.protocol.JobSpec;
 
 /**
  * Cuts a job's input into passages, the units of an embeddings job. Provider and oracles must get
@@ -38,6 +39,9 @@ public final class Passages {
 
   /** Longest passage, code points: about 150 tokens of English, inside the model's 256. */
   public static final int PASSAGE_CODE_POINTS_MAX = 600;
+
+  /** Longest passage of a job with {@code longPassages}; the model reads its first 256 tokens. */
+  public static final int LONG_PASSAGE_CODE_POINTS_MAX = 4_096;
 
   /** Most passages in one job: bounds an oracle's bookkeeping per job. */
   public static final int PASSAGES_MAX = 4_096;
@@ -81,12 +85,21 @@ public final class Passages {
    * @throws RefusedException if the input is too long, not UTF-8, empty, or holds too many
    */
   public static List<String> split(byte[] utf8) {
+    return split(utf8, PASSAGE_CODE_POINTS_MAX);
+  }
+
+  /** The passages of a job's input, which are longer if its specification says so. */
+  public static List<String> split(JobSpec spec, byte[] utf8) {
+    return split(utf8, spec.longPassages() ? LONG_PASSAGE_CODE_POINTS_MAX : PASSAGE_CODE_POINTS_MAX);
+  }
+
+  private static List<String> split(byte[] utf8, int codePointsMax) {
     if (utf8.length > INPUT_BYTES_MAX) {
       throw new RefusedException(
           Reason.INPUT_TOO_LONG,
           "want an input of at most " + INPUT_BYTES_MAX + " bytes, got " + utf8.length);
     }
-    List<String> passages = splitAll(decode(utf8));
+    List<String> passages = splitAll(decode(utf8), codePointsMax);
     if (passages.size() > PASSAGES_MAX) {
       throw new RefusedException(
           Reason.TOO_MANY_PASSAGES, "want at most " + PASSAGES_MAX + " passages, got more");
@@ -100,11 +113,22 @@ public final class Passages {
 
   /** The passages of a text of any length, for a client that divides it among several jobs. */
   public static List<String> splitAll(String text) {
+    return splitAll(text, PASSAGE_CODE_POINTS_MAX);
+  }
+
+  private static List<String> splitAll(String text, int codePointsMax) {
     List<String> passages = new ArrayList<>();
     for (String paragraph : paragraphs(text)) {
-      cut(paragraph.codePoints().toArray(), passages);
+      cut(paragraph.codePoints().toArray(), codePointsMax, passages);
     }
     return List.copyOf(passages);
+  }
+
+  /** A text as one paragraph, cut after so many code points; empty if the text is blank. */
+  public static String asOne(String text, int codePointsMax) {
+    String joined = String.join(" ", paragraphs(text));
+    int count = Math.min(codePointsMax, joined.codePointCount(0, joined.length()));
+    return joined.substring(0, joined.offsetByCodePoints(0, count));
   }
 
   private static String decode(byte[] utf8) {
@@ -155,18 +179,17 @@ public final class Passages {
     }
   }
 
-  private static void cut(int[] paragraph, List<String> passages) {
+  private static void cut(int[] paragraph, int codePointsMax, List<String> passages) {
     int start = 0;
     while (start < paragraph.length) {
-      int end = end(paragraph, start);
+      int end = end(paragraph, start, start + codePointsMax);
       passages.add(new String(paragraph, start, end - start));
       start = end < paragraph.length && paragraph[end] == ' ' ? end + 1 : end;
     }
   }
 
   /** Where the passage that starts at {@code start} ends, exclusive. */
-  private static int end(int[] paragraph, int start) {
-    int limit = start + PASSAGE_CODE_POINTS_MAX;
+  private static int end(int[] paragraph, int start, int limit) {
     if (paragraph.length <= limit) {
       return paragraph.length;
     }

@@ -63,6 +63,15 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
   }
 
   @Override
+  public boolean takesLongPassages(Address device) {
+    Stream stream = streams.get(device);
+    if (stream == null) {
+      throw away(device);
+    }
+    return stream.longPassages;
+  }
+
+  @Override
   public CompletableFuture<Signature> open(Address device, Order order) {
     return ask(
             device,
@@ -83,6 +92,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
                             ByteString.copyFrom(Bytes.start().u96(request.cumulative()).toArray()))
                         .setSignature(ByteString.copyFrom(request.voucher().toArray()))
                         .setModel(ByteString.copyFrom(request.model().toArray()))
+                        .setLongPassages(request.longPassages())
                         .setInput(ByteString.copyFrom(request.input()))))
         .thenApply(answer ->
             new Done(
@@ -108,6 +118,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
     private final Map<Long, CompletableFuture<SessionAnswer>> waiting = new ConcurrentHashMap<>();
     private volatile Optional<Standing> standing = Optional.empty();
     private volatile Set<Bytes32> models = Set.of();
+    private volatile boolean longPassages;
 
     Stream(StreamObserver<SessionAsk> asks) {
       this.asks = asks;
@@ -173,6 +184,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
             "WRONG_OFFER", "the device's own offer by the request, and at most 64 models", hash);
       }
       models = hello.getModelsList().stream().map(Bytes32::fromHex).collect(Collectors.toSet());
+      longPassages = hello.getLongPassages();
       standing = Optional.of(new Standing(offer, hash));
       streams.put(device, this);
     }

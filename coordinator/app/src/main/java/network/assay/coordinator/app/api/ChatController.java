@@ -5,6 +5,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.work.Conversation;
 import network.assay.coordinator.app.api.openai.ChatCompletion;
@@ -47,11 +48,12 @@ public class ChatController {
       HttpServletRequest request) {
     ChatRequest body = ChatRequest.of(json);
     Work work = Work.chat(body.model(), body.conversation());
+    List<String> stops = body.stops();
     long nowS = clockMs.getAsLong() / 1_000;
     ResponseEntity<?> response =
         paid.serveOpenAi(
             PaidRequests.Asked.of(request, work),
-            (plaintext, _, proof) -> ChatCompletion.of(body.model(), nowS, plaintext, proof));
+            (plaintext, _, proof) -> ChatCompletion.of(body.model(), nowS, plaintext, proof).endedAt(stops));
     return Boolean.TRUE.equals(body.stream()) && response.getBody() instanceof ChatCompletion whole
         ? ResponseEntity.ok()
             .headers(response.getHeaders())

@@ -223,7 +223,7 @@ public final class PaidRequests {
     Optional<Requirements> session =
         sessions
             .filter(_ -> asked.work().passages() <= PaidSessions.TEXTS_MAX)
-            .flatMap(open -> open.desk().price(who, asked.work().modelHash()));
+            .flatMap(open -> open.desk().price(who, asked.work()));
     List<Requirements> ways = new ArrayList<>();
     Optional<RefusedException> busy = Optional.empty();
     try {

@@ -104,6 +104,18 @@ public final class PaymentSessionService {
     return devices.cheapest(model).map(standing -> price(payer, model, standing));
   }
 
+  /** The same, if the device that a new session would get can do this work. */
+  Optional<Requirements> price(Address payer, Work work) {
+    return devices
+        .cheapest(work.modelHash())
+        .filter(standing -> takes(standing.offer().device(), work))
+        .map(standing -> price(payer, work.modelHash(), standing));
+  }
+
+  private boolean takes(Address device, Work work) {
+    return !work.hasLongPassages() || devices.takesLongPassages(device);
+  }
+
   private Requirements price(Address payer, Bytes32 model, Standing standing) {
     Deployment at = chain.deployment();
     Order order = order(payer, model, standing, chain.nowS());
@@ -309,10 +321,14 @@ public final class PaymentSessionService {
 
   /** One request, at the session's device. */
   CompletableFuture<SessionDevices.Done> serve(Session session, SessionPayment paid, Work work) {
+    if (!takes(session.device(), work)) {
+      throw malformed(
+          "WRONG_INPUT", "This session's device takes texts of at most 600 characters.");
+    }
     return devices.serve(
         session.device(),
         new SessionDevices.Request(
-            session.jobId(), paid.cumulative(), paid.voucher(), work.modelHash(), work.input()));
+            session.jobId(), paid.cumulative(), paid.voucher(), work.modelHash(), work.input(), work.hasLongPassages()));
   }
 
   /** Why one that is not open sells nothing. */

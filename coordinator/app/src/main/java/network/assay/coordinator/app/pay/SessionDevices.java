@@ -28,10 +28,15 @@ public interface SessionDevices {
    * @param cumulative what its consumer owes with it
    */
   record Request(
-      long jobId, BigInteger cumulative, Signature voucher, Bytes32 model, byte[] input) {}
+      long jobId, BigInteger cumulative, Signature voucher, Bytes32 model, byte[] input, boolean longPassages) {}
 
   /** The cheapest device that has the model ready. */
   Optional<Standing> cheapest(Bytes32 model);
+
+  /** Whether the device embeds long passages; an older agent would split them. */
+  default boolean takesLongPassages(Address device) {
+    return false;
+  }
 
   /** The device's signature of its Accept; fails with what it said, or where it is away. */
   CompletableFuture<Signature> open(Address device, Order order);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.Grade;
@@ -12,10 +13,12 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Workload;
+import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
 import network.assay.contracts.protocol.work.Passages;
+import network.assay.coordinator.app.orders.OrderRules;
 import network.assay.coordinator.app.problem.RefusedException;
 
 /**
@@ -36,15 +39,14 @@ public record Work(
     Grade grade,
     Optional<Bytes32> resultKey) {
   /** The width of every built-in embedding model. */
-  public static final int DIMENSIONS = 384;
+  public static final int DIMENSIONS = AdmissionRules.DIMENSIONS;
 
   private static final int RESULT_BYTES_MAX = 2 * 1024 * 1024;
 
-  /** More vectors than this do not fit a result. What is left over holds its header and seal. */
-  private static final int TEXTS_MAX = RESULT_BYTES_MAX / (DIMENSIONS * Float.BYTES);
+  private static final int TEXTS_MAX = AdmissionRules.passagesMax(RESULT_BYTES_MAX);
 
   private static final Map<String, String> ALIASES =
-      Map.of("sentence-transformers/all-MiniLM-L6-v2", "all-MiniLM-L6-v2");
+      Map.of("sentence-transformers/all-MiniLM-L6-v2", "all-MiniLM-L6-v2", "intfloat/e5-small-v2", "e5-small-v2");
 
   /**
    * Embeddings, one for each text.
@@ -58,7 +60,10 @@ public record Work(
           "This model embeds at most %d texts in one request, but there are %d."
               .formatted(TEXTS_MAX, texts.size()));
     }
-    return of(Workload.EMBEDDINGS, model, input(texts), texts.size());
+    List<String> passages =
+        IntStream.range(0, texts.size()).mapToObj(i -> passage(i, texts.get(i))).toList();
+    boolean anyLong = passages.stream().anyMatch(Work::isLong);
+    return of(Workload.EMBEDDINGS, model, input(passages), passages.size(), anyLong);
   }
 
   /**
@@ -67,10 +72,10 @@ public record Work(
    * @param model a name or a registered hash
    */
   public static Work chat(String model, Conversation asked) {
-    return of(Workload.CHAT, model, asked.toBytes(), 1);
+    return of(Workload.CHAT, model, asked.toBytes(), 1, false);
   }
 
-  private static Work of(Workload kind, String model, byte[] input, int passages) {
+  private static Work of(Workload kind, String model, byte[] input, int passages, boolean longPassages) {
     Bytes32 hash = model(model);
     if (Workload.ofModel(hash) != kind) {
       throw RefusedException.malformed(
@@ -84,10 +89,10 @@ public record Work(
             1,
             kind.text(),
             hash,
-            precision(hash),
+            ModelNames.precision(hash),
             ContentRoot.of(input),
             input.length,
-            RESULT_BYTES_MAX);
+            RESULT_BYTES_MAX).withLongPassages(longPassages);
     return new Work(model, hash, spec.toBytes(), input, passages, Grade.SAMPLED, Optional.empty());
   }
 
@@ -107,6 +112,7 @@ public record Work(
               .formatted(
                   parsed.inputBytes(), parsed.inputRoot(), input.length, ContentRoot.of(input)));
     }
+    OrderRules.admit(AdmissionRules.check(parsed, input));
     if (parsed.replicas().isPresent() || parsed.container().filter(c -> c.gpus() > 0).isPresent()) {
       throw RefusedException.malformed(
           "NOT_SOLD_SO", "want one device and no GPU of its own; the SDK orders the others");
@@ -160,43 +166,31 @@ public record Work(
                     + "."));
   }
 
-  /** A model is registered with the precision that it computes in; its name says which. */
-  private static String precision(Bytes32 model) {
-    String name = ModelNames.of(model).orElse("");
-    return name.endsWith("-fp16") ? "fp16" : name.endsWith("-bf16") ? "bf16" : "fp32";
+  boolean hasLongPassages() {
+    return JobSpec.parse(spec).longPassages();
   }
 
-  /** Passages are cut at blank lines; inside a text these are white space like any other. */
-  static byte[] input(List<String> texts) {
-    StringBuilder all = new StringBuilder();
-    for (int i = 0; i < texts.size(); i++) {
-      String text = texts.get(i).replaceAll("[\\r\\n]+", " ");
-      if (passages(text) != 1) {
-        throw RefusedException.malformed(
-            "WRONG_INPUT",
-            text.codePointCount(0, text.length()) <= Passages.PASSAGE_CODE_POINTS_MAX
-                ? "Input %d is empty, blank or not valid text.".formatted(i)
-                : "Input %d has %d characters, but this built-in model takes at most %d. Manifest models take longer texts."
-                    .formatted(
-                        i,
-                        text.codePointCount(0, text.length()),
-                        Passages.PASSAGE_CODE_POINTS_MAX));
-      }
-      all.append(i == 0 ? "" : "\n\n").append(text);
+  /** A text as one passage. The model reads 256 tokens, so the end of a long text is dropped. */
+  private static String passage(int index, String text) {
+    String passage = Passages.asOne(text, Passages.LONG_PASSAGE_CODE_POINTS_MAX);
+    if (passage.isEmpty()) {
+      throw RefusedException.malformed(
+          "WRONG_INPUT", "Input %d is empty or blank.".formatted(index));
     }
-    byte[] input = all.toString().getBytes(UTF_8);
+    return passage;
+  }
+
+  private static boolean isLong(String passage) {
+    return passage.codePointCount(0, passage.length()) > Passages.PASSAGE_CODE_POINTS_MAX;
+  }
+
+  private static byte[] input(List<String> passages) {
+    byte[] input = String.join("\n\n", passages).getBytes(UTF_8);
     if (input.length > Passages.INPUT_BYTES_MAX) {
       throw RefusedException.tooLarge(
-          "want inputs of at most " + Passages.INPUT_BYTES_MAX + " bytes, got " + input.length);
+          "One request takes at most %d bytes of text, but this one has %d. Use smaller batches."
+              .formatted(Passages.INPUT_BYTES_MAX, input.length));
     }
     return input;
-  }
-
-  private static int passages(String text) {
-    try {
-      return Passages.split(text.getBytes(UTF_8)).size();
-    } catch (Passages.RefusedException e) {
-      return 0;
-    }
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.math.BigInteger;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
@@ -58,7 +59,7 @@ class ChatApiTest {
       refused("NOT_VERIFIABLE", HI + "," + other);
     }
     for (String other :
-        List.of("\"tools\":[{}]", "\"stop\":\".\"", "\"presence_penalty\":1", "\"typo\":1")) {
+        List.of("\"tools\":[{}]", "\"presence_penalty\":1", "\"typo\":1")) {
       refused("UNKNOWN_FIELD", HI + "," + other);
     }
     refused(
@@ -88,6 +89,16 @@ class ChatApiTest {
     assertThatThrownBy(() -> ask(members).conversation())
         .isInstanceOfSatisfying(
             RefusedException.class, refused -> assertThat(refused.reason()).isEqualTo(reason));
+  }
+
+  @Test
+  void theAnswerEndsBeforeTheFirstStopSequence() {
+    ChatCompletion whole = ChatCompletion.of("assay-guide", 7, ANSWER.toBytes(), PROOF);
+    Map.of("\".\"", "So it is", "[\".\",\" it\"]", "So", "[\"?\",\"\"]", "So it is.", "null", "So it is.")
+        .forEach((stop, text) ->
+            assertThat(whole.endedAt(ask(HI + ",\"stop\":" + stop).stops()).choices().getFirst().message().content())
+                .isEqualTo(text));
+    assertThatThrownBy(() -> ask(HI + ",\"stop\":[1]").stops()).hasMessageContaining("stop must be");
   }
 
   @Test

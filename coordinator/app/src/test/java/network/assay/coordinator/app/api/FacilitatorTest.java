@@ -196,6 +196,15 @@ class FacilitatorTest {
   }
 
   @Test
+  void aLongTextIsNotPricedOnAnAgentThatWouldSplitIt() throws Exception {
+    Answer answer = embed("\"input\":\"%s\"".formatted("a".repeat(601)));
+    assertThat(answer.status()).isEqualTo(503);
+    assertThat(answer.body().at("/error/message").asString())
+        .contains("the most passage length on offer is 600 characters");
+    assertThat(embed("\"input\":\"%s\"".formatted("a".repeat(600))).status()).isEqualTo(402);
+  }
+
+  @Test
   void anOpenAiRequestWithoutAFreeDeviceIsUnavailable() throws Exception {
     offers.hungUp(TestParties.key(1).address());
     Answer answer = embed("\"input\":\"a\"");

@@ -31,6 +31,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Signature;
@@ -176,6 +177,7 @@ public final class SessionLoop implements AutoCloseable {
     return SessionHello.newBuilder()
         .setHello(Wire.signed(signer.hello(clock.wallMs(), Bytes32.of(nonce))))
         .setOffer(Wire.signed(offer))
+        .setLongPassages(true)
         .addAllModels(runtime.models().stream().map(Bytes32::hex).toList())
         .build();
   }
@@ -259,7 +261,7 @@ public final class SessionLoop implements AutoCloseable {
     try {
       byte[] input = request.getInput().toByteArray();
       SessionResult result =
-          Workload.ofModel(model) == Workload.CHAT ? answer(model, input) : embed(model, input);
+          Workload.ofModel(model) == Workload.CHAT ? answer(model, input) : embed(model, input, request.getLongPassages());
       done = true;
       return result;
     } finally {
@@ -278,17 +280,17 @@ public final class SessionLoop implements AutoCloseable {
         .build();
   }
 
-  private SessionResult embed(Bytes32 model, byte[] input)
+  private SessionResult embed(Bytes32 model, byte[] input, boolean longPassages)
       throws WorkloadRuntime.WorkRefusedException, InterruptedException {
     JobSpec spec =
         new JobSpec(
             1,
             Workload.EMBEDDINGS.text(),
             model,
-            "fp32",
+            ModelNames.precision(model),
             ContentRoot.of(input),
             input.length,
-            RESULT_BYTES_MAX);
+            RESULT_BYTES_MAX).withLongPassages(longPassages);
     List<float[]> vectors = new ArrayList<>();
     int[] rows = {0};
     runtime.run(

@@ -53,7 +53,7 @@ public final class KnownJob {
   public static KnownJob of(byte[] bundle, byte[] result, Eip712Domain market, ModelRunner models) {
     BundleIntake.Usable usable = usable(bundle, market);
     WorkCommit commit = usable.bundle().workCommit();
-    List<String> passages = Passages.split(usable.bundle().input());
+    List<String> passages = Passages.split(usable.spec(), usable.bundle().input());
     require(passages.size() == 1 && commit.units() == 1, "one passage", passages.size());
     Bytes32 root = Merkle.leaf(result);
     require(commit.plaintextRoot().equals(root), commit.plaintextRoot(), root);

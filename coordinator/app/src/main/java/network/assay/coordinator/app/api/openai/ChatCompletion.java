@@ -3,6 +3,7 @@ package network.assay.coordinator.app.api.openai;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
+import java.util.OptionalInt;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.coordinator.app.json.ApiJson;
@@ -50,6 +51,17 @@ public record ChatCompletion(
                 0, new Reply("assistant", answer.text()), answer.stopped() ? "stop" : "length")),
         new ChatUsage(answer.promptTokens(), tokens, answer.promptTokens() + tokens),
         proof);
+  }
+
+  /** Ends the text before the first stop sequence. The receipt covers the whole answer. */
+  public ChatCompletion endedAt(List<String> stops) {
+    String text = choices.getFirst().message().content();
+    OptionalInt end = stops.stream().mapToInt(text::indexOf).filter(at -> at >= 0).min();
+    if (end.isEmpty()) {
+      return this;
+    }
+    Choice cut = new Choice(0, new Reply("assistant", text.substring(0, end.getAsInt())), "stop");
+    return new ChatCompletion(id, object, created, model, List.of(cut), usage, assay);
   }
 
   /** A device's output is untrusted, and a malformed one is not the client's fault. */

@@ -37,6 +37,7 @@ public record ChatRequest(
     @Schema(description = "Only 0") @Nullable Object temperature,
     @Schema(description = "Only 1") @JsonProperty("top_p") @Nullable Object topP,
     @Schema(description = "Only 1") @Nullable Object n,
+    @Schema(anyOf = {String.class, String[].class}) @Nullable JsonNode stop,
     @Schema(implementation = Long.class) @Nullable Object seed,
     @Schema(implementation = String.class) @Nullable Object user) {
 
@@ -54,8 +55,10 @@ public record ChatRequest(
           "response_format", value -> value.path("type").toString().equals("\"text\""),
           "metadata", JsonNode::isObject);
 
+  private static final int STOPS_MAX = 4;
+
   /** Fields whose only neutral value is null or empty. */
-  private static final Set<String> UNSUPPORTED = Set.of("tools", "functions", "stop", "logit_bias");
+  private static final Set<String> UNSUPPORTED = Set.of("tools", "functions", "logit_bias");
 
   public record StreamOptions(@JsonProperty("include_usage") @Nullable Boolean includeUsage) {}
 
@@ -155,6 +158,19 @@ public record ChatRequest(
           "want %s %d or none: this model always picks the likeliest token"
               .formatted(name, expected));
     }
+  }
+
+  /** The sequences before which the answer ends. */
+  public List<String> stops() {
+    if (stop == null || stop.isNull()) {
+      return List.of();
+    }
+    List<JsonNode> all = stop.isArray() ? stop.valueStream().toList() : List.of(stop);
+    if (all.size() > STOPS_MAX || !all.stream().allMatch(JsonNode::isString)) {
+      throw RefusedException.malformed(
+          "WRONG_TYPE", "stop must be a string or a list of at most " + STOPS_MAX + " strings.");
+    }
+    return all.stream().map(JsonNode::stringValue).filter(text -> !text.isEmpty()).toList();
   }
 
   public boolean wantsUsage() {
