@@ -289,7 +289,7 @@ box.addEventListener("htmx:afterSwap", () => {
   // Renewed every minute: it is read aloud only when it says something new.
   const heard = quoted ? `The price is ${box.querySelector(".price")!.textContent}` : (box.textContent ?? "");
   one("#price-bar").hidden = false;
-  one("#price-bar").textContent = quoted ? `${box.querySelector(".price")?.textContent} · Review and pay` : "No price · See why";
+  one("#price-bar").textContent = quoted ? `Review and pay ${box.querySelector(".price span")?.textContent}` : "No price · See why";
   if (one("#heard").textContent !== heard) one("#heard").textContent = heard;
 });
 box.addEventListener("click", (event) => {

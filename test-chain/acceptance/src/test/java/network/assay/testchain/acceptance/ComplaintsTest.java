@@ -59,6 +59,7 @@ class ComplaintsTest {
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
   private static final String BOXES = "cpu/boxes";
   private static final String FAILING = "cpu/failing";
+  private static final String PICKY = "cpu/picky";
   private static final String SINGLE = "cpu/single";
 
   private static final Progress PROGRESS = new Progress(new PrintWriter(System.out, true, UTF_8));
@@ -87,6 +88,8 @@ class ComplaintsTest {
                         "bubblewrap", home.state(), folder.resolve("images"))),
             new ProviderSetup("mute", FAILING, PRICE, 2, Dishonesty.neverAnswers()),
             ProviderSetup.honest("helper", FAILING, PRICE, 2),
+            new ProviderSetup(
+                "picky", PICKY, PRICE, 2, ports -> ports.withAcceptance(_ -> Optional.of("not today"))),
             ProviderSetup.honest("single", SINGLE, PRICE, 1));
     devnet = Devnet.prepare(StoryChain.kind(), folder.resolve("net"), providers, PROGRESS);
     chain = new RestartedChain(devnet);
@@ -122,6 +125,22 @@ class ComplaintsTest {
     assertThat(consumer.quote(passage(BOXES, PRICE)).price()).isEqualTo(PRICE);
   }
 
+  /** An order that no device takes is paid for, and the money is held for minutes. */
+  @Test
+  void anOrderThatEveryDeviceDeclinesCostsNothingAndSaysWhy() throws Exception {
+    devnet.startAgent("picky");
+    awaitOffer(PICKY);
+    BigInteger before = tokens();
+    JobStatus status = end(consumer.submit(consumer.quote(passage(PICKY, PRICE))));
+    assertThat(status.state()).isEqualTo("UNPLACED");
+    assertThat(status.newest().lastNote()).contains("not today", "nothing was paid");
+    assertThat(tokens()).isEqualTo(before);
+    assertThatThrownBy(() -> consumer.quote(counting(2L << 30)))
+        .isInstanceOfSatisfying(
+            ConsumerException.class, e -> assertThat(e.reason()).isEqualTo("NO_OFFER"))
+        .hasMessageContaining("the most memory on offer is 1 GiB");
+  }
+
   /** The payment is taken, its settlement times out, and nothing is served. */
   @Test
   @NeedsAnvil("It restarts the chain from Anvil's saved state.")
@@ -147,7 +166,7 @@ class ComplaintsTest {
     try (ExecutorService aside = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<ContainerOutcome> other =
           aside.submit(() -> others.run(sleeping, Sandbox.InputSource.none()));
-      ConsumerClient.Submitted order = consumer.submit(consumer.quote(counting()));
+      ConsumerClient.Submitted order = consumer.submit(consumer.quote(counting(64L << 20)));
       until("its first word", 60, () -> lines(order).contains("began"));
       PROGRESS.say("the container runs; coordinator and agent are killed");
       roles.coordinator().kill();
@@ -214,7 +233,7 @@ class ComplaintsTest {
   }
 
   /** Its time limit sets the job's deadline, which must outlast the restart of two services. */
-  private static JobRequest counting() {
+  private static JobRequest counting(long memoryBytes) {
     TreeMap<String, byte[]> files = new TreeMap<>();
     files.put("text", "some words".getBytes(UTF_8));
     String script = "echo began; sleep 12; wc -w </assay/in/text >/assay/out/result; echo ended";
@@ -226,7 +245,7 @@ class ComplaintsTest {
             new TreeMap<>(),
             List.of(new ContainerJob.Output("result", 1, 1_000)),
             List.of(),
-            new ContainerJob.Limits(1_000, 64L << 20, 32, 16L << 20, 100, 300_000, 1 << 16));
+            new ContainerJob.Limits(1_000, memoryBytes, 32, 16L << 20, 100, 300_000, 1 << 16));
     return JobRequest.ofContainer(job, files, PRICE);
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +28,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
+import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.oracle.replay.EmbeddingModel;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.testchain.devnet.Devnet;
@@ -171,6 +173,22 @@ class PaidRequestTest {
     }
     String job = "/v1/jobs/" + said.at("/job/assay/order").asString("");
     until("the long text's verdict", () -> get(devnet, job).toString().contains("\"OK\""));
+    stopsASession(devnet, said.at("/session/assay/session").asString(""));
+  }
+
+  private static void stopsASession(Devnet devnet, String session) throws Exception {
+    devnet.sendGasMoney(devnet.consumer().address());
+    long untilS = job(devnet, Long.parseUnsignedLong(session)).runUntil();
+    StringWriter said = new StringWriter();
+    PrintWriter out = new PrintWriter(said, true);
+    int code =
+        ConsumerCommand.execute(out, out, "job", "stop", session,
+            "--rpc=" + devnet.chain().rpc(),
+            "--deployment=" + devnet.layout().deployment(),
+            "--key=" + devnet.layout().keyFile("consumer"),
+            "--orders=" + devnet.layout().orders());
+    assertThat(code).as("%s", said).isZero();
+    assertThat(job(devnet, Long.parseUnsignedLong(session)).runUntil()).isLessThan(untilS);
   }
 
   /** The second request is for another model than the owner allowed, the fifth one too many. */

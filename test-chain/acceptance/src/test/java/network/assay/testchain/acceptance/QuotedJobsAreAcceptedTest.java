@@ -33,6 +33,7 @@ import network.assay.agent.runtime.ModelsRuntime;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobIds;
@@ -206,6 +207,9 @@ class QuotedJobsAreAcceptedTest {
             mostly(List.of(), List.of("example.org:443"), List.of("example.org"), List.of("A:1")),
             limits);
     job = job.withGpus(mostly(0, 1, 2)).withServe(mostly(List.of(), List.of(80), List.of(80, 81)));
+    if (random.nextInt(4) == 0) {
+      job = job.with(ContainerFeature.values()[random.nextInt(ContainerFeature.values().length)]);
+    }
     return JobSpec.ofContainer(job.startedIn(mostly("", "/work", "/é")), Bytes32.ZERO, 2, MIB);
   }
 

@@ -3,6 +3,7 @@ package network.assay.contracts.protocol.admission;
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 import java.util.Optional;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ModelNames;
@@ -84,8 +85,9 @@ public final class AdmissionRules {
         yield Optional.empty();
       }
       case CONTAINER -> {
-        if (!spec.container().orElseThrow().isSealed()) {
-          FilePackage.Input _ = FilePackage.readInput(input);
+        ContainerJob job = spec.container().orElseThrow();
+        if (!job.isSealed()) {
+          FilePackage.Input _ = FilePackage.readInput(input, job);
         }
         yield Optional.empty();
       }

@@ -5,17 +5,16 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.FileNames;
+import network.assay.contracts.protocol.image.ImageReference;
 
 /** What every container must meet, whichever device runs it. */
 public final class ContainerRules {
   private static final long MIB = 1 << 20;
   private static final long TIB = MIB << 20;
-  private static final int QUOTED_CHARS_MAX = 80;
   private static final int PORT_MAX = 65_535;
 
   private static final Pattern ENV_NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,127}");
-  private static final Pattern IMAGE_NAME =
-      Pattern.compile("[a-z0-9][a-z0-9.-]*(:[0-9]{1,5})?(/[a-z0-9][a-z0-9._-]*){1,8}");
   private static final Pattern EGRESS_TARGET =
       Pattern.compile("[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?:[1-9][0-9]{0,4}");
 
@@ -72,9 +71,9 @@ public final class ContainerRules {
 
   private static Stream<String> imageName(ContainerJob job) {
     return Stream.of(job.imageName())
-        .filter(name -> !name.isEmpty() && !IMAGE_NAME.matcher(name).matches())
+        .filter(name -> !name.isEmpty() && !ImageReference.isName(name))
         .map(name ->
-            quoted(name)
+            FileNames.quoted(name)
                 + " is not an image name. Write the registry and repository in lower case and"
                 + " without a tag, such as docker.io/library/busybox.");
   }
@@ -84,13 +83,13 @@ public final class ContainerRules {
         job.env().keySet().stream()
             .filter(name -> !isEnvName(name))
             .map(name ->
-                quoted(name)
+                FileNames.quoted(name)
                     + " is not the name of an environment variable. Use at most 128 letters, digits"
                     + " and underscores, and no digit first.");
     Stream<String> values =
         job.env().entrySet().stream()
             .filter(variable -> hasNul(variable.getValue()))
-            .map(variable -> "The value of " + quoted(variable.getKey()) + " has a NUL character.");
+            .map(variable -> "The value of " + FileNames.quoted(variable.getKey()) + " has a NUL character.");
     return Stream.concat(names, values);
   }
 
@@ -104,18 +103,12 @@ public final class ContainerRules {
     return job.egress().stream()
         .filter(target -> !isEgressTarget(target))
         .map(target ->
-            quoted(target)
+            FileNames.quoted(target)
                 + " is not an egress target. Write a host in lower case and a port, such as"
                 + " example.org:443.");
   }
 
   private static boolean hasNul(String text) {
     return text.indexOf('\0') >= 0;
-  }
-
-  private static String quoted(String text) {
-    String shown =
-        text.length() > QUOTED_CHARS_MAX ? text.substring(0, QUOTED_CHARS_MAX) + "…" : text;
-    return '"' + shown.replaceAll("\\p{Cc}", "?") + '"';
   }
 }

@@ -15,6 +15,7 @@ import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.api.model.ExternalFormats;
@@ -51,9 +52,12 @@ import org.springframework.web.bind.annotation.RestController;
 /** Jobs: {@code POST /v1/jobs}, {@code GET /v1/jobs…}. */
 @RestController
 public class JobController {
-  /** Input in Base64, the specification, an order in text and some air. */
+  /** A content root in quotes, with a comma and indentation. */
+  private static final int ROOT_BYTES = 80;
+
+  /** The input in Base64, the specification, the roots of large files, and the order. */
   public static final int BODY_BYTES_MAX =
-      EvidenceBundle.INPUT_BYTES_MAX / 3 * 4 + 2 * EvidenceBundle.SPEC_BYTES_MAX + 16 * 1024;
+      EvidenceBundle.INPUT_BYTES_MAX / 3 * 4 + 2 * EvidenceBundle.SPEC_BYTES_MAX + FilePackage.FILES_MAX_EXTENDED * ROOT_BYTES + 16 * 1024;
 
   private static final int LIST_MAX = 100;
 

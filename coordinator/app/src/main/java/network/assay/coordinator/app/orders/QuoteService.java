@@ -45,6 +45,9 @@ public final class QuoteService {
   private static final int ATTEMPTS = 2;
   private static final long OVERHEAD_S = 60;
 
+  /** For pulling an image, which does not count towards the container's own time limit. */
+  private static final long STAGING_S = 900;
+
   // The least windows, in blocks. Agents decline a run window under 10 and a report window under 4.
   private static final long ORDER_BLOCKS = 10;
   private static final long ACCEPT_BLOCKS = 4;
@@ -112,14 +115,13 @@ public final class QuoteService {
     chain.requireGas();
     JobSpec spec = JobSpec.parse(ask.spec());
     long nowS = chain.nowS();
-    long runS = runS(spec);
     Request request = request(ask, spec, spec.readiness(), Set.of()).only(desk.readerOf(spec));
     return switch (desk.quote(request, holder, VALID_S * 1_000, nowS)) {
       case Placement.NoMatch none ->
           throw RefusedException.noOffer(none.sentence(), none.refusals());
       case Placement.Match(OfferView offer, Optional<Hold> hold) -> {
         int attempts = spec.container().filter(ContainerJob::isSealed).isPresent() ? 1 : ATTEMPTS;
-        Quoted quoted = signed(ask, offer, template(ask, offer, attempts, runS, nowS), nowS);
+        Quoted quoted = signed(ask, offer, template(ask, offer, attempts, runS(ask, spec, offer.offer()), nowS), nowS);
         hold.ifPresent(held -> desk.remember(ask.unit(), quoted.digest(), held));
         yield quoted;
       }
@@ -242,6 +244,14 @@ public final class QuoteService {
 
   private long runS(JobSpec spec) {
     return clamp(Math.max(atLeast(RUN_BLOCKS, windows.runS()), neededS(spec)));
+  }
+
+  /** With time to pull the image, as far as the offer allows. */
+  private long runS(Ask ask, JobSpec spec, Offer offer) {
+    boolean pulls = spec.container().filter(job -> !job.imageName().isEmpty()).isPresent();
+    return pulls && ask.unit() == Offer.FIXED
+        ? Math.min(clamp(runS(spec) + STAGING_S), offer.durationMaxS())
+        : runS(spec);
   }
 
   private Quoted signed(Ask ask, OfferView offer, Order order, long nowS) {

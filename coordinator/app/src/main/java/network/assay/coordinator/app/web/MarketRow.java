@@ -18,9 +18,9 @@ import network.assay.coordinator.match.Hardware;
  *
  * @param shown its offer by the job, or by the second if it has no other
  * @param perJob in token base units
- * @param perHour 3,600 times its price per second
+ * @param perSecond in token base units
  */
-public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigInteger> perHour) {
+public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigInteger> perSecond) {
   private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
   private static final double GIB = 1 << 30;
 
@@ -39,7 +39,7 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
     return new MarketRow(
         byJob.orElse(offers.getFirst()),
         byJob.map(shown -> shown.standing().offer().price()),
-        ofUnit(offers, Offer.RATE).map(shown -> shown.standing().offer().price().multiply(HOUR_S)));
+        ofUnit(offers, Offer.RATE).map(shown -> shown.standing().offer().price()));
   }
 
   private static Optional<Shown> ofUnit(List<Shown> offers, int unit) {
@@ -89,8 +89,30 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
     return perJob.map(Money::text).orElse("–");
   }
 
+  /** By the second if the device sells that; else for a container job of the longest run time. */
+  Optional<BigInteger> perHour() {
+    return perSecond
+        .map(HOUR_S::multiply)
+        .or(() ->
+            perJob
+                .filter(_ -> runS() > 0)
+                .map(price -> price.multiply(HOUR_S).divide(BigInteger.valueOf(runS()))));
+  }
+
+  private long runS() {
+    return Math.min(limit(Resource.TIME) / 1_000, shown.standing().offer().durationMaxS());
+  }
+
   public String hourPrice() {
-    return perHour.map(Money::text).orElse("–");
+    return perHour().map(Money::text).orElse("–");
+  }
+
+  /** How the hourly price is billed; empty if there is none. */
+  public String hourTerms() {
+    if (perSecond.isPresent()) {
+      return "by the second";
+    }
+    return perHour().map(_ -> "in jobs of " + Words.time(runS())).orElse("");
   }
 
   boolean has(Grade grade) {

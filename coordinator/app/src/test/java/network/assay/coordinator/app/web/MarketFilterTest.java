@@ -70,6 +70,14 @@ class MarketFilterTest {
   }
 
   @Test
+  void aFixedPriceIsShownPerHourOfTheLongestJob() {
+    Hardware timed = H100.withLimits(Resources.NONE.with(Resource.TIME, 30_000));
+    MarketRow row =
+        MarketRow.of(List.of(offer(3, Offer.FIXED, 10_000, timed, Grade.ACCEPTED))).getFirst();
+    assertThat(row.hourPrice() + " " + row.hourTerms()).isEqualTo("1.20 in jobs of 30 s");
+  }
+
+  @Test
   void eachFilterAndOrderApplies() {
     assertThat(names("memory", " ")).containsExactly("1", "2");
     assertThat(names("memory", "65")).isEmpty();

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli;
 
+import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -8,11 +9,13 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.coordinator.client.ConsumerClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -32,7 +35,7 @@ final class StopCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
 
-  @Parameters(paramLabel = "ORDER", description = "The order hash.")
+  @Parameters(paramLabel = "ORDER", description = "The order hash, or the number of a session.")
   private String id = "";
 
   @Option(
@@ -44,6 +47,9 @@ final class StopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (id.matches("[0-9]{1,20}")) {
+      return stopSession();
+    }
     Bytes32 order = Bytes32.fromHex(id);
     try (ConsumerClient client = options.open()) {
       ConsumerClient.Stopped stopped = stop(client, order);
@@ -65,6 +71,28 @@ final class StopCommand implements Callable<Integer> {
       ConsumerCommand.print(spec, options.json(), out, line);
       return 0;
     }
+  }
+
+  /** A session has no order at the coordinator, so only the chain can end it. */
+  private int stopSession() {
+    BigInteger number = new BigInteger(id);
+    if (number.bitLength() > Long.SIZE || !JobIds.isMetered(number.longValue())) {
+      throw new ParameterException(
+          spec.commandLine(), id + " is not a session's number. To stop a job, give its order hash.");
+    }
+    if (rpc.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "A session is stopped by your own transaction. Add --rpc URL.");
+    }
+    String hash =
+        ChainCancel.run(
+            rpc, options.addressBook(), options.wallet(), options.journal(), number.longValue());
+    ConsumerCommand.print(
+        spec,
+        options.json(),
+        Map.of("jobId", id, "stopTx", hash),
+        "stopped on chain: the session ends shortly, and its unused funds are refunded\n  " + hash);
+    return 0;
   }
 
   /** What is on its way into a block cannot be cancelled yet, and can a moment later. */

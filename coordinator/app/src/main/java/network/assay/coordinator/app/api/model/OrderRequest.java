@@ -34,7 +34,7 @@ public record OrderRequest(
     @Nullable Bytes32 quote,
     @Nullable HardwareRequest hardware,
     @Schema(allowableValues = {"job", "gpu-second"}) @Nullable String unit,
-    @ArraySchema(maxItems = FilePackage.FILES_MAX) @Nullable List<Bytes32> objects) {
+    @ArraySchema(maxItems = FilePackage.FILES_MAX_EXTENDED) @Nullable List<Bytes32> objects) {
 
   /** An order whose numbers may be strings or integers. */
   public record OrderText(Order value) {
