@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ReplicaGroup;
 import network.assay.contracts.protocol.Replicas;
+import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.contracts.service.Amounts;
@@ -123,6 +124,8 @@ public final class OrderIntake {
     JobSpec spec = OrderRules.check(s, orderHash, chain.bounds(), chain.self(), nowS, chain.pace());
     chain.requireGas();
     BigInteger payable = askChain(s, orderHash);
+    OrderRules.admit(AdmissionRules.check(spec, s.input()));
+    OrderRules.runWindow(spec, s.order().runWindowS());
     if (s.order().lane() == PaymentMethods.EIP3009) {
       chain.signatures().deploy(s.order().consumer(), s.payment().signed());
     }

@@ -15,7 +15,6 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
-import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Refusal;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.chain.Chain.Bounds;
@@ -40,13 +39,11 @@ public final class OrderRules {
       Submission s, Bytes32 orderHash, Bounds bounds, Address self, long nowS, BlockPace pace) {
     long marginS = pace.marginS(MARGIN_BLOCKS, MARGIN_MIN_S);
     JobSpec spec = content(s);
-    admit(AdmissionRules.check(spec, s.input()));
     sold(spec, s.unit());
     terms(s.order(), bounds, self);
     if (s.order().lane() == PaymentMethods.PRIOR_BALANCE && s.unit() != Offer.FIXED) {
       throw malformed("UNSUPPORTED_LANE", "Only jobs of a fixed price can be paid from credit.");
     }
-    runWindow(spec, s.order().runWindowS());
     deadline(s.order(), bounds, nowS, marginS);
     PaymentRules.check(s.order(), orderHash, s.payment(), nowS, marginS);
     return spec;

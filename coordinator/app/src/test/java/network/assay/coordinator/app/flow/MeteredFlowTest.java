@@ -136,8 +136,8 @@ class MeteredFlowTest {
             List.of(new ContainerJob.Output("out", 1, 100)),
             List.of(),
             new ContainerJob.Limits(1_000, 1L << 28, 64, 1L << 26, 100, 60_000, 1_000)),
-        ContentRoot.of(TestParties.INPUT),
-        TestParties.INPUT.length,
+        ContentRoot.of(TestParties.NO_FILES),
+        TestParties.NO_FILES.length,
         100_000);
   }
 
@@ -172,7 +172,7 @@ class MeteredFlowTest {
             order, order.digest(terms()), chain.deployment().vault(), BigInteger.ZERO, before);
     return new Submission(
         spec.toBytes(),
-        TestParties.INPUT,
+        TestParties.NO_FILES,
         order,
         new Payment(
             0,

@@ -5,12 +5,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContentRoot;
+import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
@@ -30,6 +32,9 @@ public final class TestParties {
   public static final Bytes32 DEVICE_CLASS = Keccak.hashUtf8("test class");
   public static final Bytes32 MODEL = Keccak.hashUtf8("test model");
   public static final byte[] INPUT = "one passage".getBytes(StandardCharsets.UTF_8);
+
+  /** The input of a container that is given no files. */
+  public static final byte[] NO_FILES = FilePackage.input(new TreeMap<>());
 
   private TestParties() {}
 

@@ -116,7 +116,7 @@ class ReplicaAssignerTest {
             List.of(),
             new ContainerJob.Limits(1_000, 1L << 28, 64, 1L << 26, 100, 10_000, 1_000));
     return JobSpec.ofContainer(
-        job, ContentRoot.of(TestParties.INPUT), TestParties.INPUT.length, 1_000);
+        job, ContentRoot.of(TestParties.NO_FILES), TestParties.NO_FILES.length, 1_000);
   }
 
   private QuoteService.Listed listed(int count) {
@@ -167,7 +167,7 @@ class ReplicaAssignerTest {
     return intake.submit(
         new Submission(
             spec,
-            TestParties.INPUT,
+            TestParties.NO_FILES,
             order,
             new Payment(
                 0,
