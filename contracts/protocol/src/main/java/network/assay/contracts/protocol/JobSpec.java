@@ -111,17 +111,45 @@ public record JobSpec(
   }
 
   /** A job without long passages. */
-  public JobSpec(int version, String workload, Bytes32 model, String precision, Bytes32 inputRoot,
-      int inputBytes, int resultBytesMax, Optional<ContainerJob> container, long deleteAfterS,
+  public JobSpec(
+      int version,
+      String workload,
+      Bytes32 model,
+      String precision,
+      Bytes32 inputRoot,
+      int inputBytes,
+      int resultBytesMax,
+      Optional<ContainerJob> container,
+      long deleteAfterS,
       Optional<Replicas> replicas) {
-    this(version, workload, model, precision, inputRoot, inputBytes, resultBytesMax, container,
-        deleteAfterS, replicas, false);
+    this(
+        version,
+        workload,
+        model,
+        precision,
+        inputRoot,
+        inputBytes,
+        resultBytesMax,
+        container,
+        deleteAfterS,
+        replicas,
+        false);
   }
 
   /** The same embeddings with or without long passages, which older software cannot read. */
   public JobSpec withLongPassages(boolean enabled) {
-    return new JobSpec(version, workload, model, precision, inputRoot, inputBytes, resultBytesMax,
-        container, deleteAfterS, replicas, enabled);
+    return new JobSpec(
+        version,
+        workload,
+        model,
+        precision,
+        inputRoot,
+        inputBytes,
+        resultBytesMax,
+        container,
+        deleteAfterS,
+        replicas,
+        enabled);
   }
 
   /**

@@ -89,7 +89,11 @@ class ComplaintsTest {
             new ProviderSetup("mute", FAILING, PRICE, 2, Dishonesty.neverAnswers()),
             ProviderSetup.honest("helper", FAILING, PRICE, 2),
             new ProviderSetup(
-                "picky", PICKY, PRICE, 2, ports -> ports.withAcceptance(_ -> Optional.of("not today"))),
+                "picky",
+                PICKY,
+                PRICE,
+                2,
+                ports -> ports.withAcceptance(_ -> Optional.of("not today"))),
             ProviderSetup.honest("single", SINGLE, PRICE, 1));
     devnet = Devnet.prepare(StoryChain.kind(), folder.resolve("net"), providers, PROGRESS);
     chain = new RestartedChain(devnet);

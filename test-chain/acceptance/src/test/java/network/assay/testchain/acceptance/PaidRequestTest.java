@@ -182,7 +182,12 @@ class PaidRequestTest {
     StringWriter said = new StringWriter();
     PrintWriter out = new PrintWriter(said, true);
     int code =
-        ConsumerCommand.execute(out, out, "job", "stop", session,
+        ConsumerCommand.execute(
+            out,
+            out,
+            "job",
+            "stop",
+            session,
             "--rpc=" + devnet.chain().rpc(),
             "--deployment=" + devnet.layout().deployment(),
             "--key=" + devnet.layout().keyFile("consumer"),

@@ -71,8 +71,18 @@ class QuotedJobsAreAcceptedTest {
   private static final Bytes32 CLASS = Keccak.hashUtf8("class");
   private static final Address PROVIDER = key("provider").address();
   private static final Deployment DEPLOYMENT =
-      new Deployment(31337, 0, at("token"), "Test Dollar", "1", at("devices"), at("committee"),
-          at("vault"), at("stake"), at("market"), at("settlement"));
+      new Deployment(
+          31337,
+          0,
+          at("token"),
+          "Test Dollar",
+          "1",
+          at("devices"),
+          at("committee"),
+          at("vault"),
+          at("stake"),
+          at("market"),
+          at("settlement"));
 
   private final long seed = Long.getLong("assay.seed", System.nanoTime());
   private final Random random = new Random(seed);
@@ -97,7 +107,8 @@ class QuotedJobsAreAcceptedTest {
       }
       assertThat(outcomes)
           .as("seed %d", seed)
-          .containsKeys("container", "embeddings", "chat", "NO_OFFER", "INVALID_SPEC", "WRONG_MODEL");
+          .containsKeys(
+              "container", "embeddings", "chat", "NO_OFFER", "INVALID_SPEC", "WRONG_MODEL");
     }
   }
 
@@ -110,8 +121,14 @@ class QuotedJobsAreAcceptedTest {
       Grade grade = spec.container().isPresent() ? Grade.ACCEPTED : Grade.SAMPLED;
       quoted =
           quotes.quote(
-              new QuoteService.Ask(spec.toBytes(), grade, Bytes32.ZERO, HardwareAsk.ANY, 0,
-                  BigInteger.valueOf(1_000), Optional.empty()),
+              new QuoteService.Ask(
+                  spec.toBytes(),
+                  grade,
+                  Bytes32.ZERO,
+                  HardwareAsk.ANY,
+                  0,
+                  BigInteger.valueOf(1_000),
+                  Optional.empty()),
               "consumer");
     } catch (ProtocolException e) {
       return "unreadable";
@@ -151,9 +168,19 @@ class QuotedJobsAreAcceptedTest {
         Optional.of(containers(largest)).filter(_ -> largest || random.nextInt(4) > 0);
     Capabilities capabilities = new Capabilities(runtime, containers);
     Offer offer =
-        new Offer(key.address(), CLASS, Offer.FIXED, BigInteger.TEN.multiply(BigInteger.valueOf(number + 1L)), 10,
-            largest ? 86_400 : oneOf(600, 3_600), BigInteger.valueOf(1_000_000), 100, 1,
-            Grade.SAMPLED.bit() | Grade.ACCEPTED.bit(), 1, NOW_S + 600);
+        new Offer(
+            key.address(),
+            CLASS,
+            Offer.FIXED,
+            BigInteger.TEN.multiply(BigInteger.valueOf(number + 1L)),
+            10,
+            largest ? 86_400 : oneOf(600, 3_600),
+            BigInteger.valueOf(1_000_000),
+            100,
+            1,
+            Grade.SAMPLED.bit() | Grade.ACCEPTED.bit(),
+            1,
+            NOW_S + 600);
     Signed<Offer> signed = new Signed<>(offer, offer.sign(DEPLOYMENT.marketDomain(), key));
     Hardware hardware =
         Hardware.UNKNOWN.withLimits(Resources.fromKeys(capabilities.limits().toKeys()));
@@ -171,36 +198,69 @@ class QuotedJobsAreAcceptedTest {
                 "refusal",
                 spec ->
                     Optional.of("no egress")
-                        .filter(_ -> !egress && ((ContainerSpec) spec).network() instanceof NetworkRule.Egress)));
+                        .filter(_ ->
+                            !egress
+                                && ((ContainerSpec) spec).network()
+                                    instanceof NetworkRule.Egress)));
     Function<Integer, Integer> scaled = least -> least * (largest ? 4 : oneOf(1, 2, 4));
     ContainerLimits most =
-        new ContainerLimits(scaled.apply(1_000), scaled.apply(256 * MIB), scaled.apply(64),
-            scaled.apply(64 * MIB), scaled.apply(1_000), scaled.apply(1_800_000), scaled.apply(MIB));
+        new ContainerLimits(
+            scaled.apply(1_000),
+            scaled.apply(256 * MIB),
+            scaled.apply(64),
+            scaled.apply(64 * MIB),
+            scaled.apply(1_000),
+            scaled.apply(1_800_000),
+            scaled.apply(MIB));
     List<CardPool.Card> cards = List.of(new CardPool.Card("GPU-0", "nvidia.com/gpu=0"));
     return new Containers(sandbox, most)
         .withCards(random.nextBoolean() ? new CardPool(cards) : CardPool.none())
-        .withPorts(Optional.of(new PublicPorts("localhost", 20_000, 20_000)).filter(_ -> random.nextBoolean()));
+        .withPorts(
+            Optional.of(new PublicPorts("localhost", 20_000, 20_000))
+                .filter(_ -> random.nextBoolean()));
   }
 
   private JobSpec builtIn() {
     Bytes32 model =
-        oneOf(ModelRegistry.MINI_LM_FP32.modelHash(), ModelRegistry.GUIDE.modelHash(),
-            ModelRegistry.E5_SMALL_FP32.modelHash(), ContainerJob.CAPABILITY);
+        oneOf(
+            ModelRegistry.MINI_LM_FP32.modelHash(),
+            ModelRegistry.GUIDE.modelHash(),
+            ModelRegistry.E5_SMALL_FP32.modelHash(),
+            ContainerJob.CAPABILITY);
     String workload = oneOf(Workload.EMBEDDINGS, Workload.CHAT).text();
-    return new JobSpec(1, workload, model, mostly("fp32", "fp16", "tf32"), Bytes32.ZERO, 1,
+    return new JobSpec(
+            1,
+            workload,
+            model,
+            mostly("fp32", "fp16", "tf32"),
+            Bytes32.ZERO,
+            1,
             mostly(2 * MIB, 1, 3 * MIB))
         .withLongPassages(mostly(false, true));
   }
 
   private JobSpec container() {
     ContainerJob.Limits limits =
-        new ContainerJob.Limits(near(1_000), near(256 * MIB), near(64), near(64 * MIB), near(1_000),
-            near(1_800_000), near(MIB));
-    String output = mostly("result", "-x", "a/b", ".hidden", "é", ("d".repeat(70) + "/").repeat(3) + "f");
+        new ContainerJob.Limits(
+            near(1_000),
+            near(256 * MIB),
+            near(64),
+            near(64 * MIB),
+            near(1_000),
+            near(1_800_000),
+            near(MIB));
+    String output =
+        mostly("result", "-x", "a/b", ".hidden", "é", ("d".repeat(70) + "/").repeat(3) + "f");
     ContainerJob job =
         new ContainerJob(
             "sha256:" + "0".repeat(64),
-            mostly("docker.io/library/busybox", "", "busybox", "docker.io/A/b", "a.io/b:1", "a.io:5000/b"),
+            mostly(
+                "docker.io/library/busybox",
+                "",
+                "busybox",
+                "docker.io/A/b",
+                "a.io/b:1",
+                "a.io:5000/b"),
             List.of("echo", mostly("hello", "", "a\0b", "é\n")),
             new TreeMap<>(Map.of(mostly("EPOCHS", "1A", "A-B", "", "A=B"), mostly("10", "\0", ""))),
             List.of(new ContainerJob.Output(output, 1, MIB)),

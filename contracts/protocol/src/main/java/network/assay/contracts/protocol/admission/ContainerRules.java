@@ -89,7 +89,8 @@ public final class ContainerRules {
     Stream<String> values =
         job.env().entrySet().stream()
             .filter(variable -> hasNul(variable.getValue()))
-            .map(variable -> "The value of " + FileNames.quoted(variable.getKey()) + " has a NUL character.");
+            .map(variable ->
+                "The value of " + FileNames.quoted(variable.getKey()) + " has a NUL character.");
     return Stream.concat(names, values);
   }
 

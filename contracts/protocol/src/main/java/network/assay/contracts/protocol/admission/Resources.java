@@ -34,7 +34,9 @@ public record Resources(Map<Resource, Long> amounts) {
   /** What a job needs, as far as its specification says. */
   public static Resources of(JobSpec spec) {
     Resources builtIn =
-        spec.longPassages() ? NONE.with(Resource.PASSAGE, Passages.LONG_PASSAGE_CODE_POINTS_MAX) : NONE;
+        spec.longPassages()
+            ? NONE.with(Resource.PASSAGE, Passages.LONG_PASSAGE_CODE_POINTS_MAX)
+            : NONE;
     return spec.container()
         .map(job ->
             of(job.limits())

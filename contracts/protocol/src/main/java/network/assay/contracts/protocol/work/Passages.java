@@ -90,7 +90,8 @@ public final class Passages {
 
   /** The passages of a job's input, which are longer if its specification says so. */
   public static List<String> split(JobSpec spec, byte[] utf8) {
-    return split(utf8, spec.longPassages() ? LONG_PASSAGE_CODE_POINTS_MAX : PASSAGE_CODE_POINTS_MAX);
+    return split(
+        utf8, spec.longPassages() ? LONG_PASSAGE_CODE_POINTS_MAX : PASSAGE_CODE_POINTS_MAX);
   }
 
   private static List<String> split(byte[] utf8, int codePointsMax) {

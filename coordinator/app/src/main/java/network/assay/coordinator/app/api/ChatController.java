@@ -53,7 +53,8 @@ public class ChatController {
     ResponseEntity<?> response =
         paid.serveOpenAi(
             PaidRequests.Asked.of(request, work),
-            (plaintext, _, proof) -> ChatCompletion.of(body.model(), nowS, plaintext, proof).endedAt(stops));
+            (plaintext, _, proof) ->
+                ChatCompletion.of(body.model(), nowS, plaintext, proof).endedAt(stops));
     return Boolean.TRUE.equals(body.stream()) && response.getBody() instanceof ChatCompletion whole
         ? ResponseEntity.ok()
             .headers(response.getHeaders())

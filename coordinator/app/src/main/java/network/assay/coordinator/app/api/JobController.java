@@ -57,7 +57,10 @@ public class JobController {
 
   /** The input in Base64, the specification, the roots of large files, and the order. */
   public static final int BODY_BYTES_MAX =
-      EvidenceBundle.INPUT_BYTES_MAX / 3 * 4 + 2 * EvidenceBundle.SPEC_BYTES_MAX + FilePackage.FILES_MAX_EXTENDED * ROOT_BYTES + 16 * 1024;
+      EvidenceBundle.INPUT_BYTES_MAX / 3 * 4
+          + 2 * EvidenceBundle.SPEC_BYTES_MAX
+          + FilePackage.FILES_MAX_EXTENDED * ROOT_BYTES
+          + 16 * 1024;
 
   private static final int LIST_MAX = 100;
 

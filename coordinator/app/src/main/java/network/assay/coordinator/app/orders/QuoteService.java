@@ -121,7 +121,12 @@ public final class QuoteService {
           throw RefusedException.noOffer(none.sentence(), none.refusals());
       case Placement.Match(OfferView offer, Optional<Hold> hold) -> {
         int attempts = spec.container().filter(ContainerJob::isSealed).isPresent() ? 1 : ATTEMPTS;
-        Quoted quoted = signed(ask, offer, template(ask, offer, attempts, runS(ask, spec, offer.offer()), nowS), nowS);
+        Quoted quoted =
+            signed(
+                ask,
+                offer,
+                template(ask, offer, attempts, runS(ask, spec, offer.offer()), nowS),
+                nowS);
         hold.ifPresent(held -> desk.remember(ask.unit(), quoted.digest(), held));
         yield quoted;
       }

@@ -328,7 +328,12 @@ public final class PaymentSessionService {
     return devices.serve(
         session.device(),
         new SessionDevices.Request(
-            session.jobId(), paid.cumulative(), paid.voucher(), work.modelHash(), work.input(), work.hasLongPassages()));
+            session.jobId(),
+            paid.cumulative(),
+            paid.voucher(),
+            work.modelHash(),
+            work.input(),
+            work.hasLongPassages()));
   }
 
   /** Why one that is not open sells nothing. */

@@ -28,7 +28,12 @@ public interface SessionDevices {
    * @param cumulative what its consumer owes with it
    */
   record Request(
-      long jobId, BigInteger cumulative, Signature voucher, Bytes32 model, byte[] input, boolean longPassages) {}
+      long jobId,
+      BigInteger cumulative,
+      Signature voucher,
+      Bytes32 model,
+      byte[] input,
+      boolean longPassages) {}
 
   /** The cheapest device that has the model ready. */
   Optional<Standing> cheapest(Bytes32 model);

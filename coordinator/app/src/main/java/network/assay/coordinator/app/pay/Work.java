@@ -46,7 +46,11 @@ public record Work(
   private static final int TEXTS_MAX = AdmissionRules.passagesMax(RESULT_BYTES_MAX);
 
   private static final Map<String, String> ALIASES =
-      Map.of("sentence-transformers/all-MiniLM-L6-v2", "all-MiniLM-L6-v2", "intfloat/e5-small-v2", "e5-small-v2");
+      Map.of(
+          "sentence-transformers/all-MiniLM-L6-v2",
+          "all-MiniLM-L6-v2",
+          "intfloat/e5-small-v2",
+          "e5-small-v2");
 
   /**
    * Embeddings, one for each text.
@@ -75,7 +79,8 @@ public record Work(
     return of(Workload.CHAT, model, asked.toBytes(), 1, false);
   }
 
-  private static Work of(Workload kind, String model, byte[] input, int passages, boolean longPassages) {
+  private static Work of(
+      Workload kind, String model, byte[] input, int passages, boolean longPassages) {
     Bytes32 hash = model(model);
     if (Workload.ofModel(hash) != kind) {
       throw RefusedException.malformed(
@@ -86,13 +91,14 @@ public record Work(
     }
     JobSpec spec =
         new JobSpec(
-            1,
-            kind.text(),
-            hash,
-            ModelNames.precision(hash),
-            ContentRoot.of(input),
-            input.length,
-            RESULT_BYTES_MAX).withLongPassages(longPassages);
+                1,
+                kind.text(),
+                hash,
+                ModelNames.precision(hash),
+                ContentRoot.of(input),
+                input.length,
+                RESULT_BYTES_MAX)
+            .withLongPassages(longPassages);
     return new Work(model, hash, spec.toBytes(), input, passages, Grade.SAMPLED, Optional.empty());
   }
 

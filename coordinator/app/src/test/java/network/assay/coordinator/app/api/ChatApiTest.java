@@ -58,8 +58,7 @@ class ChatApiTest {
     for (String other : List.of("\"temperature\":0.7", "\"top_p\":0.5", "\"n\":2")) {
       refused("NOT_VERIFIABLE", HI + "," + other);
     }
-    for (String other :
-        List.of("\"tools\":[{}]", "\"presence_penalty\":1", "\"typo\":1")) {
+    for (String other : List.of("\"tools\":[{}]", "\"presence_penalty\":1", "\"typo\":1")) {
       refused("UNKNOWN_FIELD", HI + "," + other);
     }
     refused(
@@ -94,11 +93,26 @@ class ChatApiTest {
   @Test
   void theAnswerEndsBeforeTheFirstStopSequence() {
     ChatCompletion whole = ChatCompletion.of("assay-guide", 7, ANSWER.toBytes(), PROOF);
-    Map.of("\".\"", "So it is", "[\".\",\" it\"]", "So", "[\"?\",\"\"]", "So it is.", "null", "So it is.")
+    Map.of(
+            "\".\"",
+            "So it is",
+            "[\".\",\" it\"]",
+            "So",
+            "[\"?\",\"\"]",
+            "So it is.",
+            "null",
+            "So it is.")
         .forEach((stop, text) ->
-            assertThat(whole.endedAt(ask(HI + ",\"stop\":" + stop).stops()).choices().getFirst().message().content())
+            assertThat(
+                    whole
+                        .endedAt(ask(HI + ",\"stop\":" + stop).stops())
+                        .choices()
+                        .getFirst()
+                        .message()
+                        .content())
                 .isEqualTo(text));
-    assertThatThrownBy(() -> ask(HI + ",\"stop\":[1]").stops()).hasMessageContaining("stop must be");
+    assertThatThrownBy(() -> ask(HI + ",\"stop\":[1]").stops())
+        .hasMessageContaining("stop must be");
   }
 
   @Test

@@ -88,7 +88,14 @@ class ConsumerRequestsTest {
   void aJobWhoseInputNoDeviceWouldTakeGetsNoPrice(String file, String message) throws IOException {
     byte[] input = read(file);
     byte[] spec =
-        new JobSpec(1, "embeddings", TestParties.MODEL, "fp32", ContentRoot.of(input), input.length, 2 << 20)
+        new JobSpec(
+                1,
+                "embeddings",
+                TestParties.MODEL,
+                "fp32",
+                ContentRoot.of(input),
+                input.length,
+                2 << 20)
             .toBytes();
     assertThatThrownBy(() -> Work.job(spec, input, Grade.SAMPLED, Keccak.hashUtf8("key")))
         .isInstanceOf(RefusedException.class)

@@ -172,7 +172,7 @@ class MeteredFlowTest {
             order, order.digest(terms()), chain.deployment().vault(), BigInteger.ZERO, before);
     return new Submission(
         spec.toBytes(),
-        TestParties.NO_FILES,
+        spec.container().isPresent() ? TestParties.NO_FILES : TestParties.INPUT,
         order,
         new Payment(
             0,

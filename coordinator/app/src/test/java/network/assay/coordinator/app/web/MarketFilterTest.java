@@ -39,15 +39,34 @@ class MarketFilterTest {
   /** Device 1 is busy and has a reputation of 100; device 2 is free and has 200. */
   private static Shown offer(int device, int unit, long price, Hardware hardware, Grade grade) {
     Offer offer =
-        new Offer(TestParties.address(device), Bytes32.ZERO, unit, BigInteger.valueOf(price), 5, 60,
-            BigInteger.TEN, 1, 1, grade.bit(), 1, 1);
+        new Offer(
+            TestParties.address(device),
+            Bytes32.ZERO,
+            unit,
+            BigInteger.valueOf(price),
+            5,
+            60,
+            BigInteger.TEN,
+            1,
+            1,
+            grade.bit(),
+            1,
+            1);
     Set<Bytes32> models =
         Set.of(grade == Grade.SAMPLED ? EmbeddingModel.MINI_LM.hash() : ContainerJob.CAPABILITY);
     NodeClaims claims = new NodeClaims(hardware, List.of(), "", List.of());
     return new Shown(
         new Offers.Standing(Bytes32.ZERO, offer, Signature.NONE, "" + device, models, claims),
-        new OfferView(Bytes32.ZERO, offer, TestParties.address(0xb0 + device), models, hardware,
-            100 * device, BigInteger.TEN, device - 1, 1));
+        new OfferView(
+            Bytes32.ZERO,
+            offer,
+            TestParties.address(0xb0 + device),
+            models,
+            hardware,
+            100 * device,
+            BigInteger.TEN,
+            device - 1,
+            1));
   }
 
   private static List<MarketRow> rows(String name, String value) {
@@ -62,7 +81,9 @@ class MarketFilterTest {
   @Test
   void aDeviceIsOneRowWithBothPricesAndALinkToItsProvider() {
     MarketRow row = rows("gpu", "H100").getFirst();
-    assertThat(List.of(row.node().hardware(), row.vram(), row.memory(), row.hourPrice(), row.jobPrice()))
+    assertThat(
+            List.of(
+                row.node().hardware(), row.vram(), row.memory(), row.hourPrice(), row.jobPrice()))
         .containsExactly("2 × H100", "80 GiB", "64 GiB", "1.80", "0.90");
     assertThat(row.buyLink(""))
         .startsWith("/?work=container&owner=" + TestParties.address(0xb2).hex())
@@ -84,7 +105,19 @@ class MarketFilterTest {
     assertThat(names("perHour", "1.79")).isEmpty();
     Map.of("work", "embeddings", "perJob", "0,85", "grade", "sampled")
         .forEach((name, value) -> assertThat(names(name, value)).as(name).containsExactly("1"));
-    Map.of("work", "container", "gpu", "h100", "memory", "64", "perHour", "1.80", "reputation", "101", "free", "yes")
+    Map.of(
+            "work",
+            "container",
+            "gpu",
+            "h100",
+            "memory",
+            "64",
+            "perHour",
+            "1.80",
+            "reputation",
+            "101",
+            "free",
+            "yes")
         .forEach((name, value) -> assertThat(names(name, value)).as(name).containsExactly("2"));
     for (String order : List.of("perHour", "memory", "reputation")) {
       assertThat(names("sort", order)).as(order).containsExactly("2", "1");
@@ -93,7 +126,17 @@ class MarketFilterTest {
 
   @Test
   void aMalformedFilterIsRefused() {
-    Map.of("memory", "9".repeat(30), "reputation", "-1", "perJob", "1e9", "grade", "<b>", "work", "x")
+    Map.of(
+            "memory",
+            "9".repeat(30),
+            "reputation",
+            "-1",
+            "perJob",
+            "1e9",
+            "grade",
+            "<b>",
+            "work",
+            "x")
         .forEach((name, value) ->
             assertThatThrownBy(() -> rows(name, value)).isInstanceOf(RefusedException.class));
   }

@@ -58,6 +58,17 @@ class PagesTest {
   }
 
   @Test
+  void theMarketListsOffersAndShowsAMalformedFilterAsText() throws Exception {
+    assertThat(get("/market").body()).contains("1 of 1 device", "device 1", "0.00001");
+    assertThat(get("/market?memory=1").body()).contains("No device matches");
+    HttpResponse<String> refused = get("/market?perJob=%22%3E%3Cscript%3E");
+    assertThat(refused.statusCode()).isEqualTo(400);
+    assertThat(refused.body())
+        .contains("&lt;script&gt;", "such as 0.50")
+        .doesNotContain("<script>");
+  }
+
+  @Test
   void thePageThatChecksReceiptsKnowsItsOwnNetwork() throws Exception {
     HttpResponse<String> page = get("/verify");
     assertThat(page.statusCode()).isEqualTo(200);

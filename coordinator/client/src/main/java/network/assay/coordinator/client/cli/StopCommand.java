@@ -78,7 +78,8 @@ final class StopCommand implements Callable<Integer> {
     BigInteger number = new BigInteger(id);
     if (number.bitLength() > Long.SIZE || !JobIds.isMetered(number.longValue())) {
       throw new ParameterException(
-          spec.commandLine(), id + " is not a session's number. To stop a job, give its order hash.");
+          spec.commandLine(),
+          id + " is not a session's number. To stop a job, give its order hash.");
     }
     if (rpc.isEmpty()) {
       throw new ParameterException(

@@ -261,7 +261,9 @@ public final class SessionLoop implements AutoCloseable {
     try {
       byte[] input = request.getInput().toByteArray();
       SessionResult result =
-          Workload.ofModel(model) == Workload.CHAT ? answer(model, input) : embed(model, input, request.getLongPassages());
+          Workload.ofModel(model) == Workload.CHAT
+              ? answer(model, input)
+              : embed(model, input, request.getLongPassages());
       done = true;
       return result;
     } finally {
@@ -284,13 +286,14 @@ public final class SessionLoop implements AutoCloseable {
       throws WorkloadRuntime.WorkRefusedException, InterruptedException {
     JobSpec spec =
         new JobSpec(
-            1,
-            Workload.EMBEDDINGS.text(),
-            model,
-            ModelNames.precision(model),
-            ContentRoot.of(input),
-            input.length,
-            RESULT_BYTES_MAX).withLongPassages(longPassages);
+                1,
+                Workload.EMBEDDINGS.text(),
+                model,
+                ModelNames.precision(model),
+                ContentRoot.of(input),
+                input.length,
+                RESULT_BYTES_MAX)
+            .withLongPassages(longPassages);
     List<float[]> vectors = new ArrayList<>();
     int[] rows = {0};
     runtime.run(
