@@ -268,7 +268,8 @@ class QuotedJobsAreAcceptedTest {
             limits);
     job = job.withGpus(mostly(0, 1, 2)).withServe(mostly(List.of(), List.of(80), List.of(80, 81)));
     if (random.nextInt(4) == 0) {
-      job = job.with(ContainerFeature.values()[random.nextInt(ContainerFeature.values().length)]);
+      List<ContainerFeature> features = List.of(ContainerFeature.values());
+      job = job.with(features.get(random.nextInt(features.size())));
     }
     return JobSpec.ofContainer(job.startedIn(mostly("", "/work", "/é")), Bytes32.ZERO, 2, MIB);
   }
