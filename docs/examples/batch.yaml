@@ -23,4 +23,4 @@ resources:
 verification:
   grade: accepted
 price:
-  max: "500000"
+  max: 1.00

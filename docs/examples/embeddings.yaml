@@ -16,4 +16,4 @@ resources:
 verification:
   grade: sampled
 price:
-  max: "500000"
+  max: 1.00

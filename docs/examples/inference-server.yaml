@@ -31,4 +31,4 @@ network:
 verification:
   grade: accepted
 price:
-  max: "500000"
+  max: 1.00

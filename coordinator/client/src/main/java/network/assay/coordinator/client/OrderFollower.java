@@ -62,13 +62,20 @@ public final class OrderFollower {
                 node.path("runUntilS").asLong(0)));
   }
 
-  /** The newest entry of the timeline, and why no device took the order if that does not say it. */
+  /** The newest entry of the timeline, and why the attempt failed if that entry does not say it. */
   private static String lastNote(JsonNode attempt) {
     JsonNode timeline = attempt.path("timeline");
     JsonNode last = timeline.isEmpty() ? timeline : timeline.get(timeline.size() - 1);
     String note = (last.path("what").asString("") + " " + last.path("text").asString("")).strip();
-    String unplaced = attempt.path("unplaced").asString("");
-    return note.contains(unplaced) ? note : (note + " " + unplaced).strip();
+    String cause =
+        timeline
+            .valueStream()
+            .filter(entry -> entry.path("what").asString("").equals("FAILED"))
+            .findFirst()
+            .map(entry -> entry.path("text"))
+            .orElse(attempt.path("unplaced"))
+            .asString("");
+    return note.contains(cause) ? note : (note + " " + cause).strip();
   }
 
   private static boolean isAway(JsonNode timeline) {

@@ -91,6 +91,7 @@ public final class FakeCoordinator implements AutoCloseable {
     volatile boolean fraud;
     volatile boolean stopped;
     public volatile boolean bySecond;
+    public volatile String failure = "";
 
     Taken(String orderHash, Order order, Address device) {
       this.orderHash = orderHash;
@@ -262,6 +263,9 @@ public final class FakeCoordinator implements AutoCloseable {
     }
     ArrayNode timeline = attempt.putArray("timeline");
     timeline.addObject().put("what", "JobAccepted");
+    if (!job.failure.isEmpty()) {
+      timeline.addObject().put("what", "FAILED").put("text", job.failure);
+    }
     timeline.addObject().put("what", job.away ? "AWAY" : "BACK");
   }
 

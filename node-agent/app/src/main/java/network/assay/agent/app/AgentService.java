@@ -1,5 +1,6 @@
 package network.assay.agent.app;
 
+import network.assay.contracts.protocol.ContainerNeeds;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -115,7 +116,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         .offer()
         .bySecond()
         .map(terms ->
-            publisher(config, terms, ports, signer, List.of(ContainerJob.CAPABILITY), withdrawn))
+            publisher(config, terms, ports, signer, containerCapabilities(ports), withdrawn))
         .map(publisher -> publisher.withHeadroom(headroom(config, ports, loop)))
         .ifPresent(offers::add);
     loop.start(offers.toArray(OfferPublisher[]::new));
@@ -123,6 +124,14 @@ final class AgentService implements AgentControl, AutoCloseable {
       loop.publish(keys);
     }
     return new AgentService(config, ports, loop, offers, signer, drain, faults, challenge);
+  }
+
+  /** Only containers are sold by the second. */
+  private static List<Bytes32> containerCapabilities(Ports ports) {
+    return ports
+        .containers()
+        .map(here -> here.abilities().met().stream().map(ContainerNeeds::capability).toList())
+        .orElse(List.of(ContainerJob.CAPABILITY));
   }
 
   private static OfferPublisher.Headroom headroom(AgentConfig config, Ports ports, AgentLoop loop) {

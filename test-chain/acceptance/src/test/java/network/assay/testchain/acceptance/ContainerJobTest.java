@@ -139,6 +139,9 @@ class ContainerJobTest {
     use(homes.containsKey("bubblewrap") ? "bubblewrap" : "podman");
     Path notes = Files.createDirectories(folder.resolve("my notes"));
     Files.writeString(notes.resolve("résumé.txt"), "words");
+    for (int i = 0; i < 80; i++) { // more than 64 of them travel beside the order
+      Files.write(notes.resolve("part " + i), new byte[20_000]);
+    }
     String script = "cp -r /assay/in/* /assay/out; echo hello";
     Ran ran =
         run(
@@ -152,6 +155,7 @@ class ContainerJobTest {
             script);
     assertThat(ran.notes().lines()).containsOnlyOnce("hello").contains("Total paid: $0.50");
     assertThat(ran.result().resolve("my notes/résumé.txt")).hasContent("words");
+    assertThat(ran.result().resolve("my notes/part 79")).hasSize(20_000);
   }
 
   @Test

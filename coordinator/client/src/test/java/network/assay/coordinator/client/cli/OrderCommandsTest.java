@@ -92,6 +92,13 @@ class OrderCommandsTest {
   }
 
   @Test
+  void theCauseOfAFailureIsShownAfterLaterEvents() throws Exception {
+    String order = submitted("0.0001");
+    coordinator.taken().getFirst().failure = "EXITED 7";
+    assertThat(run(0, "job", "get", order)).contains("EXITED 7");
+  }
+
+  @Test
   void anOrderThatWasRefusedIsListedAsNotTaken() throws Exception {
     coordinator.refuses = true;
     String text = Files.writeString(folder.resolve("text"), "A passage.").toString();
