@@ -8,6 +8,7 @@ import static network.assay.testchain.acceptance.Steps.state;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -62,6 +63,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("integration")
 class ContainerJobTest {
   private static final BigInteger PRICE = BigInteger.valueOf(500_000);
+  private static final BigInteger PER_SECOND = BigInteger.valueOf(100);
   private static final List<String> ENGINES = List.of("podman", "bubblewrap");
   private static final Progress PROGRESS = new Progress(new PrintWriter(System.out, true, UTF_8));
   private static final Map<String, ContainerHome> homes = new HashMap<>();
@@ -90,7 +92,7 @@ class ContainerJobTest {
         homes.put(engine, home);
         providers.add(
             ProviderSetup.honest(engine, "cpu/" + engine, PRICE, 2)
-                .withContainers(new ProviderSetup.ContainerSetup(engine, state, images)));
+                .withContainers(new ProviderSetup.ContainerSetup(engine, state, images, Optional.of(PER_SECOND))));
       }
     }
     Assumptions.assumeFalse(providers.isEmpty(), () -> "SKIPPED: " + unavailable);
@@ -179,6 +181,17 @@ class ContainerJobTest {
     Ran again = run(folder, words);
     assertThat(again.notes()).contains("Part 2 of 2 was paid earlier").doesNotContain("order 0x");
     assertThat(Files.readAllLines(again.result())).isEqualTo(vectors);
+  }
+
+  @Test
+  @Tag("deep")
+  @Timeout(1_200)
+  void aJobPaidByTheSecondTakesSecretsAndNeedsNoOutput(@TempDir Path folder) throws Exception {
+    use(homes.containsKey("bubblewrap") ? "bubblewrap" : "podman");
+    Ran ran =
+        run(folder, "--image=" + image, "--max=0.50/h", "--secret=PATH", "--", "/bin/sh", "-c", "echo \"$PATH\"");
+    assertThat(ran.notes().lines()).contains(System.getenv("PATH"));
+    assertThat(ran.result()).isEmptyDirectory();
   }
 
   private record Ran(Path result, String notes) {}
