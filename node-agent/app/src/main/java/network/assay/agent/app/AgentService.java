@@ -1,6 +1,5 @@
 package network.assay.agent.app;
 
-import network.assay.contracts.protocol.ContainerNeeds;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -36,6 +35,7 @@ import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Offer;

@@ -8,7 +8,6 @@ import static network.assay.testchain.acceptance.Steps.state;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Optional;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -92,7 +92,9 @@ class ContainerJobTest {
         homes.put(engine, home);
         providers.add(
             ProviderSetup.honest(engine, "cpu/" + engine, PRICE, 2)
-                .withContainers(new ProviderSetup.ContainerSetup(engine, state, images, Optional.of(PER_SECOND))));
+                .withContainers(
+                    new ProviderSetup.ContainerSetup(
+                        engine, state, images, Optional.of(PER_SECOND))));
       }
     }
     Assumptions.assumeFalse(providers.isEmpty(), () -> "SKIPPED: " + unavailable);
@@ -189,7 +191,15 @@ class ContainerJobTest {
   void aJobPaidByTheSecondTakesSecretsAndNeedsNoOutput(@TempDir Path folder) throws Exception {
     use(homes.containsKey("bubblewrap") ? "bubblewrap" : "podman");
     Ran ran =
-        run(folder, "--image=" + image, "--max=0.50/h", "--secret=PATH", "--", "/bin/sh", "-c", "echo \"$PATH\"");
+        run(
+            folder,
+            "--image=" + image,
+            "--max=0.50/h",
+            "--secret=PATH",
+            "--",
+            "/bin/sh",
+            "-c",
+            "echo \"$PATH\"");
     assertThat(ran.notes().lines()).contains(System.getenv("PATH"));
     assertThat(ran.result()).isEmptyDirectory();
   }

@@ -12,7 +12,7 @@ final class CommandWords {
   private static final String QUOTED = "'([^']*+)'|\"((?:[^\"\\\\]++|\\\\.)*+)\"|\\\\(.)";
   private static final Pattern QUOTE = Pattern.compile(QUOTED, Pattern.DOTALL);
   private static final Pattern WORD =
-      Pattern.compile("(?:[^\\s'\"\\\\]++|(?!\\\\\n)(?:" + QUOTED + "))++", Pattern.DOTALL);
+      Pattern.compile("(?:[^\\s\\h'\"\\\\]++|(?!\\\\\n)(?:" + QUOTED + "))++", Pattern.DOTALL);
   private static final Pattern SHELL_SYNTAX = Pattern.compile("[|&;<>`$]");
 
   private CommandWords() {}
@@ -23,7 +23,7 @@ final class CommandWords {
       return Optional.of(command.valueStream().map(word -> word.asString("")).toList());
     }
     String line = command.asString();
-    if (!WORD.matcher(line).replaceAll("").replace("\\\n", "").isBlank()) {
+    if (!WORD.matcher(line).replaceAll("").replace("\\\n", "").matches("[\\s\\h]*")) {
       return Optional.empty();
     }
     return Optional.of(

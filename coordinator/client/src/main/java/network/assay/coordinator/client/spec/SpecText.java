@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.text.SavedText;
 import tools.jackson.core.JacksonException;
@@ -58,6 +59,9 @@ public final class SpecText {
   private static final Pattern NULLABLE_FIELDS =
       Pattern.compile("/(services|volumes|networks|profiles|x-[^/]*)(/.*)?");
 
+  /** What copying from a web page leaves behind, and a parser reports obscurely. */
+  private static final Pattern PASTED = Pattern.compile("(?m)^```|^ *\u00a0|:\u00a0");
+
   private static final Pattern YAML_PLACE = Pattern.compile(", line ([0-9]+), column ([0-9]+)");
 
   private final Map<String, TokenStreamLocation> places = new HashMap<>();
@@ -89,7 +93,7 @@ public final class SpecText {
         throw refused(parser, "", "want one document, got more after it");
       }
     } catch (JacksonException e) {
-      throw syntaxError(e);
+      throw syntaxError(e, text);
     }
   }
 
@@ -99,7 +103,17 @@ public final class SpecText {
   }
 
   /** A YAML error has a context and then the problem, each followed by indented source lines. */
-  private static Unreadable syntaxError(JacksonException e) {
+  private static Unreadable syntaxError(JacksonException e, String text) {
+    Matcher pasted = PASTED.matcher(text);
+    if (pasted.find()) {
+      return new Unreadable(
+          (int) text.substring(0, pasted.end()).lines().count(),
+          1,
+          "",
+          pasted.group().endsWith("`")
+              ? "a Markdown fence: remove the lines of backticks"
+              : "a no-break space: replace it with an ordinary one");
+    }
     TokenStreamLocation at = Objects.requireNonNullElse(e.getLocation(), TokenStreamLocation.NA);
     String message = e.getOriginalMessage();
     Optional<MatchResult> mark = YAML_PLACE.matcher(message).results().reduce((_, last) -> last);

@@ -165,6 +165,15 @@ class JobFileTest {
   }
 
   @Test
+  void whatCopyingFromAWebPageLeavesIsNamedOrTaken() {
+    assertThatThrownBy(() -> parse("```yaml\n" + SPEC + "```")).hasMessageContaining("Markdown");
+    assertThatThrownBy(() -> parse(SPEC.replace("name: ", "name:\u00a0")))
+        .hasMessageContaining("no-break space");
+    assertThat(job(parse(COMPOSE + "    command: python\u00a0job.py")).argv())
+        .containsExactly("python", "job.py");
+  }
+
+  @Test
   void aFileThatIsOnlyASecretIsNotRepeated() {
     assertThat(onlyProblem(parse("hf_s3cret"))).contains("Compose").doesNotContain("s3cret");
     assertThatThrownBy(() -> parse("{\"a\": s3cret}")).hasMessageNotContaining("s3cret");
