@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.Schedule;
@@ -23,7 +24,10 @@ final class Copies {
 
   private final Schedule schedule;
   private final List<CheckedSeries> subjects;
-  private final Map<Long, Source> earliest = new HashMap<>();
+
+  /** The two earliest occurrences of each fingerprint. */
+  private final Map<Long, List<Source>> earliest = new HashMap<>();
+
   private final BitSet filter = new BitSet();
   private final int filterShift;
 
@@ -54,7 +58,7 @@ final class Copies {
 
   void remember(Owner owner, long hash, long endMs) {
     if (filter.get((int) (hash >>> filterShift))) {
-      earliest.merge(hash, new Source(owner, endMs), (a, b) -> EARLIEST.compare(a, b) <= 0 ? a : b);
+      earliest.merge(hash, List.of(new Source(owner, endMs)), Copies::firstTwo);
     }
   }
 
@@ -77,15 +81,24 @@ final class Copies {
     Field field = subject.deviceClass().fields().get(stretches.rule().field());
     int distinct = stretches.distinct();
     for (int i = 0; i < stretches.size(); i++) {
-      Source source = stretches.to(i) < subject.first() ? null : earliest.get(stretches.hash(i));
+      if (stretches.to(i) < subject.first()) {
+        continue;
+      }
       Source own = new Source(subject.owner(), subject.timeMs(stretches.to(i)));
-      if (source != null && EARLIEST.compare(source, own) < 0) {
-        Findings.Breach breach =
-            Findings.Breach.counted("copy", field, distinct, distinct - 1, describe(source));
-        Findings findings = isToBlame(own, source) ? subject.findings() : subject.warnings();
-        findings.flag(stretches.from(i), stretches.to(i), breach);
+      for (Source source : earliest.getOrDefault(stretches.hash(i), List.of())) {
+        // Of two series with the same times, neither is the original.
+        if (!source.equals(own) && source.endMs() <= own.endMs()) {
+          Findings.Breach breach =
+              Findings.Breach.counted("copy", field, distinct, distinct - 1, describe(source));
+          Findings findings = isToBlame(own, source) ? subject.findings() : subject.warnings();
+          findings.flag(stretches.from(i), stretches.to(i), breach);
+        }
       }
     }
+  }
+
+  private static List<Source> firstTwo(List<Source> some, List<Source> more) {
+    return Stream.concat(some.stream(), more.stream()).distinct().sorted(EARLIEST).limit(2).toList();
   }
 
   /**

@@ -27,10 +27,7 @@ public record TraceScore(
     int activeHours,
     List<Deduction> deductions) {
 
-  /**
-   * Keeps the order of the devices. Of two with the same readings at the same time, the later name
-   * is the copy.
-   */
+  /** Keeps the order of the devices. */
   public static Map<String, TraceScore> of(DeviceClass deviceClass, Map<String, Series> devices) {
     Map<String, CheckedSeries> checked = new LinkedHashMap<>();
     devices.forEach((name, series) -> {

@@ -209,10 +209,10 @@ class HourScoresTest {
   }
 
   @Test
-  void oneProviderIsPaidOnceForOneSeries() {
+  void aProviderWhoClonesADeviceLosesAllOfThem() {
     IntStream.rangeClosed(1, 3).forEach(device -> send(device, 1, GPU, card(1, HOUR, 0)));
 
-    assertThat(scores().devices()).filteredOn(DeviceScore::active).hasSize(1);
+    assertThat(scores().devices()).hasSize(3).noneMatch(DeviceScore::active);
   }
 
   @Test

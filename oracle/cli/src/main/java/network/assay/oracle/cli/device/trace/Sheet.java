@@ -16,7 +16,10 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
 
   static Sheet of(Table table, DeviceClass deviceClass, Map<String, String> renames, Notes notes) {
     List<Table.Row> all = table.rows();
-    if (all.isEmpty() || all.stream().anyMatch(row -> row.cells().size() > COLUMNS_MAX)) {
+    if (all.isEmpty()) {
+      throw new IllegalArgumentException("the file is empty");
+    }
+    if (all.stream().anyMatch(row -> row.cells().size() > COLUMNS_MAX)) {
       throw new IllegalArgumentException("expected a table of at most " + COLUMNS_MAX + " columns");
     }
     int header = headerIndex(all, deviceClass);

@@ -130,7 +130,7 @@ class TraceReaderTest {
       delimiter = '|',
       textBlock =
           """
-          ~|expected a table
+          ~|the file is empty
           time,temp|no row holds a number
           time,colour~1769864700,3|no column holds a field of class weather
           time,temp~yesterday,3|"yesterday", which is not a time
