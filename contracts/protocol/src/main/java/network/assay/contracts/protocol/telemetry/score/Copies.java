@@ -98,7 +98,11 @@ final class Copies {
   }
 
   private static List<Source> firstTwo(List<Source> some, List<Source> more) {
-    return Stream.concat(some.stream(), more.stream()).distinct().sorted(EARLIEST).limit(2).toList();
+    return Stream.concat(some.stream(), more.stream())
+        .distinct()
+        .sorted(EARLIEST)
+        .limit(2)
+        .toList();
   }
 
   /**
