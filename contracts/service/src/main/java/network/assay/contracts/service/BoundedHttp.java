@@ -74,6 +74,11 @@ public final class BoundedHttp implements AutoCloseable {
    * @throws IOException where nobody answers in time, or with more than bytesMax
    */
   public Answer send(HttpRequest request) throws IOException {
+    return send(request, timeout);
+  }
+
+  /** Like {@link #send(HttpRequest)}, with another time limit. */
+  public Answer send(HttpRequest request, Duration timeout) throws IOException {
     CompletableFuture<Answer> exchange =
         client
             .sendAsync(request, HttpResponse.BodyHandlers.ofInputStream())

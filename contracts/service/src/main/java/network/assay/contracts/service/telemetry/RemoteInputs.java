@@ -49,12 +49,21 @@ public final class RemoteInputs implements InputSource {
     Map<Bytes32, byte[]> sent = http.inputs(oracle, missing);
     long tookNanos = System.nanoTime() - startNanos;
     sent.forEach((hash, bytes) -> {
-      if (valid.test(hash, bytes)) {
+      if (isValid(valid, hash, bytes)) {
         found.put(hash, bytes);
       }
     });
     missing.removeIf(found::containsKey);
     lastFetchNanos.put(oracle, tookNanos + (missing.isEmpty() ? 0 : FAILURE_NANOS));
+  }
+
+  /** Bytes that the check cannot even parse must not keep the next oracle from being asked. */
+  private static boolean isValid(BiPredicate<Bytes32, byte[]> valid, Bytes32 hash, byte[] bytes) {
+    try {
+      return valid.test(hash, bytes);
+    } catch (RuntimeException _) {
+      return false;
+    }
   }
 
   /** A slow or faulty oracle goes to the back, so it delays one request and not all. */

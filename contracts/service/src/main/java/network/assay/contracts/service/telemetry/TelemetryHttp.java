@@ -19,7 +19,6 @@ import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.BoundedHttp;
-import network.assay.contracts.service.JsonProblem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,13 +32,28 @@ public final class TelemetryHttp implements AutoCloseable {
   /** An oracle ends a response after the input that takes it to this size. */
   public static final int RESPONSE_BYTES = 4 << 20;
 
+  public static final Duration INPUTS_TIMEOUT = Duration.ofSeconds(30);
+
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryHttp.class);
   private static final int INPUT_BYTES_MAX = 64 << 20;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int RETRIES = 3;
 
   private final BoundedHttp small = new BoundedHttp(Duration.ofSeconds(5), 1 << 20);
-  private final BoundedHttp large = new BoundedHttp(Duration.ofSeconds(30), INPUT_BYTES_MAX);
+  private final BoundedHttp large;
+  private final Duration inputsTimeout;
+
+  public TelemetryHttp() {
+    this(INPUTS_TIMEOUT);
+  }
+
+  /**
+   * @param inputsTimeout for one call of {@link #inputs}, with all its requests and retries
+   */
+  public TelemetryHttp(Duration inputsTimeout) {
+    this.inputsTimeout = inputsTimeout;
+    this.large = new BoundedHttp(inputsTimeout, INPUT_BYTES_MAX);
+  }
 
   /** Asks everyone at once, and returns the results that are present, in the same order. */
   public static <K, V> Map<K, V> askAll(Collection<K> all, Function<K, Optional<V>> ask) {
@@ -58,7 +72,7 @@ public final class TelemetryHttp implements AutoCloseable {
     try {
       BoundedHttp.Answer answer = small.send(request(oracle, path).build());
       return answer.isOk() ? Optional.of(decode.apply(answer.body().toArray())) : Optional.empty();
-    } catch (IOException | JsonProblem | ProtocolException e) {
+    } catch (IOException | RuntimeException e) {
       LOG.debug("GET {} at {} failed: {}", path, oracle, e.getMessage());
       return Optional.empty();
     }
@@ -71,11 +85,13 @@ public final class TelemetryHttp implements AutoCloseable {
   /** What the oracle sends for at most {@link #HASHES_MAX} hashes. The caller must check it. */
   public Map<Bytes32, byte[]> inputs(URI oracle, List<Bytes32> hashes) {
     Map<Bytes32, byte[]> found = new HashMap<>();
+    long deadlineNanos = System.nanoTime() + inputsTimeout.toNanos();
     try {
       int next = 0;
       boolean wasFull = true;
       while (next < hashes.size() && wasFull) {
-        ByteReader in = new ByteReader(postHashes(oracle, hashes.subList(next, hashes.size())));
+        List<Bytes32> rest = hashes.subList(next, hashes.size());
+        ByteReader in = new ByteReader(postHashes(oracle, rest, deadlineNanos));
         wasFull = in.remaining() >= RESPONSE_BYTES;
         for (; next < hashes.size() && in.remaining() > 0; next++) {
           byte[] input = in.raw(in.length32(INPUT_BYTES_MAX));
@@ -91,19 +107,28 @@ public final class TelemetryHttp implements AutoCloseable {
     return found;
   }
 
-  private byte[] postHashes(URI oracle, List<Bytes32> hashes) throws IOException {
+  private byte[] postHashes(URI oracle, List<Bytes32> hashes, long deadlineNanos)
+      throws IOException {
     Bytes body = Bytes.start();
     hashes.forEach(body::raw);
     HttpRequest request = post(oracle, "/inputs", body.toArray());
-    BoundedHttp.Answer answer = large.send(request);
+    BoundedHttp.Answer answer = large.send(request, timeLeft(deadlineNanos));
     for (int retry = 0; retry < RETRIES && answer.status() == TOO_MANY_REQUESTS; retry++) {
       pause();
-      answer = large.send(request);
+      answer = large.send(request, timeLeft(deadlineNanos));
     }
     if (!answer.isOk()) {
       throw new IOException("HTTP status " + answer.status());
     }
     return answer.body().toArray();
+  }
+
+  private static Duration timeLeft(long deadlineNanos) throws IOException {
+    Duration left = Duration.ofNanos(deadlineNanos - System.nanoTime());
+    if (!left.isPositive()) {
+      throw new IOException("The time limit has passed.");
+    }
+    return left;
   }
 
   private static void pause() throws InterruptedIOException {

@@ -3,6 +3,7 @@ package network.assay.oracle.node.telemetry;
 import static network.assay.contracts.service.telemetry.TelemetryHttp.askAll;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +14,11 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.contracts.service.telemetry.TelemetryClient;
 import network.assay.contracts.service.telemetry.TelemetryHttp;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.report.telemetry.BatchExchange;
 import network.assay.oracle.report.telemetry.HourStatus;
@@ -23,12 +26,25 @@ import network.assay.oracle.report.telemetry.Peers;
 
 /** The other oracles' telemetry ports. It follows {@code assay oracle reload}. */
 final class HttpPeers implements Peers, AutoCloseable {
-  private final TelemetryHttp http = new TelemetryHttp();
+  /** Rounds spend at most one part in this many waiting for one peer's lists and manifests. */
+  private static final int WAIT_SHARE = 20;
+
+  private final TelemetryHttp http;
+  private final RateLimiter<Address> waitedMs;
   private final Supplier<Map<Address, PeerLinks.Endpoint>> peerPorts;
   private final List<OracleConfig.Peer> overrides;
 
   HttpPeers(
       Supplier<Map<Address, PeerLinks.Endpoint>> peerPorts, List<OracleConfig.Peer> overrides) {
+    this(peerPorts, overrides, TelemetryHttp.INPUTS_TIMEOUT);
+  }
+
+  HttpPeers(
+      Supplier<Map<Address, PeerLinks.Endpoint>> peerPorts,
+      List<OracleConfig.Peer> overrides,
+      Duration inputsTimeout) {
+    this.http = new TelemetryHttp(inputsTimeout);
+    this.waitedMs = new RateLimiter<>(WAIT_SHARE, WAIT_SHARE * inputsTimeout.toMillis() / 2);
     this.peerPorts = peerPorts;
     this.overrides = overrides;
   }
@@ -80,7 +96,19 @@ final class HttpPeers implements Peers, AutoCloseable {
         wanted.keySet(),
         peer ->
             Optional.ofNullable(urls.get(peer))
-                .map(url -> http.inputs(url, wanted.getOrDefault(peer, List.of()))));
+                .map(url -> inputs(peer, url, wanted.getOrDefault(peer, List.of()))));
+  }
+
+  /** A round waits for every peer, so one that has used up its share of time is left out. */
+  private Map<Bytes32, byte[]> inputs(Address peer, URI url, List<Bytes32> hashes) {
+    long startMs = EventLoop.monotonicMs();
+    if (waitedMs.retryAfterS(peer, startMs) > 0) {
+      return Map.of();
+    }
+    Map<Bytes32, byte[]> found = http.inputs(url, hashes);
+    long endMs = EventLoop.monotonicMs();
+    waitedMs.charge(peer, Math.toIntExact(endMs - startMs), endMs);
+    return found;
   }
 
   private <T> Map<Address, T> get(List<Address> peers, String path, Function<byte[], T> decode) {

@@ -131,15 +131,16 @@ public final class Intake implements BatchExchange.Sink, AutoCloseable {
                     .formatted(fileHash, hour)));
   }
 
+  /** The age is measured at the slot's deadline, so a copy is judged like the original. */
   private void requireFreshBeacon(SignedBatch batch) {
     Bytes32 beacon = batch.readings().beacon();
-    long oldestS = chain.nowS() - schedule.beaconAgeMaxS();
+    long oldestS = schedule.deadlineS(batch.slot()) - schedule.beaconAgeMaxS();
     if (chain.blockTimeS(beacon, batch.device()).orElse(Long.MIN_VALUE) < oldestS) {
       throw new ReadProblem(
           422,
           "STALE_BEACON",
-          "The beacon %s is not the hash of a block of the last %d s. Fetch a new one."
-              .formatted(beacon, schedule.beaconAgeMaxS()));
+          "The beacon %s is not the hash of a block since chain time %d. Fetch a new one."
+              .formatted(beacon, oldestS));
     }
   }
 

@@ -18,7 +18,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(TelemetryHttp.ROOT)
 final class PeerController {
   /** The unreported hours that this oracle works on. */
-  record Hours(List<HourStatus> hours) {}
+  record Hours(List<HourStatus> hours) {
+    Hours {
+      hours = List.copyOf(hours); // Refuses null elements in a peer's response.
+    }
+  }
 
   private final Agreement agreement;
   private final QuorumSigner signer;

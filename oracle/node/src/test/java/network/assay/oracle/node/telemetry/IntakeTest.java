@@ -55,6 +55,7 @@ class IntakeTest {
   private static final Eip712Domain DOMAIN = Eip712Domain.assay(1, DEVICE.address());
   private static final Batches BATCHES = new Batches(SCHEDULE, DOMAIN);
   private static final Bytes32 FRESH = Keccak.hashUtf8("fresh block");
+  private static final Bytes32 OLDEST = Keccak.hashUtf8("oldest block for the first slot");
   private static final Bytes32 OLD = Keccak.hashUtf8("old block");
   private static final FakeChain CHAIN = new FakeChain();
 
@@ -142,6 +143,16 @@ class IntakeTest {
     assertThat(post(batch)).isEqualTo("ACCEPTED");
     CHAIN.nowS = SCHEDULE.deadlineS(slot);
     assertThat(post(batch)).isEqualTo("LATE");
+  }
+
+  @Test
+  void aBeaconIsJudgedAlikeWheneverTheBatchArrives() {
+    for (long nowS : List.of(SCHEDULE.slotStartS(slot), SCHEDULE.deadlineS(slot) - 1)) {
+      CHAIN.nowS = nowS;
+
+      assertThat(intake.offer(List.of(BATCHES.of(DEVICE, slot, OLDEST, 100).encode()))).isOne();
+      assertThat(post(BATCHES.of(DEVICE, slot, OLD, 100))).isEqualTo("STALE_BEACON");
+    }
   }
 
   @Test
@@ -278,8 +289,8 @@ class IntakeTest {
 
     @Override
     public OptionalLong blockTimeS(Bytes32 hash, Address device) {
-      long oldestS = nowS - SCHEDULE.beaconAgeMaxS();
-      Long timeS = Map.of(FRESH, oldestS, OLD, oldestS - 1).get(hash);
+      long oldestS = SCHEDULE.hourStartS(SCHEDULE.hourAt(nowS)) - SCHEDULE.slotS();
+      Long timeS = Map.of(FRESH, nowS, OLDEST, oldestS, OLD, oldestS - 1).get(hash);
       return timeS == null ? OptionalLong.empty() : OptionalLong.of(timeS);
     }
 

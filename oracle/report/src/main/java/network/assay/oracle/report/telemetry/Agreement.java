@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import network.assay.contracts.protocol.Address;
@@ -61,9 +62,14 @@ public final class Agreement {
     hours.keySet().retainAll(open);
     for (long hour : open) {
       if (!hours.containsKey(hour)) {
-        hours.put(hour, new HourAgreement(parts, hour, parts.reporter().anchor(hour)));
+        hours.put(hour, new HourAgreement(parts, hour, parts.reporter().anchor(hour), nowS));
       }
     }
+    statuses.forEach((peer, ofPeer) ->
+        ofPeer.stream()
+            .map(status -> hours.get(status.hour()))
+            .filter(Objects::nonNull)
+            .forEach(hour -> hour.announcedBy(peer)));
     for (long hour : open) {
       if (!advance(hour, statuses, latest, nowS)) {
         return;
@@ -80,7 +86,7 @@ public final class Agreement {
     return new TreeSet<>(all.subSet(first, true, closedHour, true));
   }
 
-  /** Returns true if the hour needs no report from this oracle, so that the next one may start. */
+  /** Returns true if the next hour may start. Work on a stalled hour goes on beside it. */
   private boolean advance(
       long hour, Map<Address, List<HourStatus>> statuses, Reporter.Latest latest, long nowS) {
     HourAgreement agreement = hours.get(hour);
@@ -89,7 +95,7 @@ public final class Agreement {
     }
     Reporter.Anchor anchor = parts.reporter().anchor(hour);
     if (agreement == null || !agreement.anchor().equals(anchor)) {
-      agreement = new HourAgreement(parts, hour, anchor); // The last block was reorganised.
+      agreement = new HourAgreement(parts, hour, anchor, nowS); // The last block was reorganised.
       hours.put(hour, agreement);
     }
     Map<Address, HourStatus> ofHour = new HashMap<>();
@@ -97,7 +103,13 @@ public final class Agreement {
         ofPeer.stream()
             .filter(status -> status.hour() == hour && anchor.committee().indexOf(peer) >= 0)
             .forEach(status -> ofHour.put(peer, status)));
-    agreement.step(ofHour, latest, nowS);
-    return agreement.isSkipped();
+    try {
+      agreement.step(ofHour, latest, nowS);
+    } catch (RuntimeException e) {
+      if (!agreement.isStalled(nowS)) {
+        throw e; // The caller logs it until the hour stalls.
+      }
+    }
+    return agreement.isSkipped() || agreement.isStalled(nowS);
   }
 }

@@ -1,10 +1,12 @@
 package network.assay.oracle.report.telemetry;
 
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
@@ -68,6 +70,7 @@ public final class BatchExchange {
 
   private final Peer peer;
   private final Sink sink;
+  private final Set<BatchId> retries = new LinkedHashSet<>();
   private long cursor;
 
   public BatchExchange(Peer peer, Sink sink) {
@@ -75,8 +78,17 @@ public final class BatchExchange {
     this.sink = sink;
   }
 
-  /** Runs one round. A page that was not copied completely is read again in the next one. */
+  /**
+   * Runs one round. A refusal may only mean that this oracle's chain is behind, so refused batches
+   * are tried again until their deadline. They come last, and never hold the cursor back.
+   */
   public void step() {
+    List<BatchId> due = List.copyOf(retries);
+    copyNewPages();
+    boolean _ = copy(due);
+  }
+
+  private void copyNewPages() {
     for (int pages = 0; pages < PAGES_MAX; pages++) {
       Page page = peer.accepted(cursor).orElse(null);
       if (page == null || !copy(page.ids())) {
@@ -89,6 +101,7 @@ public final class BatchExchange {
     }
   }
 
+  /** Returns false if the peer stopped responding. */
   private boolean copy(List<BatchId> ids) {
     List<BatchId> lacking = ids.isEmpty() ? ids : sink.lacking(ids);
     boolean complete = true;
@@ -99,12 +112,15 @@ public final class BatchExchange {
               .toList();
       Map<Bytes32, byte[]> found = peer.inputs(digests);
       List<byte[]> batches = digests.stream().map(found::get).filter(Objects::nonNull).toList();
-      int passed = batches.isEmpty() ? 0 : sink.offer(batches);
-      if (passed == 0) {
+      if (batches.isEmpty()) {
         return false;
       }
-      complete &= passed == digests.size();
+      complete &= sink.offer(batches) == digests.size();
     }
-    return complete;
+    ids.forEach(retries::remove);
+    if (!complete) {
+      sink.lacking(lacking).stream().limit(PAGE_IDS_MAX - retries.size()).forEach(retries::add);
+    }
+    return true;
   }
 }

@@ -1,8 +1,10 @@
 package network.assay.oracle.report.telemetry;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -21,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class HourAgreement {
   private static final long NEVER = -1;
 
+  /** Added to one turn for each member. Faulty members can waste at most 1.5 turns each. */
+  private static final int SPARE_TURNS = 15;
+
   /** A report that this oracle has signed, and the rank of its manifest's proposer. */
   private record Signed(Reporter.Draft draft, int rank) {}
 
@@ -32,13 +37,18 @@ final class HourAgreement {
   private final int ownRank;
   private final Proposals proposals;
   private final Map<Manifest, Signed> signed = new LinkedHashMap<>();
+  private final Set<Address> present = new HashSet<>();
+  private final long openedS;
   private volatile @Nullable HourStatus status;
   private volatile boolean skipped;
   private Reporter.@Nullable Latest previous;
   private long startedS;
+  private long steppedS;
+  private long workedS;
   private long quorumSinceS = NEVER;
 
-  HourAgreement(Agreement.Parts parts, long hour, Reporter.Anchor anchor) {
+  HourAgreement(Agreement.Parts parts, long hour, Reporter.Anchor anchor, long nowS) {
+    this.openedS = nowS;
     this.parts = parts;
     this.hour = hour;
     this.anchor = anchor;
@@ -53,6 +63,7 @@ final class HourAgreement {
               hour, parts.reporter().accepted(hour), parts.domain(), parts.signer()::sign);
       parts.reporter().keep(own.hash(), own.encode());
       proposals.add(own);
+      present.add(self);
       status = new HourStatus(hour, own.hash(), Bytes32.ZERO);
     }
   }
@@ -70,16 +81,37 @@ final class HourAgreement {
     return skipped;
   }
 
+  /** Notes that a peer has announced its list for this hour. */
+  void announcedBy(Address peer) {
+    if (committee.indexOf(peer) >= 0) {
+      present.add(peer);
+    }
+  }
+
+  /**
+   * Whether later hours should no longer wait for this one. The honest members alone are a quorum,
+   * and no peer can make this oracle's turns pass faster, so a faulty minority cannot cause it.
+   */
+  boolean isStalled(long nowS) {
+    long waitedS = present.size() < committee.quorum() ? nowS - openedS : workedS;
+    return waitedS >= (committee.n() + SPARE_TURNS) * parts.turnS();
+  }
+
   void step(Map<Address, HourStatus> statuses, Reporter.Latest latest, long nowS) {
-    if (skipped) {
+    if (skipped || present.size() < committee.quorum()) {
       return;
     }
     if (!latest.equals(previous)) {
       previous = latest;
       startedS = nowS;
+      steppedS = nowS;
+      workedS = 0;
       quorumSinceS = NEVER;
       signed.clear();
     }
+    // A slow round, or a wait for an earlier hour, counts as one turn.
+    workedS += Math.clamp(nowS - steppedS, 0, parts.turnS());
+    steppedS = nowS;
     proposals.fetchLists(statuses);
     proposals.fetchManifests(statuses);
     propose(nowS - startedS);

@@ -102,6 +102,7 @@ final class Proposals {
     fetch(wanted, Manifest::decode)
         .forEach((member, found) ->
             found.stream()
+                .filter(manifest -> manifest.lists().size() <= committee.n())
                 .filter(manifest -> manifest.equals(manifest(manifest.lists())))
                 .forEach(manifest -> manifests.put(member, manifest)));
     resolve(manifests);
