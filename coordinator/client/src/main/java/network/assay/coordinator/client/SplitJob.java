@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import tools.jackson.databind.JsonNode;
  */
 public final class SplitJob {
   private final ConsumerClient client;
+  private final String coordinator;
   private final OrderStore orders;
   private final List<JobRequest> requests;
   private final Path folder;
@@ -67,10 +69,16 @@ public final class SplitJob {
       Consumer<String> said) {}
 
   /**
+   * @param coordinator the one that the client uses
    * @param payer distinguishes wallets and networks that share the folder of orders
    * @param requests one for each part, with the {@code priceMax} and {@code totalMax} of all
    */
-  public SplitJob(ConsumerClient client, Path orders, String payer, List<JobRequest> requests) {
+  public SplitJob(
+      ConsumerClient client,
+      URI coordinator,
+      Path orders,
+      String payer,
+      List<JobRequest> requests) {
     StringBuilder identity = new StringBuilder(payer);
     requests.forEach(part ->
         identity.append(
@@ -78,6 +86,7 @@ public final class SplitJob {
                 .formatted(
                     part.model(), part.precision(), part.grade(), ContentRoot.of(part.input()))));
     this.client = client;
+    this.coordinator = coordinator.toString();
     this.orders = new OrderStore(orders);
     this.requests = List.copyOf(requests);
     this.folder =
@@ -133,6 +142,7 @@ public final class SplitJob {
         CoordinatorApi.JSON
             .createObjectNode()
             .put("orderHash", purchase.orderHash().hex())
+            .put("coordinator", coordinator)
             .set("body", purchase.body());
     files.put(index + ".order", saved.toString().getBytes(UTF_8));
     steps.said().accept(name + ": order " + purchase.orderHash());
@@ -180,7 +190,18 @@ public final class SplitJob {
       return Optional.empty();
     }
     String hash = saved.get().path("orderHash").asString();
-    if (!isKnown(hash) && amount(hash).compareTo(share(before).priceMax()) <= 0) {
+    if (isKnown(hash)) {
+      return Optional.of(hash);
+    }
+    String sentTo = saved.get().path("coordinator").asString(coordinator);
+    if (!sentTo.equals(coordinator)) {
+      throw new ConsumerException(
+          "OTHER_COORDINATOR",
+          ("Part %d was ordered through %s, and may be paid there. Continue with that coordinator,"
+                  + " or delete %s to order the part again.")
+              .formatted(index + 1, sentTo, folder.resolve(index + ".order")));
+    }
+    if (amount(hash).compareTo(share(before).priceMax()) <= 0) {
       try {
         var _ =
             client.send(

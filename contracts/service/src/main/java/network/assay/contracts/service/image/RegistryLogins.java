@@ -28,12 +28,12 @@ public interface RegistryLogins {
   }
 
   /**
-   * The variable {@code ASSAY_REGISTRY_LOGIN}, or else what {@code podman login} or {@code docker
-   * login} stored in a file. Credential helpers are not run.
+   * The variable {@code ASSAY_REGISTRY_LOGIN} for the one host that it names, or else what {@code
+   * podman login} or {@code docker login} stored in a file. Credential helpers are not run.
    */
   static RegistryLogins ofUser(Map<String, String> env) {
     return registry -> {
-      Optional<String> login = variable(env, ContainerSecrets.REGISTRY_LOGIN);
+      Optional<String> login = fromVariable(env, registry);
       for (Path file : files(env)) {
         if (login.isEmpty() && Files.isRegularFile(file)) {
           login = read(file, registry);
@@ -41,6 +41,20 @@ public interface RegistryLogins {
       }
       return login;
     };
+  }
+
+  private static Optional<String> fromVariable(Map<String, String> env, String registry)
+      throws IOException {
+    Optional<String> value = variable(env, ContainerSecrets.REGISTRY_LOGIN);
+    if (value.isPresent() && !value.get().matches("[\\w.-]+(:[0-9]{1,5})?=[^:]+:.*")) {
+      throw new IOException(
+          ContainerSecrets.REGISTRY_LOGIN
+              + " must have the form HOST=USER:PASSWORD, such as docker.io=me:token.");
+    }
+    return value
+        .map(text -> text.split("=", 2))
+        .filter(parts -> host(parts[0]).equals(registry))
+        .map(parts -> parts[1]);
   }
 
   private static Optional<String> variable(Map<String, String> env, String name) {

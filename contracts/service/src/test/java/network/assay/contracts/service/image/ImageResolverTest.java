@@ -94,6 +94,20 @@ class ImageResolverTest {
   }
 
   @Test
+  void theVariableAppliesOnlyToItsHostAndIsNeverQuoted() throws IOException {
+    RegistryLogins bound = RegistryLogins.ofUser(Map.of("ASSAY_REGISTRY_LOGIN", host + "=me:p=w"));
+    assertThat(bound.of(host)).hasValue("me:p=w");
+    assertThat(bound.of("127.0.0.1")).isEmpty();
+    assertThat(bound.of("docker.io")).isEmpty();
+    for (String value : new String[] {"me:hunter2", "me:hunter2=a:b", host + "=hunter2"}) {
+      assertThatThrownBy(
+              () -> RegistryLogins.ofUser(Map.of("ASSAY_REGISTRY_LOGIN", value)).of(host))
+          .hasMessageContaining("HOST=USER:PASSWORD")
+          .hasMessageNotContaining("hunter2");
+    }
+  }
+
+  @Test
   void aLoginFileIsReadByHostAndNeverQuoted() throws IOException {
     store("{\"auths\":{\"https://index.docker.io/v1/\":{\"auth\":\"" + LOGIN + "\"}}}");
     assertThat(logins().of("docker.io")).hasValue("me:pw");

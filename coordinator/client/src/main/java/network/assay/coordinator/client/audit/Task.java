@@ -3,6 +3,7 @@ package network.assay.coordinator.client.audit;
 import java.math.BigInteger;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle;
@@ -33,7 +34,7 @@ final class Task {
   /**
    * Takes a request that answers can be compared of.
    *
-   * @throws ConsumerException AUDIT_NEEDS_CONTAINER for anything else
+   * @throws ConsumerException AUDIT_NEEDS_CONTAINER for anything else, or AUDIT_SECRETS
    */
   static Task of(JobRequest request) {
     boolean isPaidOnItsWord =
@@ -46,6 +47,15 @@ final class Task {
           "--audit is for containers at a fixed price: oracles verify other work, and per-second run times cannot be compared");
     }
     ContainerJob job = request.container().get();
+    if (job.has(ContainerFeature.SECRETS)) {
+      throw new ConsumerException(
+          "AUDIT_SECRETS",
+          "--audit stores inputs and sends them to other providers later, so it cannot be combined"
+              + " with --secret or --registry-login.");
+    }
+    // Empty without a seal, so that the kinds in existing audit books keep their value.
+    String seal =
+        request.seal().map(wish -> wish.rules().isPresent() ? "attested" : "device").orElse("");
     byte[] seen =
         JobSpec.ofContainer(job, Bytes32.ZERO, 1, EvidenceBundle.CIPHERTEXT_BYTES_MAX).toBytes();
     return new Task(
@@ -55,12 +65,13 @@ final class Task {
                 .utf8("assay/audit/kind/v1")
                 .raw(Keccak.hash(seen))
                 .raw(request.deviceClass())
+                .utf8(seal)
                 .toArray()));
   }
 
   /**
-   * Of its program, its limits and its class of device: what everybody sees of a job but for its
-   * input's root and length.
+   * Of its program, its limits, its class of device and its seal. An earlier input is sent again
+   * only in a job of the same kind.
    */
   Bytes32 kind() {
     return kind;

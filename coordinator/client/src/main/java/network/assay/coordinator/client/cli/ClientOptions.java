@@ -49,8 +49,6 @@ final class ClientOptions {
   private static final Pattern IMAGE =
       Pattern.compile("([a-z0-9][a-z0-9._:/-]{0,199}@)?sha256:[0-9a-f]{64}");
 
-  private static final Pattern ORDER_FILE = Pattern.compile("0x[0-9a-f]{64}\\.json$");
-
   private static final URI LOCAL_COORDINATOR = URI.create("http://127.0.0.1:8480");
 
   @Option(
@@ -185,14 +183,14 @@ final class ClientOptions {
     return orders;
   }
 
-  /** Whether the path is the wallet's key, or a file of an order with its result key. */
+  /** Whether the path is the wallet's key, the folder of orders, or anything in that folder. */
   boolean isPrivate(Path path) {
     try {
       Path real = path.toRealPath();
       return (key != null && Files.exists(key) && Files.isSameFile(real, key))
-          || (ORDER_FILE.matcher(real.toString()).find() && real.startsWith(orders.toRealPath()));
+          || real.startsWith(orders.toRealPath());
     } catch (IOException e) {
-      return false; // it cannot be read either
+      return false; // it cannot be read either, or there are no orders yet
     }
   }
 

@@ -137,6 +137,10 @@ final class ContainerOptions {
   SortedMap<String, byte[]> secrets(ImageChoice pinned, Map<String, String> environment) {
     SortedMap<String, byte[]> files = new TreeMap<>();
     for (String name : secrets) {
+      if (name.equals(ContainerSecrets.REGISTRY_LOGIN)) { // the device would send it to any host
+        throw new ConsumerException(
+            "MISSING_OPTION", "Use --registry-login instead of --secret " + name + ".");
+      }
       String value = environment.get(name);
       if (value == null) { // the option may hold the value itself, so it is not repeated
         throw new ConsumerException(

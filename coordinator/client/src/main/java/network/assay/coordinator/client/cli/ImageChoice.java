@@ -56,7 +56,8 @@ record ImageChoice(String name, String digest, boolean needsFormats, boolean isP
       return login.orElseThrow(() ->
           new ConsumerException(
               "MISSING_OPTION",
-              "--registry-login found no login for the image's registry. Run docker login first."));
+              "--registry-login found no login for the image's registry. Run docker login, or set"
+                  + " ASSAY_REGISTRY_LOGIN to HOST=USER:PASSWORD."));
     } catch (IOException e) {
       throw new ConsumerException("CANNOT_READ", String.valueOf(e.getMessage()), e);
     }

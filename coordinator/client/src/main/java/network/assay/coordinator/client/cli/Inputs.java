@@ -31,7 +31,7 @@ final class Inputs {
    * Replaces each folder by its files.
    *
    * @param named files and folders, by path below /assay/in; the empty path is /assay/in itself
-   * @param isPrivate tells the wallet's key and the result keys, which are never sent
+   * @param isPrivate tells the wallet's key and the folder of orders, which are never sent
    */
   static SortedMap<String, Path> expand(
       Map<String, Path> named, Predicate<Path> isPrivate, Consumer<String> say) {
@@ -73,7 +73,8 @@ final class Inputs {
   private void add(String name, Path path) throws IOException {
     if (isPrivate.test(path)) {
       throw new ConsumerException(
-          "PRIVATE_INPUT", path + " holds your wallet's key or result keys, and is never sent.");
+          "PRIVATE_INPUT",
+          path + " is your wallet's key or part of the --orders folder, and is never sent.");
     }
     if (!Files.readAttributes(path, BasicFileAttributes.class).isDirectory()) {
       put(name, path);
@@ -97,7 +98,7 @@ final class Inputs {
     }
   }
 
-  /** Leaves out hidden entries, such as .env and .git, and links that lead out of the folder. */
+  /** Leaves out hidden entries, such as .env and .git, and links to them or out of the folder. */
   private final class Folder extends SimpleFileVisitor<Path> {
     private final String prefix;
     private final Path given;
@@ -122,11 +123,13 @@ final class Inputs {
       if (!isSent(file)) {
         return FileVisitResult.CONTINUE;
       }
-      if (Files.isRegularFile(file) && file.toRealPath().startsWith(real)) {
+      if (!Files.isRegularFile(file) || !file.toRealPath().startsWith(real)) {
+        leaveOut(file, "not a file inside the folder");
+      } else if (("/" + real.relativize(file.toRealPath())).contains("/.")) {
+        leaveOut(file, "a link to a hidden file; name it with --input to send it");
+      } else {
         put(prefix + real.relativize(file), given.resolve(real.relativize(file)));
         count++;
-      } else {
-        leaveOut(file, "not a file inside the folder");
       }
       return FileVisitResult.CONTINUE;
     }

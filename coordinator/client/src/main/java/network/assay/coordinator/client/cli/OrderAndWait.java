@@ -149,7 +149,13 @@ final class OrderAndWait {
     try (ConsumerClient client = options.open()) {
       Deployment network = options.addressBook();
       String payer = options.signer().address() + " " + network.chainId() + " " + network.market();
-      SplitJob job = new SplitJob(client, options.orders(), payer, work.map(this::within).jobs());
+      SplitJob job =
+          new SplitJob(
+              client,
+              options.coordinator(),
+              options.orders(),
+              payer,
+              work.map(this::within).jobs());
       List<SplitJob.Part> parts =
           job.run(
               new SplitJob.Steps(

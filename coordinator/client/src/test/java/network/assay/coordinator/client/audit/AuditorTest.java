@@ -20,6 +20,7 @@ import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
+import network.assay.coordinator.client.SealWish;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,10 @@ class AuditorTest {
   }
 
   private static Task task(int number) {
+    return Task.of(request(number));
+  }
+
+  private static JobRequest request(int number) {
     TreeMap<String, byte[]> files = new TreeMap<>();
     files.put("text", ("job " + number).getBytes(UTF_8));
     ContainerJob job =
@@ -51,7 +56,7 @@ class AuditorTest {
             List.of(new ContainerJob.Output("result", 1, 1_000)),
             List.of(),
             new ContainerJob.Limits(1_000, 1 << 20, 1, 1 << 20, 1, 1_000, 1));
-    return Task.of(JobRequest.ofContainer(job, files, BigInteger.valueOf(PRICE)));
+    return JobRequest.ofContainer(job, files, BigInteger.valueOf(PRICE));
   }
 
   private Market.Delivered run(int number, int sharePercent) {
@@ -92,6 +97,20 @@ class AuditorTest {
         .contains(FakeMarket.owner(1).hex(), ContentRoot.of(task(1).input()).hex());
     isRight(2, run(2, 10));
     assertThat(market.to(1)).as("orders of the cheat").hasSize(1);
+  }
+
+  @Test
+  void onlyJobsWithTheSameSealTestEachOther() {
+    SealWish attested =
+        SealWish.attested(_ -> {
+          throw new AssertionError("no device is judged here");
+        });
+    assertThat(
+            List.of(
+                task(1).kind(),
+                Task.of(request(1).sealed(SealWish.TO_DEVICE)).kind(),
+                Task.of(request(1).sealed(attested)).kind()))
+        .doesNotHaveDuplicates();
   }
 
   @Test

@@ -113,6 +113,23 @@ class RunInputsTest {
   }
 
   @Test
+  void anInterruptedPartIsNotOrderedAgainThroughAnotherCoordinator() throws IOException {
+    run(textOfTwoJobs(), "--max-price=2");
+    FakeCoordinator first = coordinator;
+    try (FakeCoordinator second = new FakeCoordinator()) {
+      second.offer(Address.fromHex("0x" + "d2".repeat(20)), 900_000);
+      coordinator = second;
+      assertThat(run(textOfTwoJobs(), "--max-price=2"))
+          .contains("OTHER_COORDINATOR", first.url().toString());
+      assertThat(second.taken()).isEmpty();
+    } finally {
+      coordinator = first;
+    }
+    assertThat(run(textOfTwoJobs(), "--max-price=2")).contains("resuming");
+    assertThat(first.taken()).hasSize(1);
+  }
+
+  @Test
   void aPartThatWasSignedButNotTakenIsSentAgain() throws IOException {
     coordinator.refuses = true;
     String first = run(textOfTwoJobs(), "--max-price=2");
@@ -171,11 +188,51 @@ class RunInputsTest {
     assertThat(
             run(IMAGE, "--max-price=1", "--input=" + folder)
                 .lines()
-                .filter(line -> line.contains("/orders/")))
+                .filter(line -> line.contains("/orders")))
         .isNotEmpty()
         .allMatch(line -> line.startsWith("Not sent"));
     assertThat(run(IMAGE, "--max-price=1", "--input=" + folder.resolve("key")))
         .startsWith("PRIVATE_INPUT");
+  }
+
+  @Test
+  void aLinkToAHiddenFileIsNotSent() throws IOException {
+    Path data = Files.createDirectories(folder.resolve("data/.git")).resolve("..").normalize();
+    for (String target : List.of(".env", ".git/config", "plain")) {
+      Files.writeString(data.resolve(target), "text");
+      Files.createSymbolicLink(data.resolve("to-" + target.replace('/', '-')), Path.of(target));
+    }
+    assertThat(run(IMAGE, "--max-price=1", "--input=" + data))
+        .contains("as /assay/in/data/to-plain")
+        .doesNotContain("as /assay/in/data/to-.");
+  }
+
+  @Test
+  void nothingInTheOrdersFolderIsSent() throws IOException {
+    Path audit = Files.createDirectories(folder.resolve("orders/audit"));
+    Path kept = Files.writeString(audit.resolve("earlier.input"), "text");
+    assertThat(run(IMAGE, "--max-price=1", "--input=" + folder))
+        .contains("book.json")
+        .doesNotContain("earlier.input");
+    assertThat(run(IMAGE, "--max-price=1", "--input=" + kept)).startsWith("PRIVATE_INPUT");
+  }
+
+  @Test
+  void anAuditTakesNoSecret() {
+    assertThat(run(IMAGE, "--max-price=1", "--audit", "--secret=PATH", "--", "env"))
+        .contains("AUDIT_SECRETS");
+    assertThat(coordinator.taken()).isEmpty();
+    assertThat(folder.resolve("orders/audit")).doesNotExist();
+  }
+
+  @Test
+  void theRegistryLoginIsNotAnOrdinarySecret() {
+    String name = ContainerSecrets.REGISTRY_LOGIN;
+    ImageChoice image = ImageChoice.of(FakeCoordinator.IMAGE, _ -> {});
+    assertThatThrownBy(() ->
+            CommandLine.populateCommand(new ContainerOptions(), "--secret=" + name)
+                .secrets(image, Map.of(name, "localhost=me:pw")))
+        .hasMessageContaining("--registry-login");
   }
 
   @Test

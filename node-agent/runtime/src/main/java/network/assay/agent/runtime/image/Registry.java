@@ -8,15 +8,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.agent.execute.container.ImageDigest;
+import network.assay.agent.runtime.proxy.PublicAddresses;
 import network.assay.contracts.protocol.image.ImageException;
 import network.assay.contracts.protocol.image.ImageManifest;
 import network.assay.contracts.protocol.image.ImageManifest.Blob;
@@ -32,6 +36,11 @@ public final class Registry {
 
   private final RegistrySession session;
   private final StagingProgress progress;
+
+  /** The host of the session's first request, which is the registry that the job names. */
+  private String namedHost = "";
+
+  private boolean namedHostIsPublic;
 
   /**
    * Prepares a download; nothing is sent yet.
@@ -99,8 +108,43 @@ public final class Registry {
     }
   }
 
+  /**
+   * Whether a host with these addresses may be contacted. Link-local addresses never may, because
+   * clouds serve their metadata there.
+   *
+   * @param referredByPublic whether a public registry named the host in a redirect or token realm
+   */
+  static boolean mayContact(List<InetAddress> addresses, boolean referredByPublic) {
+    return addresses.stream().noneMatch(InetAddress::isLinkLocalAddress)
+        && (!referredByPublic || addresses.stream().allMatch(PublicAddresses::has));
+  }
+
+  private void requireAllowed(URI uri) throws IOException {
+    List<InetAddress> addresses;
+    try {
+      addresses = List.of(InetAddress.getAllByName(uri.getHost()));
+    } catch (UnknownHostException e) {
+      throw unreachable(uri, e);
+    }
+    if (namedHost.isEmpty()) {
+      namedHost = uri.getHost();
+      namedHostIsPublic = addresses.stream().anyMatch(PublicAddresses::has);
+    }
+    if (!mayContact(addresses, namedHostIsPublic && !uri.getHost().equals(namedHost))) {
+      throw ImageException.missing(
+          "Registry %s leads to %s, which is not a public address."
+              .formatted(namedHost, uri.getHost()));
+    }
+  }
+
+  private static IOException unreachable(URI uri, IOException cause) {
+    return new IOException(
+        "Registry " + uri.getAuthority() + " cannot be reached: " + cause.getMessage(), cause);
+  }
+
   /** HttpURLConnection, because the JDK's newer client has no timeout for a stalled body. */
   private Response get(URI uri, Map<String, String> headers) throws IOException {
+    requireAllowed(uri);
     HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
     http.setInstanceFollowRedirects(false);
     http.setConnectTimeout(TIMEOUT_MS);
@@ -115,8 +159,7 @@ public final class Registry {
           name -> Optional.ofNullable(http.getHeaderField(name)),
           new Cancellable(Objects.requireNonNullElse(body, InputStream.nullInputStream())));
     } catch (IOException e) {
-      throw new IOException(
-          "Registry " + uri.getAuthority() + " cannot be reached: " + e.getMessage(), e);
+      throw unreachable(uri, e);
     }
   }
 

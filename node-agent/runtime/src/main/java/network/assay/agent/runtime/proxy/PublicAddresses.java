@@ -9,7 +9,7 @@ import java.util.List;
  * special-purpose addresses (RFC 6890 and what followed). What embeds another address (6to4,
  * Teredo, NAT64) is not public either.
  */
-final class PublicAddresses {
+public final class PublicAddresses {
   /** A network: its first bytes and how many bits of them count. */
   @SuppressWarnings("ArrayRecordComponent") // constants, never compared
   private record Block(byte[] first, int bits) {
@@ -59,7 +59,7 @@ final class PublicAddresses {
 
   private PublicAddresses() {}
 
-  static boolean has(InetAddress address) {
+  public static boolean has(InetAddress address) {
     byte[] bytes = address.getAddress();
     return address instanceof Inet4Address
         ? SPECIAL_V4.stream().noneMatch(block -> block.has(bytes))
