@@ -123,8 +123,8 @@ public final class Registry {
     List<InetAddress> addresses;
     try {
       addresses = List.of(InetAddress.getAllByName(uri.getHost()));
-    } catch (UnknownHostException e) {
-      throw unreachable(uri, e);
+    } catch (UnknownHostException _) {
+      addresses = List.of(); // An HTTP proxy may know the name. Without one, the connection fails.
     }
     if (namedHost.isEmpty()) {
       namedHost = uri.getHost();
