@@ -5,10 +5,11 @@
 # Starts a one-node Kubernetes, runs COMMAND beside it, and removes the cluster. Exits with COMMAND's code, or with 77
 # and the reason if this machine cannot run a cluster. FOLDER receives the logs, including the pods' in log/pods.
 #
-# Everything runs in private network, mount and process namespaces whose only interface is loopback, so COMMAND must
+# Everything runs in private network, mount and process namespaces without a link to the outside, so COMMAND must
 # start whatever the pods connect to. It finds kubectl, helm and ctr on its PATH, already configured.
-# Pods need `hostNetwork: true`, and images that were loaded with `ctr images import`. Services work, with addresses
-# in 198.51.100.0/24. There is no DNS and no volume provisioner: create `local` PersistentVolumes on the node `test`.
+# Pods need images that were loaded with `ctr images import`, and `hostNetwork: true` to reach COMMAND's loopback ports.
+# Services work, with addresses in 198.51.100.0/24. There is no DNS and no volume provisioner: create `local`
+# PersistentVolumes on the node `test`. Network policies are not enforced. The runtime handler `gpu` adds a fake GPU.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")" && pwd)

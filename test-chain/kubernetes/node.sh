@@ -13,6 +13,7 @@ state=/run/cluster
 # Kubernetes refuses 127.0.0.0/8 for nodes and endpoints, so loopback also gets addresses reserved for documentation.
 NODE_IP=192.0.2.1
 SERVICES=198.51.100.0/24
+PODS=203.0.113.0/24
 export KUBECONFIG=$state/kubeconfig KUBECACHEDIR=$state/cache CONTAINERD_NAMESPACE=k8s.io
 unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
 
@@ -65,7 +66,8 @@ YAML
   start kube-apiserver --etcd-servers http://127.0.0.1:2379 --cert-dir "$state/certificates" \
     --advertise-address "$NODE_IP" --service-cluster-ip-range "$SERVICES" --token-auth-file "$state/tokens.csv" \
     --service-account-issuer https://127.0.0.1:6443 --service-account-key-file "$state/accounts.key" \
-    --service-account-signing-key-file "$state/accounts.key" --kubelet-preferred-address-types InternalIP
+    --service-account-signing-key-file "$state/accounts.key" --kubelet-preferred-address-types InternalIP \
+    --authorization-mode RBAC
   await kubectl get --raw /readyz
   start kube-controller-manager --kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0 \
     --service-account-private-key-file "$state/accounts.key" --node-monitor-grace-period 10m \
@@ -85,8 +87,32 @@ JSON
   tar -cf - layer.tar config.json manifest.json | ctr images import - >/dev/null
 )
 
+# Stands in for NVIDIA's tools. /dev/zero and /dev/full act as two GPUs, and the runtime adds the second to containers.
+write_gpu_runtime() {
+  install -D -m 644 /dev/stdin /run/cdi/nvidia.yaml <<YAML
+cdiVersion: 0.5.0
+kind: nvidia.com/gpu
+devices:
+  - {name: "0", containerEdits: {deviceNodes: [{path: /dev/nvidia0, hostPath: /dev/zero}]}}
+  - {name: "1", containerEdits: {deviceNodes: [{path: /dev/nvidia1, hostPath: /dev/full}]}}
+YAML
+  install -m 755 /dev/stdin "$state/bin/gpu-runc" <<'SH'
+#!/bin/sh
+gpu='"devices":[{"path":"/dev/nvidia1","type":"c","major":1,"minor":7}]'
+for word; do
+  [ "$previous" != --bundle ] || sed -i "s|\"linux\":{|&$gpu,|" "$word/config.json"
+  previous=$word
+done
+exec runc "$@"
+SH
+}
+
 start_containerd() {
-  echo '{"cniVersion": "0.3.1", "name": "lo", "type": "loopback"}' >"$state/cni/lo.conf"
+  write_gpu_runtime
+  cat >"$state/cni/pods.conf" <<JSON
+{"cniVersion": "0.3.1", "name": "pods", "type": "ptp",
+ "ipam": {"type": "host-local", "subnet": "$PODS", "routes": [{"dst": "0.0.0.0/0"}]}}
+JSON
   cat >"$state/containerd.toml" <<TOML
 version = 2
 root = "$state/containerd"
@@ -95,7 +121,13 @@ disabled_plugins = ["io.containerd.internal.v1.opt"]
   sandbox_image = "localhost/pause:1"
   restrict_oom_score_adj = true
   disable_apparmor = true
-  cni = {bin_dir = "$(dirname "$(command -v loopback)")", conf_dir = "$state/cni"}
+  cni = {bin_dir = "$(dirname "$(realpath "$(command -v loopback)")")", conf_dir = "$state/cni"}
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+  runtime_type = "io.containerd.runc.v2"
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.gpu]
+  runtime_type = "io.containerd.runc.v2"
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.gpu.options]
+  BinaryName = "$state/bin/gpu-runc"
 TOML
   start containerd --config "$state/containerd.toml"
   await ctr version
