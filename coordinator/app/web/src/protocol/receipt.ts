@@ -176,7 +176,7 @@ class Verifier {
 
   async grade() {
     const { grade, policy, drawn, attestation } = this.leafOf;
-    const { kind, replicas } = this.specOf;
+    const { kind, replicas, attested } = this.specOf;
     const wants = (wanted: number, by: Hex, isDrawn: number) => {
       same("grade", grade, wanted);
       same("policy", policy, by);
@@ -188,7 +188,8 @@ class Verifier {
       holds("a seat below the count", Number(BigInt(this.r.order["salt"]!) & 255n) < replicas.count);
       same("attempts", this.r.order["attemptsMax"], "1");
       holds("the list of owners signed by the matcher", await isListedBy(replicas, this.r.order["matcher"]!));
-    } else if (kind === "container") wants(GRADE.ACCEPTED, POLICY.accepted, 0);
+    } else if (attested) wants(GRADE.ATTESTED, policy, 0);
+    else if (kind === "container") wants(GRADE.ACCEPTED, POLICY.accepted, 0);
     if (kind === "matrix") wants(GRADE.PROVED, POLICY.proved, 1);
     if (grade === GRADE.SAMPLED) wants(grade, kind === "training" ? POLICY.trained : kind === "chat" ? POLICY.chat : POLICY.sampled, 1);
     holds("hardware rules and evidence of grade ATTESTED", grade !== GRADE.ATTESTED || (policy !== POLICY.sampled && attestation !== NO_ATTESTATION));

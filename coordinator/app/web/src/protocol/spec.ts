@@ -16,6 +16,8 @@ export interface Spec {
   kind: Kind;
   inputRoot: Hex;
   replicas: Replicas | null;
+  /** A container that is paid on a TEE's quote. */
+  attested: boolean;
 }
 
 const PRECISIONS: Record<Kind, string[]> = {
@@ -87,7 +89,9 @@ export function readSpec(text: string): Spec {
     const model = hex(String(spec["model"]), 32, true);
     if (kind !== "embeddings" && kind !== "chat" && model !== capability(kind)) fail(capability(kind), model);
   }
-  return { kind, inputRoot: hex(String(spec["inputRoot"]), 32, true), replicas: (spec["replicas"] as Replicas) ?? null };
+  const features = spec["features"];
+  const attested = kind === "container" && Array.isArray(features) && features.includes("attested");
+  return { kind, inputRoot: hex(String(spec["inputRoot"]), 32, true), replicas: (spec["replicas"] as Replicas) ?? null, attested };
 }
 
 /** Whether the Order's matcher signed the list of owners from whom those of replicated work are drawn. */

@@ -17,7 +17,9 @@ public enum ContainerFeature {
   /** A declared output may be missing, and a job may declare none. */
   OPTIONAL_OUTPUTS,
   /** The sealed input carries {@link ContainerSecrets}. */
-  SECRETS;
+  SECRETS,
+  /** The job runs in a TEE, and is paid on its quote at grade ATTESTED. */
+  ATTESTED;
 
   /** The name in a specification, such as {@code file-names}. */
   public String text() {

@@ -1,6 +1,7 @@
 package network.assay.contracts.protocol;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,9 +13,31 @@ import java.util.stream.Stream;
  * @param sealed opens inputs that are sealed to its key
  * @param egress lets containers reach the hosts that their jobs list
  * @param serve leads a port outside to what containers serve
- * @param extended supports every {@link ContainerFeature}
+ * @param extended reads every {@link ContainerFeature}
+ * @param attested the hardware that its quotes of containers cover
  */
-public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, boolean extended) {
+public record ContainerNeeds(
+    boolean sealed, boolean egress, boolean serve, boolean extended, Attested attested) {
+
+  /** Each level includes those before it. */
+  public enum Attested {
+    NONE("", ""),
+    CPU("/attested", "attestation"),
+    GPU("/attested-gpu", "attested GPUs");
+
+    private final String path;
+    private final String text;
+
+    Attested(String path, String text) {
+      this.path = path;
+      this.text = text;
+    }
+  }
+
+  /** Without attestation. */
+  public ContainerNeeds(boolean sealed, boolean egress, boolean serve, boolean extended) {
+    this(sealed, egress, serve, extended, Attested.NONE);
+  }
 
   /** Without any {@link ContainerFeature}. */
   public ContainerNeeds(boolean sealed, boolean egress, boolean serve) {
@@ -23,13 +46,21 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, bool
 
   /** What a job needs; whose key its input is sealed to names the device by itself. */
   public static ContainerNeeds of(ContainerJob job) {
-    return new ContainerNeeds(
-        false, !job.egress().isEmpty(), !job.serve().isEmpty(), !job.features().isEmpty());
+    ContainerNeeds plain =
+        new ContainerNeeds(
+            false, !job.egress().isEmpty(), !job.serve().isEmpty(), !job.features().isEmpty());
+    return job.has(ContainerFeature.ATTESTED)
+        ? plain.with(job.gpus() > 0 ? Attested.GPU : Attested.CPU)
+        : plain;
+  }
+
+  public ContainerNeeds with(Attested level) {
+    return new ContainerNeeds(sealed, egress, serve, extended, level);
   }
 
   /** The same of a device that can open sealed inputs. */
   public ContainerNeeds ofSealed() {
-    return new ContainerNeeds(true, egress, serve, extended);
+    return new ContainerNeeds(true, egress, serve, extended, attested);
   }
 
   /** Stands in an offer, and in a request, where others name a model. */
@@ -40,6 +71,7 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, bool
             + (egress ? "/egress" : "")
             + (serve ? "/serve" : "")
             + (extended ? "/extended" : "")
+            + attested.path
             + "/v1");
   }
 
@@ -55,6 +87,11 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, bool
         }
       }
     }
+    // An attested job has a feature, so it always needs the extended format.
+    List<ContainerNeeds> withFeatures = met.stream().filter(ContainerNeeds::extended).toList();
+    EnumSet.range(Attested.NONE, attested).stream()
+        .skip(1)
+        .forEach(level -> withFeatures.forEach(needs -> met.add(needs.with(level))));
     return met;
   }
 
@@ -64,7 +101,7 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, bool
 
   /** The meaning of a hash that is a container's and no model's. */
   public static Optional<String> meaning(Bytes32 capability) {
-    return new ContainerNeeds(true, true, true, true)
+    return new ContainerNeeds(true, true, true, true, Attested.GPU)
         .met().stream()
             .filter(needs -> needs.capability().equals(capability))
             .map(ContainerNeeds::toText)
@@ -77,7 +114,8 @@ public record ContainerNeeds(boolean sealed, boolean egress, boolean serve, bool
                 sealed ? "sealed inputs" : "",
                 egress ? "network.egress" : "",
                 serve ? "network.serve" : "",
-                extended ? "features of a newer agent" : "")
+                extended && attested == Attested.NONE ? "features of a newer agent" : "",
+                attested.text)
             .filter(part -> !part.isEmpty())
             .toList();
     return parts.isEmpty() ? "containers" : "containers with " + String.join(" and ", parts);

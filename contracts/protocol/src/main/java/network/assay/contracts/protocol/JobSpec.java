@@ -164,6 +164,7 @@ public record JobSpec(
     require(job.egress().isEmpty(), "egress", "none of replicated work", job.egress());
     require(job.serve().isEmpty(), "serve", "none of replicated work", job.serve());
     require(!job.isSealed(), "sealedTo", "none for replicated work", job.sealedTo());
+    require(!job.has(ContainerFeature.ATTESTED), FEATURES, "replicas or attested", "both");
     require(
         replicas.pictures().isEmpty() || resultBytesMax <= Replicas.SHOWN_BYTES_MAX,
         "resultBytesMax",
@@ -277,7 +278,15 @@ public record JobSpec(
 
   /** Whether this work can be had at this grade; replicated is what says by whom. */
   public boolean fits(Grade grade) {
+    if (isAttestedContainer()) {
+      return grade == Grade.ATTESTED;
+    }
     return kind().grades().contains(grade) && replicas.isPresent() == (grade == Grade.REPLICATED);
+  }
+
+  /** Whether this is a container that is paid on a TEE's quote alone. */
+  public boolean isAttestedContainer() {
+    return container.filter(job -> job.has(ContainerFeature.ATTESTED)).isPresent();
   }
 
   private static void require(boolean holds, String member, Object want, Object got) {

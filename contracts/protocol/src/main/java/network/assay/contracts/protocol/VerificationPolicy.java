@@ -15,6 +15,9 @@ public final class VerificationPolicy {
   private static final String ATTESTED_V1_TEXT =
       "assay/policy/attested/v1;draws=4;band=fp32:1e-5,tf32:2e-3,fp16:2e-3,bf16:1.5e-2;rows=2;margin=4;rules=";
 
+  private static final String ATTESTED_CONTAINER_V1_TEXT =
+      "assay/policy/attested-container/v1;exit=0;outputs=declared;rules=";
+
   /** Delivery alone: held by 2f+1 oracles, and the consumer's signature for it. */
   public static final String ACCEPTED_V1_TEXT =
       "assay/policy/accepted/v1;exit=0;outputs=declared;consumer=eip712";
@@ -62,5 +65,14 @@ public final class VerificationPolicy {
    */
   public static Bytes32 attestedV1(Bytes32 rules) {
     return Keccak.hashUtf8(ATTESTED_V1_TEXT + rules.hex());
+  }
+
+  /**
+   * A container that is paid on its quote. Nothing is re-run.
+   *
+   * @param rules hash of the oracles' policy for containers and of the roots that they trust
+   */
+  public static Bytes32 attestedContainerV1(Bytes32 rules) {
+    return Keccak.hashUtf8(ATTESTED_CONTAINER_V1_TEXT + rules.hex());
   }
 }

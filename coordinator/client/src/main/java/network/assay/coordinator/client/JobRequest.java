@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle;
@@ -77,6 +78,12 @@ public record JobRequest(
       throw new ConsumerException(
           "CANNOT_RETRY_SEALED",
           "only one device can read a sealed input: want 1 attempt, got " + attemptsMax);
+    }
+    if (container.filter(job -> job.has(ContainerFeature.ATTESTED)).isPresent()
+        && (budget.isPresent() || replicas.isPresent())) {
+      throw new ConsumerException(
+          "ATTESTED_NEEDS_FIXED_PRICE",
+          "An attested container runs on one device at a fixed price. It cannot be replicated or paid by the second.");
     }
     if (priceMax.signum() <= 0 || priceMax.bitLength() > 96) {
       throw new ConsumerException("PRICE", "want a price above 0 in 96 bits, got " + priceMax);
@@ -285,6 +292,17 @@ public record JobRequest(
       parts.priceMax = priceMax.divide(BigInteger.valueOf(wish.count()));
       parts.attemptsMax = 1;
       parts.replicas = Optional.of(wish);
+    });
+  }
+
+  /**
+   * The same job at grade ATTESTED. A container is then paid on its TEE's quote, without this
+   * consumer's acceptance, and its result is at most 3 MiB.
+   */
+  public JobRequest attested() {
+    return with(parts -> {
+      parts.grade = Grade.ATTESTED;
+      parts.container = container.map(job -> job.with(ContainerFeature.ATTESTED));
     });
   }
 

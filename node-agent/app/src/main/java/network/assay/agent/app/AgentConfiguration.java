@@ -155,6 +155,7 @@ class AgentConfiguration {
                     currentCommittee(contracts),
                     oracles::channel,
                     () -> System.nanoTime() / 1_000_000)
+                .withContainers(AttestedSandbox.quoting(config.settings(), tee))
                 .start())
         .orElseGet(Tee::none);
   }

@@ -53,7 +53,11 @@ final class AgentContainers {
       Optional<Long> cacheBytesMax,
       ContainerLimits most,
       Optional<Egress> egress,
-      Optional<PublicPorts> serve) {}
+      Optional<PublicPorts> serve) {
+    Path state(Path dataFolder) {
+      return stateFolder.orElse(dataFolder.resolve("containers"));
+    }
+  }
 
   /** Limits on outgoing connections; see {@link EgressPolicy}. */
   record Egress(
@@ -81,7 +85,7 @@ final class AgentContainers {
           Sandboxes.byName(
               choice.engine(),
               ContainerHome.open(
-                  choice.stateFolder().orElse(dataFolder.resolve("containers")),
+                  choice.state(dataFolder),
                   choice.imageFolders(),
                   choice.imageBytesMax(),
                   choice.cacheBytesMax().orElse(4 * choice.imageBytesMax())),

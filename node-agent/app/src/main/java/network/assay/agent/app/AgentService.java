@@ -29,6 +29,7 @@ import network.assay.agent.execute.Policy;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Signed;
+import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.runtime.container.Cdi;
 import network.assay.contracts.client.HealthReading;
@@ -110,7 +111,9 @@ final class AgentService implements AgentControl, AutoCloseable {
     List<OfferPublisher> offers = new ArrayList<>();
     List<Bytes32> ready = ports.capabilities().ready();
     if (!ready.isEmpty()) {
-      offers.add(publisher(config, config.offer(), ports, signer, ready, withdrawn));
+      offers.add(
+          publisher(config, config.offer(), ports, signer, ready, withdrawn)
+              .withAttestedContainers(ports.capabilities().attestedContainers()));
     }
     config
         .offer()
@@ -220,6 +223,12 @@ final class AgentService implements AgentControl, AutoCloseable {
             .tee()
             .obstacle()
             .filter(_ -> ticket.order().grade() == Grade.ATTESTED.code())
+            .or(() ->
+                ports
+                    .tee()
+                    .containers()
+                    .flatMap(Tee::obstacle)
+                    .filter(_ -> ticket.spec().isAttestedContainer()))
             .or(() -> ports.acceptance().decline(ticket)));
   }
 

@@ -49,6 +49,7 @@ public final class AgentTee {
    * @param gpus whether every GPU of the machine is attested beside the host
    * @param eventLog of a TD: the log that explains its RTMRs, usually {@link BootLog#CCEL}
    * @param tpm a TPM's quote beside the host's
+   * @param containers whether containers are sold at grade attested
    */
   public record Choice(
       String kind,
@@ -57,7 +58,8 @@ public final class AgentTee {
       Optional<String> simulator,
       @DefaultValue("false") boolean gpus,
       Optional<Path> eventLog,
-      Optional<Tpm> tpm) {}
+      Optional<Tpm> tpm,
+      @DefaultValue("false") boolean containers) {}
 
   /**
    * A TPM beside the host.
@@ -90,7 +92,7 @@ public final class AgentTee {
    *
    * @throws ConfigProblem in one sentence
    */
-  static Tee open(Choice choice, long chainId, Clock clock, Gpu cards) {
+  static AttestingTee open(Choice choice, long chainId, Clock clock, Gpu cards) {
     try {
       List<Companion> beside = companions(choice, cards);
       for (Companion companion : beside) {
@@ -133,7 +135,7 @@ public final class AgentTee {
     return all;
   }
 
-  private static Tee probed(ReportSource source, Choice choice, Clock clock, List<Companion> beside)
+  private static AttestingTee probed(ReportSource source, Choice choice, Clock clock, List<Companion> beside)
       throws PortException {
     var _ = source.report(new byte[ReportSource.REPORT_DATA_BYTES]);
     Optional<Path> from = choice.collateral();
@@ -141,7 +143,7 @@ public final class AgentTee {
         source, at -> from.isPresent() ? collateral(from.get(), at) : List.of(), clock, beside);
   }
 
-  private static Tee simulated(Choice choice, long chainId, Clock clock, List<Companion> beside) {
+  private static AttestingTee simulated(Choice choice, long chainId, Clock clock, List<Companion> beside) {
     Path file =
         choice
             .simulatorSecretFile()

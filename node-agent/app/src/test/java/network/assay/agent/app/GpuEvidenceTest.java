@@ -119,7 +119,8 @@ class GpuEvidenceTest {
             Optional.of(Simulator.SENTENCE),
             true,
             Optional.empty(),
-            Optional.empty()),
+            Optional.empty(),
+            false),
         31_337,
         CLOCK,
         cards);

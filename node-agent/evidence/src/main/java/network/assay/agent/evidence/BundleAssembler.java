@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.EvidenceBundle.SignedBatch;
 import network.assay.contracts.protocol.EvidenceBundle.SignedNonce;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.WorkCommit;
+import network.assay.oracle.verify.attest.job.ContainerBinding;
 import network.assay.oracle.verify.attest.job.JobBinding;
 
 /**
@@ -87,6 +88,11 @@ public final class BundleAssembler {
             commit.digest(signer.market()));
     // Oracles issued these after Accept, in chain time.
     long notBeforeS = nonces.stream().mapToLong(SignedNonce::issuedAt).max().orElse(0);
+    if (ticket.spec().isAttestedContainer()) {
+      return tee.containers()
+          .orElseThrow(() -> new PortException("This agent no longer attests containers."))
+          .attest(ContainerBinding.run(bound, ticket.orderHash()), notBeforeS);
+    }
     return tee.attest(bound, notBeforeS);
   }
 }

@@ -7,6 +7,9 @@ import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.PublicPorts;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.ContainerNeeds;
+import network.assay.contracts.protocol.ContainerNeeds.Attested;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.admission.AdmissionRules;
@@ -16,13 +19,44 @@ import network.assay.contracts.protocol.admission.Resources;
 import network.assay.contracts.protocol.work.Passages;
 
 /** What this agent can run: what its offers declare, and what it checks each order against. */
-public record Capabilities(WorkloadRuntime runtime, Optional<Containers> containers) {
+public record Capabilities(WorkloadRuntime runtime, Optional<Containers> containers, Tee tee) {
+
+  /** On a machine without a TEE. */
+  public Capabilities(WorkloadRuntime runtime, Optional<Containers> containers) {
+    this(runtime, containers, Tee.none());
+  }
   /** What offers list as ready: the models, and the kinds of containers. */
   public List<Bytes32> ready() {
     List<Bytes32> ready = new ArrayList<>(runtime.models());
     containers.ifPresent(
         here -> here.abilities().met().forEach(needs -> ready.add(needs.capability())));
     return ready;
+  }
+
+  /** The kinds of attested containers, which offers list only while the oracles accept them. */
+  public List<Bytes32> attestedContainers() {
+    return containers.stream()
+        .flatMap(here -> here.abilities().with(attested()).met().stream())
+        .filter(needs -> needs.attested() != Attested.NONE)
+        .map(ContainerNeeds::capability)
+        .toList();
+  }
+
+  private Attested attested() {
+    return tee.containers()
+        .map(quoting -> quoting.attestsGpus() ? Attested.GPU : Attested.CPU)
+        .orElse(Attested.NONE);
+  }
+
+  /** Why this device cannot attest the container as its job asks; empty if it can or need not. */
+  public Optional<String> unattested(ContainerJob job) {
+    if (ContainerNeeds.of(job).attested().compareTo(attested()) <= 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        attested() == Attested.NONE
+            ? "This device does not attest containers."
+            : "This device does not attest its GPUs.");
   }
 
   /** The most that one job gets. */
@@ -56,7 +90,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
   private Optional<String> unsupported(JobSpec spec) {
     if (spec.container().isPresent()) {
       return containers.isPresent()
-          ? containers.get().refusal(spec)
+          ? unattested(spec.container().get()).or(() -> containers.get().refusal(spec))
           : Optional.of("This device runs no containers.");
     }
     return runtime.supports(spec)

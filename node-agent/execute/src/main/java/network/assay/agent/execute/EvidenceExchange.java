@@ -175,7 +175,7 @@ final class EvidenceExchange {
                 && now.monotonicMs() - job.sinceMs() >= policy.patienceMs());
     List<Effect> wants = new ArrayList<>();
     for (Address oracle : committee.keys()) {
-      if (ripe && job.opened().getOrDefault(oracle, 0) < reveals) {
+      if (ripe && !isQuoted(job) && job.opened().getOrDefault(oracle, 0) < reveals) {
         wants.add(new Effect.SendOpening(oracle));
       }
       if (job.certified() && !job.reveals().containsKey(oracle)) {
@@ -214,7 +214,7 @@ final class EvidenceExchange {
   }
 
   private List<Effect> sampleWants(AgentJob job, Moment now, Predicate<Address> isAsked) {
-    if (job.bundleHash().isEmpty() || job.ticket().order().grade() == Grade.ACCEPTED.code()) {
+    if (job.bundleHash().isEmpty() || isQuoted(job) || job.ticket().order().grade() == Grade.ACCEPTED.code()) {
       return List.of();
     }
     if (job.committee().isEmpty()) {
@@ -234,6 +234,11 @@ final class EvidenceExchange {
       }
     }
     return wants;
+  }
+
+  /** An attested container has nothing to open. */
+  private static boolean isQuoted(AgentJob job) {
+    return job.ticket().spec().isAttestedContainer();
   }
 
   /** Until a quorum has revealed, another replica could still commit to a copy of our answer. */

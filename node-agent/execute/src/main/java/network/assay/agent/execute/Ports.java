@@ -27,7 +27,7 @@ public record Ports(
   }
 
   public Capabilities capabilities() {
-    return new Capabilities(runtime, containers);
+    return new Capabilities(runtime, containers, tee);
   }
 
   public Ports withRuntime(WorkloadRuntime other) {

@@ -37,6 +37,19 @@ public interface Tee {
     return Optional.empty();
   }
 
+  /** Whether its evidence includes a report of every GPU. */
+  default boolean attestsGpus() {
+    return false;
+  }
+
+  /**
+   * The same hardware as it attests containers: it takes a run's digest as the report data, and its
+   * obstacle comes from the oracles' policy for containers. Empty if it attests none.
+   */
+  default Optional<Tee> containers() {
+    return Optional.empty();
+  }
+
   /** What stands in the bundle where there is no evidence, or none was ordered. */
   static Attestation nothing() {
     return new Attestation(FAMILY_NONE, new byte[0]);

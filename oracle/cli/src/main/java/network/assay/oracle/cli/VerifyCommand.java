@@ -300,10 +300,15 @@ final class VerifyCommand implements Callable<Integer> {
         + leaf.policy();
   }
 
-  /** Of a container that several owners ran: nobody ran it again. */
-  private static Optional<String> replicas(Receipt receipt) {
-    return JobSpec.parse(receipt.authenticated().spec().getBytes(StandardCharsets.UTF_8))
-        .replicas()
+  /** What the verdict on a replicated or attested container rests on. */
+  private static Optional<String> notRerun(Receipt receipt) {
+    JobSpec job = JobSpec.parse(receipt.authenticated().spec().getBytes(StandardCharsets.UTF_8));
+    if (job.isAttestedContainer()) {
+      return Optional.of(
+          "ATTESTED: a TEE ran image %s on this input; no oracle re-ran it"
+              .formatted(job.container().orElseThrow().image()));
+    }
+    return job.replicas()
         .map(several ->
             "REPLICATED: at least %d of %d owners had this result; no oracle re-ran it"
                 .formatted(several.majority(), several.count()));
@@ -332,7 +337,7 @@ final class VerifyCommand implements Callable<Integer> {
               verdict.cumulativePaid(),
               attestation(receipt));
       if (verdict.code() == VerdictCode.OK) {
-        replicas(receipt).ifPresent(out()::println);
+        notRerun(receipt).ifPresent(out()::println);
       }
     }
     Receipt.Deployment at = receipt.authenticated().deployment();

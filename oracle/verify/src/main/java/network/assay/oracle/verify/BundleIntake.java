@@ -142,7 +142,7 @@ public final class BundleIntake {
   /** Last, since it costs most. */
   private @Nullable Usable attested(EvidenceBundle bundle, JobSpec spec) {
     @Nullable AttestedJobs rules = hardware;
-    if (rules == null || bundle.order().grade() != Grade.ATTESTED.code()) {
+    if (rules == null || !rules.judges(spec) || bundle.order().grade() != Grade.ATTESTED.code()) {
       return new Usable(bundle, spec, Optional.empty());
     }
     AttestationSlot slot = rules.judge(bundle, job);
@@ -203,8 +203,8 @@ public final class BundleIntake {
   }
 
   /**
-   * Nobody can re-run a stranger's program: one that is not replicated is refused at any grade that
-   * claims verification.
+   * Oracles cannot re-run a container. Unless it is replicated or attested, it is refused at any
+   * grade that claims verification.
    */
   private Finding grade(EvidenceBundle bundle, JobSpec spec) {
     boolean container = spec.container().isPresent();
@@ -213,6 +213,7 @@ public final class BundleIntake {
             "CONTAINER_NEEDS_ACCEPTED",
             !container
                 || spec.replicas().isPresent()
+                || spec.isAttestedContainer()
                 || bundle.order().grade() == Grade.ACCEPTED.code(),
             true)
         .and(

@@ -88,21 +88,25 @@ public final class EvidenceVerifier {
     return judged(evidence, usable, grade, attestation.digest(), telemetry.digest(), findings);
   }
 
-  /** Hardware is trusted on top of the draw, never instead of it: hosts are in hostile hands. */
+  /** Hardware evidence adds to the sample. Only a container, which has none, rests on it alone. */
   private boolean verifies(JobSpec spec, Grade grade) {
-    return spec.fits(grade) && (grade != Grade.ATTESTED || hardware.isPresent());
+    return spec.fits(grade) && (grade != Grade.ATTESTED || rules(spec.kind()).isPresent());
   }
 
-  /** Whatever is verified, but for the consumer's word. */
+  private Optional<HardwareRules> rules(Workload kind) {
+    return kind == Workload.CONTAINER ? hardware.flatMap(HardwareRules::containers) : hardware;
+  }
+
+  /** Whatever is verified, but for the consumer's word and a container's quote. */
   private boolean isDrawn(JobSpec spec, Grade grade) {
-    return verifies(spec, grade) && grade != Grade.ACCEPTED;
+    return verifies(spec, grade) && grade != Grade.ACCEPTED && !spec.isAttestedContainer();
   }
 
   private Bytes32 policy(Workload kind, Grade grade) {
     return switch (grade) {
       case ACCEPTED -> VerificationPolicy.ACCEPTED_V1;
       case PROVED -> VerificationPolicy.PROVED_V1;
-      case ATTESTED -> hardware.map(HardwareRules::policy).orElse(VerificationPolicy.SAMPLED_V1);
+      case ATTESTED -> rules(kind).map(HardwareRules::policy).orElse(VerificationPolicy.SAMPLED_V1);
       case REPLICATED -> VerificationPolicy.REPLICATED_V1;
       case SAMPLED -> VerificationPolicy.sampled(kind);
     };

@@ -17,6 +17,9 @@ import network.assay.oracle.verify.work.ModelRunner;
 interface WorkRules {
 
   static WorkRules of(JobSpec spec) {
+    if (spec.isAttestedContainer()) {
+      return new AttestedContainerRules();
+    }
     return switch (spec.kind()) {
       case EMBEDDINGS -> new EmbeddingsRules();
       case CONTAINER -> spec.replicas().isPresent() ? new ReplicaRules() : new ContainerRules();

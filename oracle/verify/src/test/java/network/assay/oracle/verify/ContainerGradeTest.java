@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle;
@@ -25,6 +26,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.VerificationPolicy;
 import network.assay.contracts.protocol.WorkCommit;
@@ -55,6 +57,7 @@ class ContainerGradeTest {
   private final Scenario scenario = new Scenario();
   private UnaryOperator<ContainerEvidence> claimed = UnaryOperator.identity();
   private Grade grade = Grade.ACCEPTED;
+  private ContainerJob job = JOB;
   private byte[] section = new byte[0];
 
   private static ContainerEvidence evidence(
@@ -96,13 +99,20 @@ class ContainerGradeTest {
     sent.put("text", "sent".getBytes(UTF_8));
     ContainerEvidence made =
         claimed.apply(evidence(Bytes32.fromHex("0x" + "ab".repeat(32)), 0, files));
-    byte[] plain = FilePackage.result(new FilePackage.Result(made, files), 100_000);
+    SortedMap<String, StoredFile> stored = new TreeMap<>();
+    for (ContainerEvidence.File file : made.files()) {
+      if (FilePackage.isStored(made, file, 100_000)) {
+        stored.put(
+            file.path(), new StoredFile(file.bytes(), file.root(), Bytes32.ZERO, Bytes32.ZERO));
+      }
+    }
+    byte[] plain = FilePackage.result(new FilePackage.Result(made, files, stored), 100_000);
     section = made.encode();
     scenario.input = FilePackage.input(sent);
     scenario.workedOn = _ -> "a text".getBytes(UTF_8);
     scenario.spec =
         _ ->
-            JobSpec.ofContainer(JOB, ContentRoot.of(scenario.input), scenario.input.length, 100_000)
+            JobSpec.ofContainer(job, ContentRoot.of(scenario.input), scenario.input.length, 100_000)
                 .toBytes();
     scenario.order =
         order ->
@@ -162,6 +172,33 @@ class ContainerGradeTest {
     Assessment assessment = new EvidenceVerifier(new WordModel()).assess(built.evidence(openings));
     assertThat(assessment).isInstanceOf(Assessment.Judged.class);
     return (Assessment.Judged) assessment;
+  }
+
+  @Test
+  void anAttestedContainerHasItsGradeAndAFixedPrice() {
+    job = JOB.with(ContainerFeature.ATTESTED);
+    assertRefused(build(), Check.CONTAINER, "GRADE_DOES_NOT_FIT");
+    grade = Grade.ATTESTED;
+    scenario.metering = Optional.of(new Metering(STARTED + 60, BigInteger.ZERO));
+    assertRefused(build(), Check.CONTAINER, "ATTESTED_NEEDS_FIXED_PRICE");
+  }
+
+  @Test
+  void anAttestedResultMustBeWhollyInTheBundle() {
+    grade = Grade.ATTESTED;
+    job =
+        new ContainerJob(
+                JOB.image(),
+                "",
+                JOB.argv(),
+                JOB.env(),
+                List.of(new ContainerJob.Output("out", 1, 1 << 20)),
+                List.of(),
+                JOB.limits())
+            .with(ContainerFeature.ATTESTED);
+    SortedMap<String, byte[]> large = new TreeMap<>();
+    large.put("out", new byte[200_000]);
+    assertRefused(build(large), Check.CONTAINER, "RESULT_TOO_LARGE");
   }
 
   @Test

@@ -95,6 +95,10 @@ final class DevnetCommands implements Runnable {
           String chain,
       @Option(names = "--images", paramLabel = "FOLDER", description = IMAGES)
           @Nullable Path images,
+      @Option(
+              names = "--simulated-tee",
+              description = "Let one provider sell grade attested, with a TEE that proves nothing.")
+          boolean simulatedTee,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {
     Path folder = where.path();
@@ -119,6 +123,9 @@ final class DevnetCommands implements Runnable {
     if (images != null) {
       requireSandbox(folder, images);
       more.addAll(List.of("--images", images.toAbsolutePath().toString()));
+    }
+    if (simulatedTee) {
+      more.add("--simulated-tee");
     }
     Process process = spawn(folder, more);
     DevnetState state = awaitReady(folder, process);
@@ -230,12 +237,14 @@ final class DevnetCommands implements Runnable {
   int serve(
       @Mixin Where where,
       @Option(names = "--chain", defaultValue = "anvil") String chain,
-      @Option(names = "--images") @Nullable Path images)
+      @Option(names = "--images") @Nullable Path images,
+      @Option(names = "--simulated-tee") boolean simulatedTee)
       throws Exception {
     Path folder = where.path();
     DevnetLogging.to(new DevnetLayout(folder).log());
     Progress progress = new Progress(spec.commandLine().getErr());
-    ProviderSetup two = ProviderSetup.honest("two", "cpu-x86-64", BigInteger.valueOf(900_000), 2);
+    ProviderSetup plain = ProviderSetup.honest("two", "cpu-x86-64", BigInteger.valueOf(900_000), 2);
+    ProviderSetup two = simulatedTee ? plain.withSimulatedTee() : plain;
     List<ProviderSetup> providers =
         List.of(
             ProviderSetup.honest("one", "cpu-x86-64", BigInteger.valueOf(800_000), 2)

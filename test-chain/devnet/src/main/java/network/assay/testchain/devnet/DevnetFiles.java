@@ -266,7 +266,7 @@ final class DevnetFiles {
         Map.of("acceptMarginS", 2, "runMarginS", 15, "patienceMs", 500, "patienceMaxMs", 5_000));
     config.put("healthPort", 0);
     if (provider.simulatesTee()) {
-      config.put("tee", SimulatedHardware.tee(layout));
+      config.put("tee", SimulatedHardware.tee(layout, provider.containers().isPresent()));
     }
     provider.containers().ifPresent(setup -> config.put("containers", containers(setup)));
     provider.tokens().ifPresent(sales -> config.put("inference", sales.toConfig()));

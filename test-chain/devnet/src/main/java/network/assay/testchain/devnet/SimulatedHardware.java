@@ -34,6 +34,8 @@ final class SimulatedHardware {
     return Map.of(
         "policyFile",
         policy.toAbsolutePath().toString(),
+        "containerPolicyFile",
+        policy.toAbsolutePath().toString(),
         "simulatorRootFile",
         root.toAbsolutePath().toString(),
         "simulator",
@@ -41,11 +43,13 @@ final class SimulatedHardware {
   }
 
   /** The agent's setting. */
-  static Map<String, Object> tee(DevnetLayout layout) {
+  static Map<String, Object> tee(DevnetLayout layout, boolean containers) {
     var _ = secret(layout);
     return Map.of(
         "kind",
         "simulator",
+        "containers",
+        containers,
         "simulatorSecretFile",
         file(layout).toAbsolutePath().toString(),
         "simulator",

@@ -135,9 +135,10 @@ public final class ResultChecks {
     return result;
   }
 
-  /** A container's result is incomplete without its large files, which the oracles do not have. */
+  /** The oracles do not have a container's large files. An attested container has none. */
   private static boolean isRecoverable(Job job) {
-    return JobSpec.parse(job.spec()).container().isEmpty();
+    JobSpec spec = JobSpec.parse(job.spec());
+    return spec.container().isEmpty() || spec.isAttestedContainer();
   }
 
   /** Checks each paid job once, before its challenge window ends. */

@@ -127,6 +127,11 @@ public final class OrderRules {
 
   /** At another grade nobody could settle it. */
   static void fits(JobSpec spec, Grade grade) {
+    if (spec.container().isPresent() && spec.isAttestedContainer() != (grade == Grade.ATTESTED)) {
+      throw malformed(
+          "GRADE_DOES_NOT_FIT",
+          "A container has grade ATTESTED if and only if its features include \"attested\".");
+    }
     if (!spec.fits(grade)) {
       throw malformed(
           "GRADE_DOES_NOT_FIT",

@@ -222,7 +222,16 @@ final class RequestOptions {
         parsedGrade() == Grade.REPLICATED
             ? classed.replicated(ReplicaWish.of(replicas, alike))
             : classed;
-    return new Work(List.of(graded), Optional.empty(), declaresOutputs);
+    return new Work(List.of(attestedIfAsked(graded, false)), Optional.empty(), declaresOutputs);
+  }
+
+  private JobRequest attestedIfAsked(JobRequest request, boolean bySpecification) {
+    if (!bySpecification && !grade.equalsIgnoreCase(Grade.ATTESTED.name())) {
+      return request;
+    }
+    JobRequest attested = request.attested();
+    say("The job is paid on its TEE's quote, without your acceptance. Its result is at most 3 MiB.");
+    return attested;
   }
 
   /** A container at the price of the options: fixed, by the hour or by the second. */
@@ -339,10 +348,10 @@ final class RequestOptions {
 
   private JobRequest asSpecified(
       RunnableSpec spec, ContainerJob job, Function<BigInteger, JobRequest> at) {
-    if (spec.grade() != Grade.ACCEPTED && spec.grade() != Grade.REPLICATED) {
+    if (spec.grade() == Grade.SAMPLED || spec.grade() == Grade.PROVED) {
       throw new ConsumerException(
           "GRADE_DOES_NOT_FIT",
-          "want grade accepted or replicated for a container: no oracle runs it again, got "
+          "want grade accepted, replicated or attested for a container: no oracle runs it again, got "
               + spec.grade());
     }
     BigInteger each = spec.priceMax();
@@ -355,7 +364,8 @@ final class RequestOptions {
             .onClass(parsedClass())
             .inRegions(spec.regions())
             .triedAtMost(spec.attemptsMax());
-    return spec.replicas().map(request::replicated).orElse(request);
+    return attestedIfAsked(
+        spec.replicas().map(request::replicated).orElse(request), spec.grade() == Grade.ATTESTED);
   }
 
   /** Options take the place of what the specification asks of the hardware, all of it. */

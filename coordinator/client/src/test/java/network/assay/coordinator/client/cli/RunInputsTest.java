@@ -155,6 +155,20 @@ class RunInputsTest {
   }
 
   @Test
+  void gradeAttestedIsOrderedOrRefusedButNeverDropped() {
+    assertThat(run(IMAGE, "--grade=attested", "--max-price=1/h", "--", "echo", "hello"))
+        .contains("ATTESTED_NEEDS_FIXED_PRICE");
+    coordinator.knowsFeatures = false;
+    String _ = run(IMAGE, "--grade=attested", "--max-price=1", "--", "echo", "hello");
+    assertThat(coordinator.taken()).isEmpty();
+
+    coordinator.knowsFeatures = true;
+    assertThat(run(IMAGE, "--grade=attested", "--max-price=1", "--", "echo", "hello"))
+        .contains("without your acceptance");
+    assertThat(ordered().has(ContainerFeature.ATTESTED)).isTrue();
+  }
+
+  @Test
   void aCoordinatorOfTheFirstReleaseGetsItsOwnFormat() {
     coordinator.knowsFeatures = false;
     assertThat(run(IMAGE, "--max-price=1", "--", "echo", "hello")).contains("/assay/out/result");

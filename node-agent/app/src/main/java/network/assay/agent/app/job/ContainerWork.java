@@ -36,9 +36,11 @@ import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Merkle;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.WorkCommit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a job's container and keeps what came of it as the journal's unit 0: the evidence as its
@@ -56,7 +58,11 @@ final class ContainerWork implements JobWork {
   private final ResourceAllocator allocator;
   private final RunId run;
   private final LargeFiles large;
+  private final Optional<String> unattested;
   private volatile int sandboxFailures;
+
+  /** What an attested job commits to. It is never read from the journal, which the host may edit. */
+  private volatile @Nullable Made witnessed;
 
   /** What it was lent: the cards, and the ports outside that lead to those that it serves. */
   private record Lent(List<CardPool.Card> cards, SortedMap<Integer, Integer> ports) {}
@@ -70,6 +76,7 @@ final class ContainerWork implements JobWork {
     this.allocator = new ResourceAllocator(journal);
     this.run = Containers.runId(ticket.jobId());
     this.large = new LargeFiles(ticket, ports.coordinator());
+    this.unattested = ports.capabilities().unattested(job);
   }
 
   @Override
@@ -97,12 +104,15 @@ final class ContainerWork implements JobWork {
             () -> new WorkRefusedException("this agent runs no containers any more"));
     Sandbox sandbox = here.sandbox();
     long jobId = ticket.jobId();
-    if (journal.unitCount(jobId) == 1) {
+    if (isAttested() ? witnessed != null : journal.unitCount(jobId) == 1) {
       return;
     }
-    FilePackage.Input files =
-        GivenFiles.of(ticket, here.keys(), journal.artifact(jobId, Artifact.INPUT).orElseThrow());
+    FilePackage.Input files = GivenFiles.of(ticket, here.keys(), input());
     Lent lent = new Lent(allocator.cards(jobId, job.gpus(), here.cards()), served(here));
+    // The loan comes from the journal too, and only the pool's cards are attested.
+    if (isAttested() && here.cards().cards().stream().filter(lent.cards()::contains).count() != lent.cards().size()) {
+      throw new WorkRefusedException("GPU_NOT_ATTESTED: The job holds a card that is not in the pool.");
+    }
     try (LogTail _ = new LogTail(sandbox, run, log);
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
@@ -119,6 +129,18 @@ final class ContainerWork implements JobWork {
     } catch (IllegalArgumentException e) {
       throw new WorkRefusedException("UNSUPPORTED: " + e.getMessage(), e);
     }
+  }
+
+  /** An attested job is checked again, since the journal or the settings may have changed. */
+  private byte[] input() throws WorkRefusedException {
+    byte[] input = journal.artifact(ticket.jobId(), Artifact.INPUT).orElseThrow();
+    if (unattested.isPresent()) {
+      throw new WorkRefusedException("UNSUPPORTED: " + unattested.get());
+    }
+    if (isAttested() && !ContentRoot.of(input).equals(ticket.spec().inputRoot())) {
+      throw new WorkRefusedException("WRONG_INPUT: The stored input is not the one ordered.");
+    }
+    return input;
   }
 
   /** What fails for a moment is tried again; what stays broken is said, so that it is refunded. */
@@ -210,11 +232,11 @@ final class ContainerWork implements JobWork {
       throw new WorkRefusedException(
           "RESULT_TOO_LARGE: got " + sealed + " bytes, want at most " + sealedBytesMax);
     }
-    if (isReplicated()
+    if ((isReplicated() || isAttested())
         && evidence.files().stream()
             .anyMatch(file -> FilePackage.isStored(evidence, file, sealedBytesMax))) {
       throw new WorkRefusedException(
-          "RESULT_TOO_LARGE: want all files of replicated work in " + sealedBytesMax + " bytes");
+          "RESULT_TOO_LARGE: want all files of " + (isAttested() ? "attested" : "replicated") + " work in " + sealedBytesMax + " bytes");
     }
     SortedMap<String, StoredFile> stored = large.references(evidence, sandbox, run);
     SortedMap<String, byte[]> files = new TreeMap<>();
@@ -227,8 +249,26 @@ final class ContainerWork implements JobWork {
       }
     }
     FilePackage.Result result = new FilePackage.Result(evidence, files, stored);
-    journal.putUnit(
-        ticket.jobId(), 0, evidence.encode(), FilePackage.result(result, sealedBytesMax));
+    store(evidence.encode(), FilePackage.result(result, sealedBytesMax));
+  }
+
+  private void store(byte[] evidence, byte[] result) {
+    // After a restart, an attested job takes the same result from the sandbox again.
+    if (!isAttested() || journal.unitCount(ticket.jobId()) == 0) {
+      journal.putUnit(ticket.jobId(), 0, evidence, result);
+    }
+    if (isAttested()) {
+      witnessed = made(evidence, result);
+    }
+  }
+
+  private boolean isAttested() {
+    return ticket.spec().isAttestedContainer();
+  }
+
+  static ProtocolException notRunHere() {
+    return new ProtocolException(
+        "NOT_RUN_HERE", "a result that this agent took from its sandbox", "one from the journal");
   }
 
   private boolean isReplicated() {
@@ -238,15 +278,22 @@ final class ContainerWork implements JobWork {
   /** One unit with one row: what came of it. */
   @Override
   public Made made() {
+    if (isAttested()) {
+      return Optional.ofNullable(witnessed).orElseThrow(ContainerWork::notRunHere);
+    }
     StoredUnit unit = journal.unit(ticket.jobId(), 0);
+    return made(unit.rows(), unit.result());
+  }
+
+  private Made made(byte[] evidence, byte[] result) {
     return new Made(
         Bytes32.ZERO,
         1,
         1,
         ticket.spec().inputRoot(),
-        Merkle.leaf(unit.rows()),
-        ContentRoot.of(unit.result()),
-        unit.result());
+        Merkle.leaf(evidence),
+        ContentRoot.of(result),
+        result);
   }
 
   /** Of replicated work it is shown later. */

@@ -41,6 +41,9 @@ final class Evidence {
   private final BundleAssembler assembler;
   private byte @Nullable [] bundle;
 
+  /** Set only if this process encrypted the result itself. */
+  private volatile @Nullable WorkCommit ownCommit;
+
   Evidence(
       Ticket ticket,
       JobWork work,
@@ -92,6 +95,9 @@ final class Evidence {
             made.plaintextRoot(),
             ContentRoot.of(ciphertext),
             ciphertext.length);
+    if (Arrays.equals(sealed, ciphertext)) {
+      ownCommit = commit;
+    }
     return signer.workCommit(
         WorkCommit.fromWords(journal.putOnce(jobId, Artifact.WORK_COMMIT, commit.words())));
   }
@@ -115,9 +121,13 @@ final class Evidence {
   }
 
   private byte[] assemble() throws PortException {
+    Signed<WorkCommit> commit = commit();
+    if (ticket.spec().isAttestedContainer() && !commit.message().equals(ownCommit)) {
+      throw ContainerWork.notRunHere();
+    }
     return assembler.assemble(
         ticket,
-        commit(),
+        commit,
         require(Artifact.INPUT),
         ciphertext(),
         require(Artifact.NONCES),
@@ -139,7 +149,7 @@ final class Evidence {
   }
 
   boolean canOpen() {
-    return isCommitted() && (ticket.order().grade() != Grade.ACCEPTED.code() || isAccepted());
+    return isCommitted() && !ticket.spec().isAttestedContainer() && (ticket.order().grade() != Grade.ACCEPTED.code() || isAccepted());
   }
 
   /** Openings that together cover all of these seeds. */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import network.assay.agent.execute.Chain;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.Coordinator;
@@ -50,6 +51,8 @@ public final class OfferPublisher {
   private long publishedMs;
   private Headroom headroom = () -> 0;
   private Tee tee = Tee.none();
+  private List<Bytes32> attestedContainers = List.of();
+  private List<Bytes32> listed = List.of();
 
   /**
    * A desk without an offer.
@@ -86,6 +89,18 @@ public final class OfferPublisher {
   public OfferPublisher withTee(Tee attesting) {
     tee = attesting;
     return this;
+  }
+
+  /** Call before the first round. These are listed while the oracles would pay for them. */
+  public OfferPublisher withAttestedContainers(List<Bytes32> capabilities) {
+    attestedContainers = List.copyOf(capabilities);
+    return this;
+  }
+
+  private List<Bytes32> ready() {
+    return tee.containers().filter(quoting -> quoting.obstacle().isEmpty()).isPresent()
+        ? Stream.concat(models.stream(), attestedContainers.stream()).toList()
+        : models;
   }
 
   private int grades() {
@@ -142,6 +157,7 @@ public final class OfferPublisher {
     if (known != null
         && known.message().concurrentMax() == concurrentMax
         && known.message().grades() == grades()
+        && listed.equals(ready())
         && chainTimeS <= known.message().expiry() - terms.ttlS() / 2) {
       boolean due = forgotten || nowMs - publishedMs >= REPUBLISH_MS;
       if (due) {
@@ -161,8 +177,10 @@ public final class OfferPublisher {
 
   private void tell(Signed<Offer> offer, long nowMs) throws PortException {
     forgotten = false;
+    List<Bytes32> ready = ready();
     try {
-      coordinator.publish(offer, models, hardware.get());
+      coordinator.publish(offer, ready, hardware.get());
+      listed = ready;
     } catch (PortException e) {
       forgotten = true;
       throw e;

@@ -41,6 +41,10 @@ public final class ApprovedTee implements Tee, AutoCloseable {
 
   private static final long CALL_S = 10;
   private static final int REASON_CHARS_MAX = 600;
+  private static final EvidenceProbeResponse TOO_OLD =
+      EvidenceProbeResponse.newBuilder()
+          .setReason("The oracle's version cannot judge attested containers.")
+          .build();
 
   /** Opens the channel to a committee member. */
   @FunctionalInterface
@@ -51,6 +55,8 @@ public final class ApprovedTee implements Tee, AutoCloseable {
   private record Answer(EvidenceProbeResponse response, long atMs) {}
 
   private final Tee tee;
+  private final boolean isForContainers;
+  private final String work;
   private final Supplier<Committee> committees;
   private final Connector connector;
   private final LongSupplier monotonicMs;
@@ -58,18 +64,37 @@ public final class ApprovedTee implements Tee, AutoCloseable {
   private final TaskGroup tasks = new TaskGroup("attestation");
   private volatile Optional<String> obstacle = Optional.of("The oracles have not been asked yet.");
   private Optional<Committee> committee = Optional.empty();
+  private volatile Optional<ApprovedTee> containers = Optional.empty();
 
   public ApprovedTee(
       Tee tee, Supplier<Committee> committees, Connector connector, LongSupplier monotonicMs) {
+    this(tee, committees, connector, monotonicMs, false);
+  }
+
+  private ApprovedTee(
+      Tee tee,
+      Supplier<Committee> committees,
+      Connector connector,
+      LongSupplier monotonicMs,
+      boolean isForContainers) {
+    this.isForContainers = isForContainers;
+    this.work = isForContainers ? "Attested container work" : "Attested work";
     this.tee = tee;
     this.committees = committees;
     this.connector = connector;
     this.monotonicMs = monotonicMs;
   }
 
+  /** Call before {@link #start}. The oracles approve containers under a policy of their own. */
+  public ApprovedTee withContainers(Optional<Tee> quoting) {
+    containers = quoting.map(own -> new ApprovedTee(own, committees, connector, monotonicMs, true));
+    return this;
+  }
+
   /** Asks once before it returns, so that the first offer is right, and then in the background. */
   public ApprovedTee start() {
     repeat(RETRY_MS);
+    containers.ifPresent(ApprovedTee::start);
     return this;
   }
 
@@ -87,15 +112,15 @@ public final class ApprovedTee implements Tee, AutoCloseable {
       Committee current = currentCommittee();
       askAll(
           current,
-          EvidenceProbeRequest.newBuilder().setEvidence(ByteString.copyFrom(evidence)).build());
+          EvidenceProbeRequest.newBuilder().setEvidence(ByteString.copyFrom(evidence)).setContainers(isForContainers).build());
       found = tally(current);
     } catch (PortException | RuntimeException e) {
       found = Optional.of("The evidence could not be shown to the oracles: " + e.getMessage());
     }
     if (!found.equals(obstacle)) {
       found.ifPresentOrElse(
-          why -> LOG.warn("Attested work is not offered. {}", why),
-          () -> LOG.info("The oracles accept this machine's evidence. Attested work is offered."));
+          why -> LOG.warn("{} is not offered. {}", work, why),
+          () -> LOG.info("The oracles accept this machine's evidence. {} is offered.", work));
     }
     obstacle = found;
   }
@@ -121,9 +146,11 @@ public final class ApprovedTee implements Tee, AutoCloseable {
 
   private void ask(Committee current, Address oracle, EvidenceProbeRequest request) {
     try {
-      answers.put(
-          oracle,
-          new Answer(call(connector.channel(current, oracle), request), monotonicMs.getAsLong()));
+      EvidenceProbeResponse response = call(connector.channel(current, oracle), request);
+      if (isForContainers && !response.getContainers()) {
+        response = TOO_OLD;
+      }
+      answers.put(oracle, new Answer(response, monotonicMs.getAsLong()));
     } catch (PortException | StatusException e) {
       LOG.debug("Failed to show evidence to oracle {}: {}", oracle, e.getMessage());
     }
@@ -195,13 +222,27 @@ public final class ApprovedTee implements Tee, AutoCloseable {
   }
 
   @Override
+  public boolean attestsGpus() {
+    return tee.attestsGpus();
+  }
+
+  @Override
+  public Optional<Tee> containers() {
+    return containers.map(Tee.class::cast);
+  }
+
+  @Override
   public String describe() {
-    return tee.describe()
-        + obstacle.map(why -> ". Attested work is not offered. " + why).orElse("");
+    return tee.describe() + notice().or(() -> containers.flatMap(ApprovedTee::notice)).orElse("");
+  }
+
+  private Optional<String> notice() {
+    return obstacle.map(why -> ". " + work + " is not offered. " + why);
   }
 
   @Override
   public void close() {
     tasks.close();
+    containers.ifPresent(ApprovedTee::close);
   }
 }

@@ -32,6 +32,7 @@ import network.assay.agent.execute.DeviceSigner;
 import network.assay.agent.execute.NodeHardware;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
@@ -47,6 +48,7 @@ import network.assay.oracle.verify.attest.job.DocumentRules;
 import network.assay.oracle.verify.attest.job.EvidenceProbe;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.job.Simulator;
+import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.attest.x509.Cert;
 import org.junit.jupiter.api.AfterEach;
@@ -64,12 +66,10 @@ class ApprovedTeeTest {
   private final List<Runnable> stops = new ArrayList<>();
   private final AtomicLong nowMs = new AtomicLong();
   private final SimulatedTdx tdx = SimulatedTdx.start(SECRET, Simulator.SENTENCE, 31_337);
+  private final AttestingTee hardware =
+      new AttestingTee(tdx, tdx::collateral, new SystemClock(), List.of());
   private final ApprovedTee tee =
-      new ApprovedTee(
-          new AttestingTee(tdx, tdx::collateral, new SystemClock(), List.of()),
-          () -> committee,
-          this::channel,
-          nowMs::get);
+      new ApprovedTee(hardware, () -> committee, this::channel, nowMs::get);
 
   private Channel channel(Committee ignored, Address oracle) throws PortException {
     return Optional.ofNullable(channels.get(oracle))
@@ -82,24 +82,34 @@ class ApprovedTeeTest {
     stops.forEach(Runnable::run);
   }
 
+  /** An oracle of a version that knows no attested containers. */
   private static BindableService oracle(String accept) {
+    return oracle(accept, false);
+  }
+
+  private static BindableService oracle(String accept, boolean judgesContainers) {
     String policy =
         "{\"version\":1,\"name\":\"t\",\"families\":{\"tdx\":{\"accept\":" + accept + "}}}";
-    HardwareRules rules =
+    PolicyDocument document = PolicyParser.parse(policy.getBytes(UTF_8));
+    HardwareRules all =
         new DocumentRules(
             Verifiers.all(),
             TrustAnchors.builder()
                 .trust(Anchor.INTEL_SGX, Cert.parse(new TdxSimulator(SECRET).root()))
                 .build(),
-            PolicyParser.parse(policy.getBytes(UTF_8)));
+            document,
+            Optional.of(document));
     return new OracleAttestationGrpc.OracleAttestationImplBase() {
       @Override
       public void checkEvidence(
           EvidenceProbeRequest request, StreamObserver<EvidenceProbeResponse> response) {
+        boolean containers = judgesContainers && request.getContainers();
+        HardwareRules rules = containers ? all.containers().orElseThrow() : all;
         Optional<String> objection =
             EvidenceProbe.objection(rules, request.getEvidence().toByteArray());
         response.onNext(
             EvidenceProbeResponse.newBuilder()
+                .setContainers(containers)
                 .setAccepted(objection.isEmpty())
                 .setReason(objection.orElse(""))
                 .setPolicy(ByteString.copyFrom(rules.policy().toArray()))
@@ -129,6 +139,10 @@ class ApprovedTeeTest {
 
   /** A call may time out on a busy machine, and the agent then asks again. */
   private void awaitObstacle(String part) {
+    awaitObstacle(tee, part);
+  }
+
+  private static void awaitObstacle(ApprovedTee tee, String part) {
     await("the oracles' answers")
         .atMost(Duration.ofMinutes(2))
         .untilAsserted(() -> {
@@ -137,8 +151,7 @@ class ApprovedTeeTest {
         });
   }
 
-  @Test
-  void theGradeIsOfferedOnlyWhileAQuorumHasPinnedTheMeasurement() throws Exception {
+  private OfferPublisher publisher() {
     OfferTerms terms =
         new OfferTerms(
             Keccak.hashUtf8("class"),
@@ -153,8 +166,7 @@ class ApprovedTeeTest {
             Offer.FIXED,
             Optional.empty(),
             Optional.empty());
-    OfferPublisher desk =
-        new OfferPublisher(
+    return new OfferPublisher(
                 terms,
                 new DeviceSigner(net.deviceKey, net.market, (_, _) -> {}),
                 net,
@@ -164,6 +176,37 @@ class ApprovedTeeTest {
                 () -> NodeHardware.UNKNOWN,
                 () -> false)
             .withTee(tee);
+  }
+
+  @Test
+  void containersAreListedOnlyWhileAQuorumCanJudgeThem() throws Exception {
+    ApprovedTee containers =
+        (ApprovedTee)
+            tee.withContainers(Optional.of(hardware.forContainers())).containers().orElseThrow();
+    List<Bytes32> attested = List.of(Keccak.hashUtf8("attested containers"));
+    OfferPublisher desk = publisher().withAttestedContainers(attested);
+    BindableService withoutTheCall = new OracleIngressGrpc.OracleIngressImplBase() {};
+
+    ask(oracle(PINNED, true), oracle(PINNED, true), oracle(PINNED), withoutTheCall);
+    awaitObstacle("No obstacle.");
+    awaitObstacle(containers, "cannot judge attested containers");
+    assertThat(tee.describe()).contains("Attested container work is not offered.");
+    desk.renew(FakeNet.START_S);
+
+    ask(oracle(PINNED, true), oracle(PINNED, true), oracle(PINNED, true), withoutTheCall);
+    awaitObstacle(containers, "No obstacle.");
+    desk.renew(FakeNet.START_S);
+
+    ask(oracle(UNPINNED, true));
+    awaitObstacle(containers, "Only 2 of the 3 required oracles");
+    desk.renew(FakeNet.START_S);
+
+    assertThat(net.offeredModels).containsExactly(List.of(), attested, List.of());
+  }
+
+  @Test
+  void theGradeIsOfferedOnlyWhileAQuorumHasPinnedTheMeasurement() throws Exception {
+    OfferPublisher desk = publisher();
 
     ask(oracle(PINNED), oracle(PINNED), oracle(UNPINNED), oracle(UNPINNED));
     awaitObstacle("no measurement is pinned");
@@ -177,7 +220,7 @@ class ApprovedTeeTest {
 
     assertThat(net.offers)
         .extracting(offer -> offer.message().grades())
-        .containsExactly(Grade.SAMPLED.bit(), terms.grades(), Grade.SAMPLED.bit());
+        .containsExactly(Grade.SAMPLED.bit(), Grade.SAMPLED.bit() | Grade.ATTESTED.bit(), Grade.SAMPLED.bit());
     assertThat(tee.describe()).contains("Attested work is not offered.");
   }
 

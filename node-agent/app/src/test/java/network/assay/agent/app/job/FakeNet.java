@@ -118,6 +118,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   byte[] input;
   final BlockingQueue<Assignment> assignments = new LinkedBlockingQueue<>();
   final List<Signed<Offer>> offers = new ArrayList<>();
+  final List<List<Bytes32>> offeredModels = new ArrayList<>();
 
   public FakeNet(ModelRunner models, Bytes32 model) {
     this(
@@ -186,11 +187,16 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
 
   /** The one job becomes that of a container without inputs. */
   void orderContainer(ContainerJob job) {
-    input = FilePackage.input(new TreeMap<>());
+    orderContainer(job, FilePackage.input(new TreeMap<>()));
+  }
+
+  void orderContainer(ContainerJob job, byte[] files) {
+    input = files;
     spec = JobSpec.ofContainer(job, ContentRoot.of(input), input.length, 1_000_000);
-    Order graded = Order.fromWords(Structs.with(order, "grade", (long) Grade.ACCEPTED.code()));
+    Grade grade = spec.isAttestedContainer() ? Grade.ATTESTED : Grade.ACCEPTED;
+    Order graded = Order.fromWords(Structs.with(order, "grade", (long) grade.code()));
     order = Order.fromWords(Structs.with(graded, "specHash", JobSpec.hash(spec.toBytes())));
-    Offer plain = Offer.fromWords(Structs.with(offer(), "grades", (long) Grade.ACCEPTED.bit()));
+    Offer plain = Offer.fromWords(Structs.with(offer(), "grades", (long) grade.bit()));
     offer = new Signed<>(plain, plain.sign(market, deviceKey));
   }
 
@@ -218,7 +224,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
     signedByDevice.computeIfAbsent(slot, s -> new HashSet<>()).add(signed.message().digest(market));
   }
 
-  private ChainJob chainJob() {
+  ChainJob chainJob() {
     return new ChainJob(
         assignment().jobId(),
         state,
@@ -480,6 +486,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   public synchronized void publish(
       Signed<Offer> offer, List<Bytes32> models, NodeHardware hardware) {
     offers.add(offer);
+    offeredModels.add(models);
   }
 
   @Override

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Evidence;
+import network.assay.oracle.verify.attest.job.ContainerBinding;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
 
 /** Evidence with the collateral that goes with it, so that oracles need to fetch nothing. */
@@ -20,6 +21,7 @@ public final class AttestingTee implements Tee {
   private final CollateralSource collateral;
   private final Clock clock;
   private final List<Companion> companions;
+  private final boolean forContainers;
 
   /** What is delivered with evidence that was made at a time. */
   @FunctionalInterface
@@ -37,20 +39,56 @@ public final class AttestingTee implements Tee {
    */
   public AttestingTee(
       ReportSource source, CollateralSource collateral, Clock clock, List<Companion> companions) {
+    this(source, collateral, clock, companions, false);
+  }
+
+  private AttestingTee(
+      ReportSource source,
+      CollateralSource collateral,
+      Clock clock,
+      List<Companion> companions,
+      boolean forContainers) {
+    this.forContainers = forContainers;
     this.source = source;
     this.collateral = collateral;
     this.clock = clock;
     this.companions = List.copyOf(companions);
   }
 
-  @Override
-  public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
+  /** The same hardware, making quotes by {@link ContainerBinding}. */
+  public Tee forContainers() {
+    return new AttestingTee(source, collateral, clock, companions, true);
+  }
+
+  private List<Evidence> quote(Bytes32 reportData, List<Companion> others) throws PortException {
     List<Evidence> evidence = new ArrayList<>();
     evidence.add(
         source.report(Arrays.copyOf(reportData.toArray(), ReportSource.REPORT_DATA_BYTES)));
-    for (Companion companion : companions) {
+    for (Companion companion : others) {
       evidence.addAll(companion.beside(reportData));
     }
+    return evidence;
+  }
+
+  /** The GPUs answer first, so that the host's quote can cover their reports. */
+  private List<Evidence> quoteRun(Bytes32 run) throws PortException {
+    List<Evidence> gpus = new ArrayList<>();
+    List<Companion> others = new ArrayList<>();
+    for (Companion companion : companions) {
+      if (companion instanceof Companion.Gpus) {
+        gpus.addAll(companion.beside(run));
+      } else {
+        others.add(companion);
+      }
+    }
+    List<Evidence> evidence = quote(ContainerBinding.reportData(run, gpus), others);
+    evidence.addAll(gpus);
+    return evidence;
+  }
+
+  @Override
+  public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
+    List<Evidence> evidence = forContainers ? quoteRun(reportData) : quote(reportData, companions);
     // After the report: what the hardware dates itself must not lie after what we say.
     long madeAtS = Math.max(notBeforeS, clock.wallMs() / 1_000);
     try {
@@ -73,6 +111,11 @@ public final class AttestingTee implements Tee {
   @Override
   public boolean attests() {
     return true;
+  }
+
+  @Override
+  public boolean attestsGpus() {
+    return companions.stream().anyMatch(Companion.Gpus.class::isInstance);
   }
 
   @Override

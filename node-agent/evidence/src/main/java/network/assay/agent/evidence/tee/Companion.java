@@ -23,7 +23,13 @@ public interface Companion {
 
   /** The machine's GPUs, each asked with the nonce that follows from the binding. */
   static Companion gpus(DeviceReports cards) {
-    return binding -> {
+    return new Gpus(cards);
+  }
+
+  /** See {@link #gpus}. */
+  record Gpus(DeviceReports cards) implements Companion {
+    @Override
+    public List<Evidence> beside(Bytes32 binding) throws PortException {
       List<Evidence> all = new ArrayList<>();
       for (DeviceReports.Report card : cards.reports(GpuNonce.of(binding))) {
         all.add(new Evidence(Family.NVIDIA_GPU, card.report(), List.of(card.chain())));
@@ -32,6 +38,6 @@ public interface Companion {
         throw new PortException("want reports of this machine's GPUs, got a machine without any");
       }
       return all;
-    };
+    }
   }
 }

@@ -12,6 +12,7 @@ import network.assay.oracle.verify.attest.compose.Verifiers;
 import network.assay.oracle.verify.attest.job.DocumentRules;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.job.Simulator;
+import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.attest.wire.SavedFile;
 import network.assay.oracle.verify.attest.x509.Cert;
@@ -39,12 +40,20 @@ public final class AttestationLoader {
           new DocumentRules(
               Verifiers.all(),
               anchors(config, chainId),
-              PolicyParser.parse(read(config.policyFile(), PolicyParser.BYTES_MAX)));
+              policy(config.policyFile()),
+              config.containerPolicyFile().map(AttestationLoader::policy));
       LOG.info("grade ATTESTED is verified with policy {}", rules.policy());
+      rules
+          .containers()
+          .ifPresent(own -> LOG.info("Attested containers are verified with policy {}", own.policy()));
       return rules;
     } catch (IllegalArgumentException | AttestException e) {
       throw new ConfigProblem("attestation: " + e.getMessage(), e);
     }
+  }
+
+  private static PolicyDocument policy(Path file) {
+    return PolicyParser.parse(read(file, PolicyParser.BYTES_MAX));
   }
 
   private static TrustAnchors anchors(OracleConfig.Attestation config, long chainId) {

@@ -147,13 +147,15 @@ public record OracleConfig(
       @Help("see docs/ATTESTATION.md; identical on all oracles") Path policyFile,
       @Help("additional trusted roots for TPM keys") @DefaultValue List<Path> tpmRoots,
       @Help("root of a simulated TEE, for development") Optional<Path> simulatorRootFile,
-      @Help("the exact sentence that enables the simulator") Optional<String> simulator) {
+      @Help("the exact sentence that enables the simulator") Optional<String> simulator,
+      @Help("policy for attested containers; without it none is paid") Optional<Path> containerPolicyFile) {
     private Attestation in(Path folder) {
       return new Attestation(
           folder.resolve(policyFile),
           tpmRoots.stream().map(folder::resolve).toList(),
           simulatorRootFile.map(folder::resolve),
-          simulator);
+          simulator,
+          containerPolicyFile.map(folder::resolve));
     }
   }
 

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Bytes32;
  * can displace what another one shows.
  *
  * @param opened the committee members whose sample the file opens
- * @param isSampled false for work that is paid on the consumer's acceptance
+ * @param isSampled false for work that is paid on the consumer's acceptance or on a quote alone
  * @param resultHash of the result that the file's commitment names
  * @param paid what correct work earns, cumulative for a metered job
  */

@@ -130,7 +130,8 @@ public final class FileReviewer {
         kind,
         reason,
         opened.stream().map(RevealedDraw::oracle).collect(Collectors.toUnmodifiableSet()),
-        bundle.order().grade() != Grade.ACCEPTED.code(),
+        bundle.order().grade() != Grade.ACCEPTED.code()
+            && !JobSpec.parse(bundle.spec()).isAttestedContainer(),
         PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot()),
         paid);
   }

@@ -237,7 +237,9 @@ public final class EvidenceHandler {
     open.note =
         facts.coverage().needsAcceptance()
             ? "waiting for the consumer's acceptance"
-            : "waiting for the opening of the drawn rows";
+            : facts.coverage().needsOpening()
+                ? "waiting for the opening of the drawn rows"
+                : "verifying the attestation";
     open.lastSpokenMs = turn.nowMs();
     cases.save(turn, open);
     SignedStruct message = Wire.struct(stored);

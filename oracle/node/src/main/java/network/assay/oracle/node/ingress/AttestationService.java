@@ -40,9 +40,15 @@ public final class AttestationService extends OracleAttestationGrpc.OracleAttest
   }
 
   EvidenceProbeResponse check(EvidenceProbeRequest request) throws InterruptedException {
-    if (rules.isEmpty()) {
+    boolean containers = request.getContainers();
+    Optional<HardwareRules> asked = containers ? rules.flatMap(HardwareRules::containers) : rules;
+    if (asked.isEmpty()) {
       return EvidenceProbeResponse.newBuilder()
-          .setReason("The oracle has no attestation policy, so no measurement is pinned.")
+          .setContainers(containers)
+          .setReason(
+              containers
+                  ? "The oracle has no attestation.containerPolicyFile."
+                  : "The oracle has no attestation policy, so no measurement is pinned.")
           .build();
     }
     if (!turn.tryAcquire(WAIT_MAX_S, TimeUnit.SECONDS)) {
@@ -50,11 +56,12 @@ public final class AttestationService extends OracleAttestationGrpc.OracleAttest
     }
     try {
       Optional<String> objection =
-          EvidenceProbe.objection(rules.get(), request.getEvidence().toByteArray());
+          EvidenceProbe.objection(asked.get(), request.getEvidence().toByteArray());
       return EvidenceProbeResponse.newBuilder()
+          .setContainers(containers)
           .setAccepted(objection.isEmpty())
           .setReason(objection.orElse(""))
-          .setPolicy(ByteString.copyFrom(rules.get().policy().toArray()))
+          .setPolicy(ByteString.copyFrom(asked.get().policy().toArray()))
           .build();
     } finally {
       turn.release();

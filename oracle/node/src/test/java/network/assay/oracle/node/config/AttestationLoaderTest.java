@@ -35,7 +35,7 @@ class AttestationLoaderTest {
 
   private Object policyWith(Path... roots) {
     var config =
-        new OracleConfig.Attestation(policy, List.of(roots), Optional.empty(), Optional.empty());
+        new OracleConfig.Attestation(policy, List.of(roots), Optional.empty(), Optional.empty(), Optional.empty());
     return AttestationLoader.open(config, 1).policy();
   }
 
@@ -65,7 +65,7 @@ class AttestationLoaderTest {
     Path root = file("root.der", root(Anchor.AWS_NITRO));
     var both =
         new OracleConfig.Attestation(
-            policy, List.of(root), Optional.of(root), Optional.of("a sentence"));
+            policy, List.of(root), Optional.of(root), Optional.of("a sentence"), Optional.empty());
     assertThatThrownBy(() -> AttestationLoader.open(both, 31_337))
         .hasMessageContaining("tpmRoots or a simulator");
   }

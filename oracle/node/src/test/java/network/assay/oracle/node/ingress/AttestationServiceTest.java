@@ -61,6 +61,21 @@ class AttestationServiceTest {
   }
 
   @Test
+  void containersNeedTheirOwnPolicy() throws InterruptedException {
+    HardwareRules pinned = rules("[{\"measurement\":\"" + "4d".repeat(48) + "\"}]");
+    EvidenceProbeResponse response =
+        new AttestationService(Optional.of(pinned))
+            .check(
+                EvidenceProbeRequest.newBuilder()
+                    .setEvidence(ByteString.copyFrom(evidence()))
+                    .setContainers(true)
+                    .build());
+    assertThat(response.getContainers()).isTrue();
+    assertThat(response.getAccepted()).isFalse();
+    assertThat(response.getReason()).contains("containerPolicyFile");
+  }
+
+  @Test
   void aRefusalNamesItsCause() throws InterruptedException {
     List<EvidenceProbeResponse> responses =
         List.of(

@@ -66,6 +66,9 @@ public final class CaseRule {
   }
 
   private static List<RevealedDraw> unopened(EvidenceCase evidence, Coverage coverage) {
+    if (!coverage.needsOpening()) {
+      return List.of();
+    }
     Eip712Domain market = evidence.domains().market();
     List<Predicate<Bytes32>> opened =
         evidence.openings().stream()

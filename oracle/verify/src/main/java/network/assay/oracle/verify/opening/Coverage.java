@@ -35,6 +35,11 @@ public record Coverage(Order order, JobSpec spec, WorkCommit commit) {
     return order.grade() == Grade.ACCEPTED.code();
   }
 
+  /** False for an attested container, whose bundle holds all of its evidence. */
+  public boolean needsOpening() {
+    return !spec.isAttestedContainer();
+  }
+
   /** Whether several providers do the same work. */
   public boolean isReplicated() {
     return spec.replicas().isPresent();
@@ -42,7 +47,7 @@ public record Coverage(Order order, JobSpec spec, WorkCommit commit) {
 
   /** Whether each seed selects its own part of the work. Otherwise one opening covers all seeds. */
   public boolean isSampled() {
-    return !needsAcceptance() && !isReplicated() && spec.kind() != Workload.CHAT;
+    return needsOpening() && !needsAcceptance() && !isReplicated() && spec.kind() != Workload.CHAT;
   }
 
   /**

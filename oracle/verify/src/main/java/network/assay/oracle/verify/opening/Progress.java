@@ -48,7 +48,7 @@ public record Progress(
    */
   private int neededReveals() {
     if (!coverage.isSampled()) {
-      return 1;
+      return coverage.needsOpening() ? 1 : 0;
     }
     return sinceRevealMs < CaseRule.REVEAL_WAIT_MS ? committee.n() : committee.quorum();
   }

@@ -318,6 +318,9 @@ public final class ReceiptVerifier {
           spec.replicas().get().isListedBy(order.matcher()),
           "another list",
           order.matcher());
+    } else if (spec.isAttestedContainer()) {
+      same("grade of an attested container", leaf.grade(), Grade.ATTESTED);
+      require("an attested container has no sample", !leaf.drawn(), true, false);
     } else if (spec.container().isPresent()) {
       same("grade of a container, which oracles cannot re-run", leaf.grade(), Grade.ACCEPTED);
       same("policy", leaf.policy(), VerificationPolicy.ACCEPTED_V1);

@@ -75,6 +75,20 @@ public final class Composition {
    * @param binding what the job binds: the first 32 bytes of the host's report data
    */
   public Composed judge(List<Evidence> pieces, Collateral collateral, Bytes32 binding, Instant at) {
+    return judge(pieces, collateral, binding, binding, at);
+  }
+
+  /**
+   * Judges a host whose report data covers its devices' reports.
+   *
+   * @param deviceBinding what the nonce of GPUs and switches is derived from
+   */
+  public Composed judge(
+      List<Evidence> pieces,
+      Collateral collateral,
+      Bytes32 binding,
+      Bytes32 deviceBinding,
+      Instant at) {
     Evidence first = pieces.getFirst();
     Appraisal host = appraise(first, collateral, Expectations.reportData(binding.toArray()), at);
     Claims claims = new Claims();
@@ -94,7 +108,7 @@ public final class Composition {
     summary("host", host, claims);
     List<Appraisal> devices = new ArrayList<>();
     Set<String> certificates = new HashSet<>();
-    Expectations nonce = Expectations.nonce(GpuNonce.of(binding).toArray());
+    Expectations nonce = Expectations.nonce(GpuNonce.of(deviceBinding).toArray());
     int beside = 0;
     for (Evidence piece : pieces.subList(1, pieces.size())) {
       if (COMPANIONS.contains(piece.family())) {

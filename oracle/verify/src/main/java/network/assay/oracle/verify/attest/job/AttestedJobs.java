@@ -3,12 +3,14 @@ package network.assay.oracle.verify.attest.job;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.oracle.verify.ChainJob;
 import network.assay.oracle.verify.Domains;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.AttestationSlot;
+import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.telemetry.TelemetryCheck;
 
 /**
@@ -30,6 +32,11 @@ public final class AttestedJobs {
   /** The leaf's policy for jobs judged here. */
   public Bytes32 policy() {
     return rules.policy();
+  }
+
+  /** Whether these rules can judge such a job. Containers need rules of their own. */
+  public boolean judges(JobSpec spec) {
+    return !spec.isAttestedContainer() || rules.containers().isPresent();
   }
 
   /** Judges the slot of a bundle whose signatures have been checked. */
@@ -71,6 +78,23 @@ public final class AttestedJobs {
             EvidenceBundle.oracleNonce(bundle.nonces()),
             job.jobId(),
             bundle.workCommit().digest(domains.market()));
-    return rules.appraise(evidence, bound);
+    JobSpec spec = JobSpec.parse(bundle.spec());
+    return spec.isAttestedContainer()
+        ? container(evidence, spec, ContainerBinding.run(bound, job.orderHash()))
+        : rules.appraise(evidence, bound);
+  }
+
+  /** The appraisal rejects a card that appears twice, so counting the reports is enough. */
+  private Finding container(EvidencePackage evidence, JobSpec spec, Bytes32 run) {
+    int ordered = spec.container().orElseThrow().gpus();
+    long reports =
+        evidence.evidence().stream().filter(piece -> piece.family() == Family.NVIDIA_GPU).count();
+    if (reports < ordered) {
+      return Finding.rejected("GPU_NOT_ATTESTED", reports + " GPU reports", "at least " + ordered);
+    }
+    return rules
+        .containers()
+        .map(policy -> policy.appraise(evidence, run))
+        .orElseGet(() -> Finding.inconclusive("a policy for attested containers"));
   }
 }

@@ -21,18 +21,48 @@ import network.assay.oracle.verify.attest.x509.Cert;
 public final class DocumentRules implements HardwareRules {
   private final Composition composition;
   private final Bytes32 policy;
+  private final Optional<HardwareRules> containers;
 
   /**
    * @throws AttestException where the document compares a family's measurements with nothing: it
    *     would pay for any machine of the vendor's
    */
   public DocumentRules(Attestation verifiers, TrustAnchors anchors, PolicyDocument document) {
+    this(verifiers, anchors, document, Optional.empty());
+  }
+
+  /** With a second document, which lists the machines that may run attested containers. */
+  public DocumentRules(
+      Attestation verifiers,
+      TrustAnchors anchors,
+      PolicyDocument document,
+      Optional<PolicyDocument> forContainers) {
+    this.composition = composition(verifiers, anchors, document);
+    this.policy = VerificationPolicy.attestedV1(identity(anchors, document));
+    this.containers =
+        forContainers.map(other ->
+            new ForContainers(
+                composition(verifiers, anchors, other),
+                VerificationPolicy.attestedContainerV1(identity(anchors, other))));
+  }
+
+  private record ForContainers(Composition composition, Bytes32 policy) implements HardwareRules {
+    @Override
+    public Finding appraise(EvidencePackage evidence, Bytes32 run) {
+      Bytes32 host = ContainerBinding.reportData(run, evidence.evidence());
+      return composition
+          .judge(evidence.evidence(), evidence.lookups(), host, run, evidence.at())
+          .finding();
+    }
+  }
+
+  private static Composition composition(
+      Attestation verifiers, TrustAnchors anchors, PolicyDocument document) {
     PolicyJudge.requireComparing(document);
     if (document.families().isEmpty()) {
       throw new AttestException("POLICY", "no family", "a policy that names at least one");
     }
-    this.composition = new Composition(verifiers, anchors, document);
-    this.policy = VerificationPolicy.attestedV1(identity(anchors, document));
+    return new Composition(verifiers, anchors, document);
   }
 
   /** Two oracles with the same document and roots have the same; any difference shows. */
@@ -49,6 +79,11 @@ public final class DocumentRules implements HardwareRules {
   @Override
   public Bytes32 policy() {
     return policy;
+  }
+
+  @Override
+  public Optional<HardwareRules> containers() {
+    return containers;
   }
 
   @Override

@@ -28,4 +28,12 @@ public interface HardwareRules {
   default Optional<Bytes32> platform(EvidencePackage evidence, Bytes32 binding) {
     return Optional.empty();
   }
+
+  /**
+   * The separate rules for containers, whose binding is a {@link ContainerBinding#run} digest. Empty
+   * if this verifier judges no attested containers.
+   */
+  default Optional<HardwareRules> containers() {
+    return Optional.empty();
+  }
 }
