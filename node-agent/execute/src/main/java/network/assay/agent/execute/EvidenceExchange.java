@@ -153,7 +153,8 @@ final class EvidenceExchange {
         got == committee.n()
             || (got >= committee.quorum() && waitedMs >= policy.patienceMs())
             || waitedMs >= policy.patienceMaxMs();
-    if (enough) {
+    // A quote with fewer than f+1 nonces is not paid, so the container would run for nothing.
+    if (enough && (got > committee.f() || !isQuoted(job))) {
       return List.of(new Effect.FixNonces());
     }
     return committee.keys().stream()

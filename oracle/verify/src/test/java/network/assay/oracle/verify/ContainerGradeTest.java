@@ -180,7 +180,11 @@ class ContainerGradeTest {
     assertRefused(build(), Check.CONTAINER, "GRADE_DOES_NOT_FIT");
     grade = Grade.ATTESTED;
     scenario.metering = Optional.of(new Metering(STARTED + 60, BigInteger.ZERO));
-    assertRefused(build(), Check.CONTAINER, "ATTESTED_NEEDS_FIXED_PRICE");
+    Scenario.Built metered = build();
+    BundleIntake.Result intake =
+        BundleIntake.forAck(
+            metered.bytes(), metered.job(), Parties.DOMAINS.markets(), null, STARTED + 60);
+    assertThat(intake.refusal().orElseThrow().toString()).contains("ATTESTED_NEEDS_FIXED_PRICE");
   }
 
   @Test
