@@ -22,7 +22,6 @@ import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceReports;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.PortException;
-import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.oracle.collateral.CollateralException;
@@ -135,7 +134,8 @@ public final class AgentTee {
     return all;
   }
 
-  private static AttestingTee probed(ReportSource source, Choice choice, Clock clock, List<Companion> beside)
+  private static AttestingTee probed(
+      ReportSource source, Choice choice, Clock clock, List<Companion> beside)
       throws PortException {
     var _ = source.report(new byte[ReportSource.REPORT_DATA_BYTES]);
     Optional<Path> from = choice.collateral();
@@ -143,7 +143,8 @@ public final class AgentTee {
         source, at -> from.isPresent() ? collateral(from.get(), at) : List.of(), clock, beside);
   }
 
-  private static AttestingTee simulated(Choice choice, long chainId, Clock clock, List<Companion> beside) {
+  private static AttestingTee simulated(
+      Choice choice, long chainId, Clock clock, List<Companion> beside) {
     Path file =
         choice
             .simulatorSecretFile()

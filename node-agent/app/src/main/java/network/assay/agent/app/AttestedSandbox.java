@@ -40,8 +40,7 @@ final class AttestedSandbox {
 
   static void requireLocal(String engine) {
     if (!LOCAL_ENGINES.contains(engine)) {
-      throw problem(
-          "The engine " + engine + " may run outside the TEE. Use podman or bubblewrap.");
+      throw problem("The engine " + engine + " may run outside the TEE. Use podman or bubblewrap.");
     }
   }
 

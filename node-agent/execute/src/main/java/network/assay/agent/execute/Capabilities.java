@@ -25,6 +25,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
   public Capabilities(WorkloadRuntime runtime, Optional<Containers> containers) {
     this(runtime, containers, Tee.none());
   }
+
   /** What offers list as ready: the models, and the kinds of containers. */
   public List<Bytes32> ready() {
     List<Bytes32> ready = new ArrayList<>(runtime.models());

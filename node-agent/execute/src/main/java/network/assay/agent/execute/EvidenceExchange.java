@@ -215,7 +215,9 @@ final class EvidenceExchange {
   }
 
   private List<Effect> sampleWants(AgentJob job, Moment now, Predicate<Address> isAsked) {
-    if (job.bundleHash().isEmpty() || isQuoted(job) || job.ticket().order().grade() == Grade.ACCEPTED.code()) {
+    if (job.bundleHash().isEmpty()
+        || isQuoted(job)
+        || job.ticket().order().grade() == Grade.ACCEPTED.code()) {
       return List.of();
     }
     if (job.committee().isEmpty()) {

@@ -102,7 +102,8 @@ class AttestedContainerStoryTest {
                 ProviderSetup.honest(PLAIN, PLAIN, PRICE, 2))
             .map(this::withSandbox)
             .toList();
-    try (Devnet devnet = Devnet.start(StoryChain.kind(), folder.resolve("net"), providers, progress);
+    try (Devnet devnet =
+            Devnet.start(StoryChain.kind(), folder.resolve("net"), providers, progress);
         ConsumerClient consumer = devnet.consumerClient()) {
       for (String provider : List.of(HONEST, WITHHOLDER)) {
         until("an attested offer", () -> quoted(consumer, request(provider, image).attested()));
@@ -166,7 +167,8 @@ class AttestedContainerStoryTest {
     Path layout = folder.resolve("images/swapped");
     String swapped = TestImage.padded(layout, 1).text();
     try (Stream<Path> blobs = Files.list(layout.resolve("blobs/sha256"))) {
-      Path layer = blobs.max(Comparator.comparingLong(blob -> blob.toFile().length())).orElseThrow();
+      Path layer =
+          blobs.max(Comparator.comparingLong(blob -> blob.toFile().length())).orElseThrow();
       byte[] bytes = Files.readAllBytes(layer);
       bytes[bytes.length / 2] ^= 1;
       Files.write(layer, bytes);

@@ -230,7 +230,8 @@ final class RequestOptions {
       return request;
     }
     JobRequest attested = request.attested();
-    say("The job is paid on its TEE's quote, without your acceptance. Its result is at most 3 MiB.");
+    say(
+        "The job is paid on its TEE's quote, without your acceptance. Its result is at most 3 MiB.");
     return attested;
   }
 

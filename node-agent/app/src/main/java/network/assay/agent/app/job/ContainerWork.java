@@ -61,7 +61,9 @@ final class ContainerWork implements JobWork {
   private final Optional<String> unattested;
   private volatile int sandboxFailures;
 
-  /** What an attested job commits to. It is never read from the journal, which the host may edit. */
+  /**
+   * What an attested job commits to. It is never read from the journal, which the host may edit.
+   */
   private volatile @Nullable Made witnessed;
 
   /** What it was lent: the cards, and the ports outside that lead to those that it serves. */
@@ -110,8 +112,11 @@ final class ContainerWork implements JobWork {
     FilePackage.Input files = GivenFiles.of(ticket, here.keys(), input());
     Lent lent = new Lent(allocator.cards(jobId, job.gpus(), here.cards()), served(here));
     // The loan comes from the journal too, and only the pool's cards are attested.
-    if (isAttested() && here.cards().cards().stream().filter(lent.cards()::contains).count() != lent.cards().size()) {
-      throw new WorkRefusedException("GPU_NOT_ATTESTED: The job holds a card that is not in the pool.");
+    if (isAttested()
+        && here.cards().cards().stream().filter(lent.cards()::contains).count()
+            != lent.cards().size()) {
+      throw new WorkRefusedException(
+          "GPU_NOT_ATTESTED: The job holds a card that is not in the pool.");
     }
     try (LogTail _ = new LogTail(sandbox, run, log);
         StagingReports _ =
@@ -236,7 +241,11 @@ final class ContainerWork implements JobWork {
         && evidence.files().stream()
             .anyMatch(file -> FilePackage.isStored(evidence, file, sealedBytesMax))) {
       throw new WorkRefusedException(
-          "RESULT_TOO_LARGE: want all files of " + (isAttested() ? "attested" : "replicated") + " work in " + sealedBytesMax + " bytes");
+          "RESULT_TOO_LARGE: want all files of "
+              + (isAttested() ? "attested" : "replicated")
+              + " work in "
+              + sealedBytesMax
+              + " bytes");
     }
     SortedMap<String, StoredFile> stored = large.references(evidence, sandbox, run);
     SortedMap<String, byte[]> files = new TreeMap<>();

@@ -149,7 +149,9 @@ final class Evidence {
   }
 
   boolean canOpen() {
-    return isCommitted() && !ticket.spec().isAttestedContainer() && (ticket.order().grade() != Grade.ACCEPTED.code() || isAccepted());
+    return isCommitted()
+        && !ticket.spec().isAttestedContainer()
+        && (ticket.order().grade() != Grade.ACCEPTED.code() || isAccepted());
   }
 
   /** Openings that together cover all of these seeds. */

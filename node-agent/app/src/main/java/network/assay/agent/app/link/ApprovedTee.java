@@ -112,7 +112,10 @@ public final class ApprovedTee implements Tee, AutoCloseable {
       Committee current = currentCommittee();
       askAll(
           current,
-          EvidenceProbeRequest.newBuilder().setEvidence(ByteString.copyFrom(evidence)).setContainers(isForContainers).build());
+          EvidenceProbeRequest.newBuilder()
+              .setEvidence(ByteString.copyFrom(evidence))
+              .setContainers(isForContainers)
+              .build());
       found = tally(current);
     } catch (PortException | RuntimeException e) {
       found = Optional.of("The evidence could not be shown to the oracles: " + e.getMessage());

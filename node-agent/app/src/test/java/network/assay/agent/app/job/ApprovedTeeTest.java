@@ -167,15 +167,15 @@ class ApprovedTeeTest {
             Optional.empty(),
             Optional.empty());
     return new OfferPublisher(
-                terms,
-                new DeviceSigner(net.deviceKey, net.market, (_, _) -> {}),
-                net,
-                net,
-                new SystemClock(),
-                List.of(),
-                () -> NodeHardware.UNKNOWN,
-                () -> false)
-            .withTee(tee);
+            terms,
+            new DeviceSigner(net.deviceKey, net.market, (_, _) -> {}),
+            net,
+            net,
+            new SystemClock(),
+            List.of(),
+            () -> NodeHardware.UNKNOWN,
+            () -> false)
+        .withTee(tee);
   }
 
   @Test
@@ -220,7 +220,8 @@ class ApprovedTeeTest {
 
     assertThat(net.offers)
         .extracting(offer -> offer.message().grades())
-        .containsExactly(Grade.SAMPLED.bit(), Grade.SAMPLED.bit() | Grade.ATTESTED.bit(), Grade.SAMPLED.bit());
+        .containsExactly(
+            Grade.SAMPLED.bit(), Grade.SAMPLED.bit() | Grade.ATTESTED.bit(), Grade.SAMPLED.bit());
     assertThat(tee.describe()).contains("Attested work is not offered.");
   }
 

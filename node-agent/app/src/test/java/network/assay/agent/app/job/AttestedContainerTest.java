@@ -337,7 +337,8 @@ class AttestedContainerTest {
     ContainerEvidence forged = withOutput(ran, "invented".length());
     assertThat(committedTo(ran, forged).refusal()).contains("REPORT_DATA");
     WorkCommit otherPlaintext =
-        WorkCommit.fromWords(Structs.with(ran.bundle().workCommit(), "plaintextRoot", Bytes32.ZERO));
+        WorkCommit.fromWords(
+            Structs.with(ran.bundle().workCommit(), "plaintextRoot", Bytes32.ZERO));
     assertThat(
             ran.with(otherPlaintext, ran.bundle().attestation(), ran.bundle().container())
                 .refusal())
@@ -438,7 +439,8 @@ class AttestedContainerTest {
 
   private static String refundNote(FakeNet net, Agents.Life life) {
     long jobId = net.assignment().jobId();
-    Agents.await("an end", () -> net.facts(null).state() == JobState.REFUNDED || !net.bundles.isEmpty());
+    Agents.await(
+        "an end", () -> net.facts(null).state() == JobState.REFUNDED || !net.bundles.isEmpty());
     assertThat(net.bundles).isEmpty();
     Agents.await(
         "the note", () -> life.journal.find(jobId).orElseThrow().note().startsWith("REFUNDED"));

@@ -45,7 +45,8 @@ public final class AttestationLoader {
       LOG.info("grade ATTESTED is verified with policy {}", rules.policy());
       rules
           .containers()
-          .ifPresent(own -> LOG.info("Attested containers are verified with policy {}", own.policy()));
+          .ifPresent(
+              own -> LOG.info("Attested containers are verified with policy {}", own.policy()));
       return rules;
     } catch (IllegalArgumentException | AttestException e) {
       throw new ConfigProblem("attestation: " + e.getMessage(), e);

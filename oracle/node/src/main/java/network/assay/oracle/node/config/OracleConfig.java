@@ -148,7 +148,8 @@ public record OracleConfig(
       @Help("additional trusted roots for TPM keys") @DefaultValue List<Path> tpmRoots,
       @Help("root of a simulated TEE, for development") Optional<Path> simulatorRootFile,
       @Help("the exact sentence that enables the simulator") Optional<String> simulator,
-      @Help("policy for attested containers; without it none is paid") Optional<Path> containerPolicyFile) {
+      @Help("policy for attested containers; without it none is paid")
+          Optional<Path> containerPolicyFile) {
     private Attestation in(Path folder) {
       return new Attestation(
           folder.resolve(policyFile),

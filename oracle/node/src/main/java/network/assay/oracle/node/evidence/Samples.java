@@ -78,7 +78,9 @@ final class Samples {
     DrawReveal words = DrawReveal.fromWords(reveal.words());
     if (words.bundleHash().equals(facts.bundleHash())) {
       Sample sample = new Sample(oracle, reveal, words.drawSeed(), waitedS);
-      sample.opened = !facts.coverage().needsOpening() || openings.stream().anyMatch(seeds -> seeds.test(sample.seed));
+      sample.opened =
+          !facts.coverage().needsOpening()
+              || openings.stream().anyMatch(seeds -> seeds.test(sample.seed));
       samples.putIfAbsent(oracle, sample);
     }
   }

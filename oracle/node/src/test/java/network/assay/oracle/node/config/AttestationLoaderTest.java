@@ -35,7 +35,8 @@ class AttestationLoaderTest {
 
   private Object policyWith(Path... roots) {
     var config =
-        new OracleConfig.Attestation(policy, List.of(roots), Optional.empty(), Optional.empty(), Optional.empty());
+        new OracleConfig.Attestation(
+            policy, List.of(roots), Optional.empty(), Optional.empty(), Optional.empty());
     return AttestationLoader.open(config, 1).policy();
   }
 

@@ -30,8 +30,8 @@ public interface HardwareRules {
   }
 
   /**
-   * The separate rules for containers, whose binding is a {@link ContainerBinding#run} digest. Empty
-   * if this verifier judges no attested containers.
+   * The separate rules for containers, whose binding is a {@link ContainerBinding#run} digest.
+   * Empty if this verifier judges no attested containers.
    */
   default Optional<HardwareRules> containers() {
     return Optional.empty();
