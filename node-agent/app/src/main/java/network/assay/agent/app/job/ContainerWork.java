@@ -64,7 +64,7 @@ final class ContainerWork implements JobWork {
   /**
    * What an attested job commits to. It is never read from the journal, which the host may edit.
    */
-  private volatile @Nullable Made witnessed;
+  private volatile @Nullable StoredUnit witnessed;
 
   /** What it was lent: the cards, and the ports outside that lead to those that it serves. */
   private record Lent(List<CardPool.Card> cards, SortedMap<Integer, Integer> ports) {}
@@ -262,13 +262,19 @@ final class ContainerWork implements JobWork {
   }
 
   private void store(byte[] evidence, byte[] result) {
-    // After a restart, an attested job takes the same result from the sandbox again.
+    // After a restart, an attested job asks the sandbox again, which may have to run it anew.
     if (!isAttested() || journal.unitCount(ticket.jobId()) == 0) {
       journal.putUnit(ticket.jobId(), 0, evidence, result);
     }
     if (isAttested()) {
-      witnessed = made(evidence, result);
+      witnessed = new StoredUnit(evidence, result);
     }
+  }
+
+  private StoredUnit unit() {
+    return isAttested()
+        ? Optional.ofNullable(witnessed).orElseThrow(ContainerWork::notRunHere)
+        : journal.unit(ticket.jobId(), 0);
   }
 
   private boolean isAttested() {
@@ -287,28 +293,21 @@ final class ContainerWork implements JobWork {
   /** One unit with one row: what came of it. */
   @Override
   public Made made() {
-    if (isAttested()) {
-      return Optional.ofNullable(witnessed).orElseThrow(ContainerWork::notRunHere);
-    }
-    StoredUnit unit = journal.unit(ticket.jobId(), 0);
-    return made(unit.rows(), unit.result());
-  }
-
-  private Made made(byte[] evidence, byte[] result) {
+    StoredUnit unit = unit();
     return new Made(
         Bytes32.ZERO,
         1,
         1,
         ticket.spec().inputRoot(),
-        Merkle.leaf(evidence),
-        ContentRoot.of(result),
-        result);
+        Merkle.leaf(unit.rows()),
+        ContentRoot.of(unit.result()),
+        unit.result());
   }
 
   /** Of replicated work it is shown later. */
   @Override
   public byte[] section() {
-    return isReplicated() ? new byte[0] : journal.unit(ticket.jobId(), 0).rows();
+    return isReplicated() ? new byte[0] : unit().rows();
   }
 
   /** The consumer's word takes the place of rows; or what came of it, for those who compare. */

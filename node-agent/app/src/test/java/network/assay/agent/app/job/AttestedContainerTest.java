@@ -2,6 +2,7 @@ package network.assay.agent.app.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -16,10 +17,12 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import network.assay.agent.app.journal.SqliteJournal;
 import network.assay.agent.evidence.tee.AttestingTee;
 import network.assay.agent.evidence.tee.Companion;
 import network.assay.agent.evidence.tee.simulator.SimulatedTdx;
 import network.assay.agent.evidence.tee.simulator.TdxSimulator;
+import network.assay.agent.execute.Assignment;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceReports;
 import network.assay.agent.execute.Journal;
@@ -30,6 +33,7 @@ import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.container.CardPool;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.Containers;
+import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -38,6 +42,7 @@ import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.VerdictCode;
@@ -76,16 +81,7 @@ class AttestedContainerTest {
   private static final byte[] SECRET = "the secret of a simulated device".getBytes(UTF_8);
   private static final String DRIVER = "535.86.09";
   private static final String VBIOS = "96.00.5E.00.01";
-  private static final ContainerJob JOB =
-      new ContainerJob(
-              "sha256:" + "ab".repeat(32),
-              "",
-              List.of("/bin/work"),
-              new TreeMap<>(),
-              List.of(new ContainerJob.Output("out", 1, 1 << 20)),
-              List.of(),
-              new ContainerJob.Limits(1_000, 1L << 26, 64, 1L << 20, 100, 10_000, 1_000))
-          .with(ContainerFeature.ATTESTED);
+  private static final ContainerJob JOB = program(List.of("/bin/work"), Map.of());
   private static final CardPool CARDS =
       new CardPool(
           List.of(
@@ -107,6 +103,18 @@ class AttestedContainerTest {
 
   @TempDir Path folder;
   private final PaperSandbox sandbox = new PaperSandbox(0);
+
+  private static ContainerJob program(List<String> argv, Map<String, String> env) {
+    return new ContainerJob(
+            "sha256:" + "ab".repeat(32),
+            "",
+            argv,
+            new TreeMap<>(env),
+            List.of(new ContainerJob.Output("out", 1, 1 << 20)),
+            List.of(),
+            new ContainerJob.Limits(1_000, 1L << 26, 64, 1L << 20, 100, 10_000, 1_000))
+        .with(ContainerFeature.ATTESTED);
+  }
 
   private static PolicyDocument policy(String mrtd) {
     return PolicyParser.parse(
@@ -240,6 +248,17 @@ class AttestedContainerTest {
       return with(bundle.workCommit(), attestation, bundle.container());
     }
 
+    /** Keeps the quote, and signs a commitment that differs in this field. */
+    Ran committedTo(String field, Bytes32 value) {
+      WorkCommit commit = WorkCommit.fromWords(Structs.with(bundle.workCommit(), field, value));
+      return with(commit, bundle.attestation(), bundle.container());
+    }
+
+    /** With the quote that a TEE makes for this commitment. */
+    Ran quotedAgain() throws PortException {
+      return quoted(hardware().forContainers().attest(runDigest(), 0).evidence());
+    }
+
     Bytes32 jobBinding() {
       WorkCommit commit = bundle.workCommit();
       Bytes32 nonces = EvidenceBundle.oracleNonce(bundle.nonces());
@@ -320,29 +339,68 @@ class AttestedContainerTest {
   }
 
   @Test
-  void aQuoteForAnotherJobImageOrInputIsRefused() {
+  void aQuoteOfAnEarlierJobWithTheSameWorkIsRefused() {
     Ran ran = run(ordered(JOB, "text"));
     FakeNet sameWork = ordered(JOB, "text");
     sameWork.order = Order.fromWords(Structs.with(sameWork.order, "salt", 8L));
-    FakeNet otherImage = ordered(JOB.withImage("sha256:" + "cd".repeat(32), ""), "text");
-    for (FakeNet other : List.of(sameWork, otherImage, ordered(JOB, "other text"))) {
-      assertThat(ran.quoted(run(other).bundle().attestation()).refusal()).contains("REPORT_DATA");
+    assertThat(ran.quoted(run(sameWork).bundle().attestation()).refusal()).contains("REPORT_DATA");
+  }
+
+  /** Another image, another command and another environment. */
+  private static List<JobSpec> otherPrograms(JobSpec ordered) {
+    return Stream.of(
+            JOB.withImage("sha256:" + "cd".repeat(32), ""),
+            program(List.of("/bin/true"), Map.of()),
+            program(JOB.argv(), Map.of("EPOCHS", "0")))
+        .map(job ->
+            JobSpec.ofContainer(
+                job, ordered.inputRoot(), ordered.inputBytes(), ordered.resultBytesMax()))
+        .toList();
+  }
+
+  @Test
+  void theQuoteBindsImageCommandAndEnvironment() throws PortException {
+    Ran ran = run(ordered(JOB, "text"));
+    for (JobSpec other : otherPrograms(ran.net().spec)) {
+      Ran honest = ran.committedTo("specHash", JobSpec.hash(other.toBytes())).quotedAgain();
+      assertThat(honest.refusal()).contains("WRONG_COMMIT_SPEC");
+      assertThat(ran.quoted(honest.bundle().attestation()).refusal()).contains("REPORT_DATA");
     }
   }
 
   @Test
-  void aQuoteForAnotherResultIsRefused() {
+  void anotherProgramInTheJournalNeverRuns() {
     FakeNet net = ordered(JOB, "text");
-    Ran ran = run(net);
-    ContainerEvidence forged = withOutput(ran, "invented".length());
-    assertThat(committedTo(ran, forged).refusal()).contains("REPORT_DATA");
-    WorkCommit otherPlaintext =
-        WorkCommit.fromWords(
-            Structs.with(ran.bundle().workCommit(), "plaintextRoot", Bytes32.ZERO));
-    assertThat(
-            ran.with(otherPlaintext, ran.bundle().attestation(), ran.bundle().container())
-                .refusal())
-        .contains("REPORT_DATA");
+    Assignment real = net.assignment();
+    for (JobSpec other : otherPrograms(net.spec)) {
+      Path file = newJournal();
+      try (SqliteStore store = SqliteStore.open(file)) {
+        new SqliteJournal(store, _ -> {})
+            .open(new Assignment(real.jobId(), real.order(), real.offer(), other.toBytes()));
+      }
+      assertThatThrownBy(
+              () -> agent(net, new Enclave(hardware()), file, journal -> journal).close())
+          .hasMessageContaining("WRONG_SPEC");
+    }
+    assertThat(sandbox.ran).isEmpty();
+  }
+
+  @Test
+  void theQuoteBindsTheInput() throws PortException {
+    Ran ran = run(ordered(JOB, "text"));
+    Ran honest = ran.committedTo("operandRoot", ContentRoot.of(files("evil"))).quotedAgain();
+    assertThat(honest.refusal()).contains("WRONG_COMMIT_OPERANDS");
+    assertThat(ran.quoted(honest.bundle().attestation()).refusal()).contains("REPORT_DATA");
+  }
+
+  @Test
+  void theQuoteBindsTheOutputs() throws PortException {
+    Ran ran = run(ordered(JOB, "text"));
+    Ran otherFile = committedTo(ran, withOutput(ran, "invented".length()));
+    assertThat(otherFile.refusal()).contains("REPORT_DATA");
+    assertThat(ran.committedTo("plaintextRoot", Bytes32.ZERO).refusal()).contains("REPORT_DATA");
+    // Only the quote stood in the way: a broken TEE is paid for any output.
+    Assessment.Judged _ = otherFile.quotedAgain().paid();
   }
 
   private static ContainerEvidence withOutput(Ran ran, long bytes) {
@@ -458,9 +516,10 @@ class AttestedContainerTest {
         .contains("GPU_NOT_ATTESTED");
   }
 
+  /** An honest provider has such a journal too, after a reboot that emptied its tmpfs. */
   @Test
   void aResultInTheJournalIsTakenFromTheSandboxAgain() {
-    byte[] evidence = run(ordered(JOB, "text")).bundle().container();
+    byte[] evidence = withOutput(run(ordered(JOB, "text")), 1).encode();
     FakeNet net = ordered(JOB, "text");
     byte[] invented = "invented".getBytes(UTF_8);
     UnaryOperator<Journal> host =

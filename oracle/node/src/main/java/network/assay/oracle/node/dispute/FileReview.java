@@ -30,7 +30,7 @@ public record FileReview(
     INCONCLUSIVE,
     /** Too few samples are opened. */
     INCOMPLETE,
-    /** This node lacks the model or the attestation rules. */
+    /** This node lacks the model or the attestation rules, or cannot read the specification. */
     UNVERIFIABLE
   }
 

@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.PackedVerdict;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultComplaint;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.WorkCommit;
@@ -65,7 +66,8 @@ public final class FileReviewer {
     Optional<Checked> unverifiable =
         intake.findings().stream()
             .filter(made -> LOCAL_SETUP.contains(made.check()) && !made.finding().holds())
-            .findFirst();
+            .findFirst()
+            .or(() -> unknownFormat(intake, bundle));
     if (intake instanceof Assessment.Judged judged) {
       Optional<String> fraud =
           judged.verdict().code() == VerdictCode.FRAUD
@@ -81,6 +83,24 @@ public final class FileReviewer {
     }
     return unverifiable.map(made ->
         found(bundle, FileReview.Kind.UNVERIFIABLE, line(made), List.of(), BigInteger.ZERO));
+  }
+
+  /** The consumer signed this specification and a quorum read it, so this node may be too old. */
+  private static Optional<Checked> unknownFormat(Assessment intake, EvidenceBundle bundle) {
+    boolean isOrdered =
+        intake.findings().stream()
+            .anyMatch(made -> made.check() == Check.SPECIFICATION && made.finding().holds());
+    return isOrdered && spec(bundle).isEmpty()
+        ? Optional.of(intake.findings().getLast())
+        : Optional.empty();
+  }
+
+  private static Optional<JobSpec> spec(EvidenceBundle bundle) {
+    try {
+      return Optional.of(JobSpec.parse(bundle.spec()));
+    } catch (ProtocolException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** The bundle holds the encrypted result, so a complaint needs nothing from the coordinator. */
@@ -131,7 +151,7 @@ public final class FileReviewer {
         reason,
         opened.stream().map(RevealedDraw::oracle).collect(Collectors.toUnmodifiableSet()),
         bundle.order().grade() != Grade.ACCEPTED.code()
-            && !JobSpec.parse(bundle.spec()).isAttestedContainer(),
+            && spec(bundle).filter(JobSpec::isAttestedContainer).isEmpty(),
         PackedVerdict.resultHash(commit.ciphertextRoot(), commit.plaintextRoot()),
         paid);
   }

@@ -169,7 +169,8 @@ public record HandedEvidence(
             draws,
             CaseFiles.signed(openings),
             List.of());
-    return new Judged(judge.assess(evidence), draws.size(), committee.quorum());
+    int wanted = facts.coverage().needsOpening() ? committee.quorum() : 0;
+    return new Judged(judge.assess(evidence), draws.size(), wanted);
   }
 
   /** Which draws an opening answers; one that the device did not sign answers none. */

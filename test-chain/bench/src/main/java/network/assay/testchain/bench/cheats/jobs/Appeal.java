@@ -48,6 +48,7 @@ public final class Appeal {
 
   private final SignedJob job;
   private final Committee committee;
+  private final Judge judge;
   private final FileReviewer reviewer;
 
   /**
@@ -60,6 +61,7 @@ public final class Appeal {
   public Appeal(SignedJob job, Committee committee, Judge judge, List<ResultComplaint> complaints) {
     this.job = job;
     this.committee = committee;
+    this.judge = judge;
     reviewer = new FileReviewer(judge, job.onChain(), committee, DOMAINS, complaints);
   }
 
@@ -91,6 +93,23 @@ public final class Appeal {
 
   /** What a panel member makes of this evidence. */
   public FileReview review(Held held) {
+    return reviewer.review(file(held), reveals(held)).orElseThrow();
+  }
+
+  /** What {@code assay oracle panel judge} makes of it. */
+  public HandedEvidence.Judged judgeByHand(Held held) {
+    return file(held).judge(judge, job.onChain(), committee, DOMAINS);
+  }
+
+  private HandedEvidence file(Held held) {
+    return new HandedEvidence(
+        job.bundle(),
+        certificate(EvidenceBundle.hash(job.bundle())),
+        reveals(held).values().stream().map(Wire::words).toList(),
+        held.openings().stream().map(this::message).toList());
+  }
+
+  private Map<Address, SignedStruct> reveals(Held held) {
     Bytes32 bundle = EvidenceBundle.hash(job.bundle());
     Map<Address, SignedStruct> reveals = new HashMap<>();
     held.seeds()
@@ -99,13 +118,7 @@ public final class Appeal {
                 committee.keys().get(seat),
                 signed(
                     new DrawReveal(committee.epoch(), job.commit().jobId(), bundle, seed), seat)));
-    HandedEvidence file =
-        new HandedEvidence(
-            job.bundle(),
-            certificate(bundle),
-            reveals.values().stream().map(Wire::words).toList(),
-            held.openings().stream().map(this::message).toList());
-    return reviewer.review(file, reveals).orElseThrow();
+    return reveals;
   }
 
   private AckCertificate certificate(Bytes32 bundle) {
