@@ -98,6 +98,16 @@ public final class OrderStore {
     write(folder.resolve(Bytes32.fromHex(orderHash).hex() + ".input"), input);
   }
 
+  /** Keeps the text that an order embeds, so that its vectors can be paired with passages. */
+  public void keepText(Bytes32 orderHash, byte[] text) {
+    write(folder.resolve(orderHash.hex() + ".text"), text);
+  }
+
+  /** The kept text of this order, or of the first order for the same work. */
+  public Optional<String> text(String orderHash) {
+    return kept(folder.resolve(first(orderHash) + ".text")).map(bytes -> new String(bytes, UTF_8));
+  }
+
   /** Notes, before cover is bought, that the order may have money in the insurance pool. */
   void keepCover(String orderHash, long jobId) {
     write(coverFile(orderHash), JobIds.text(jobId).getBytes(UTF_8));

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
     },
     subcommands = {
       ValidateCommand.class,
+      ResultCommand.class,
       ContractCommands.Prepare.class,
       ContractCommands.HandIn.class,
       ContractCommands.Deliver.class,
@@ -210,58 +211,6 @@ final class JobCommands implements Runnable {
           options.json(),
           Map.of("funded", funded.toString()),
           "funded with " + ConsumerCommand.amount(funded));
-      return 0;
-    }
-  }
-
-  @Command(
-      name = "result",
-      mixinStandardHelpOptions = true,
-      description = "Decrypt the result, check it against the receipt and save it.")
-  int result(
-      @Mixin ClientOptions options,
-      @Parameters(paramLabel = "ORDER", description = "The order hash.") String id,
-      @Option(
-              names = {"-o", "--out"},
-              required = true,
-              paramLabel = "FILE",
-              description =
-                  "Output file for embeddings (JSON) or arrays (NumPy), or output folder for a "
-                      + "container's files.")
-          Path file)
-      throws IOException {
-    try (ConsumerClient client = options.open()) {
-      Optional<DecryptedResult> result = client.result(id);
-      if (result.isEmpty()) {
-        throw new ConsumerException(
-            "NO_RESULT_YET",
-            "There is no verified result yet. Check the job's state with job get.");
-      }
-      if (result.get().container().isPresent()) {
-        Path absolute = file.toAbsolutePath();
-        Path parent = absolute.getParent();
-        Path written =
-            result
-                .get()
-                .write(parent == null ? absolute : parent, absolute.getFileName().toString());
-        int files = result.get().container().get().count();
-        print(
-            options.json(),
-            Map.of("folder", written.toString(), "files", files),
-            files + " files in " + written);
-        return 0;
-      }
-      if (result.get().exact().isPresent()) {
-        Files.write(file, result.get().exact().get().toFile());
-        print(options.json(), Map.of("file", file.toString()), "result in " + file);
-        return 0;
-      }
-      Files.write(file, CoordinatorApi.JSON.writeValueAsBytes(result.get().embeddings()));
-      int count = result.get().embeddings().size();
-      print(
-          options.json(),
-          Map.of("file", file.toString(), "embeddings", count),
-          count + " embeddings in " + file);
       return 0;
     }
   }

@@ -11,6 +11,7 @@ import network.assay.coordinator.client.Insurance;
 import network.assay.coordinator.client.InsuredQuote;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
+import network.assay.coordinator.client.OrderStore;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -111,11 +112,15 @@ final class PaymentOptions {
     }
     client.sendFiles(request);
     Quoted quoted = quote(client, options, work);
-    if (quoted.cover().isEmpty()) {
-      return List.of(client.submit(quoted.quote()));
+    quoted.cover().ifPresent(onCover);
+    ConsumerClient.Submitted order =
+        quoted.cover().isEmpty()
+            ? client.submit(quoted.quote())
+            : insurance.orElseThrow().submit(quoted.cover().get());
+    if (work.text().isPresent()) {
+      new OrderStore(options.orders()).keepText(order.orderHash(), request.input());
     }
-    onCover.accept(quoted.cover().get());
-    return List.of(insurance.orElseThrow().submit(quoted.cover().get()));
+    return List.of(order);
   }
 
   /** Takes the premium back if the order ended before a device accepted it. */

@@ -40,7 +40,13 @@ public enum VectorFormat {
   public Path write(Path folder, String name, List<String> passages, Iterator<float[]> vectors)
       throws IOException {
     Path file = folder.resolve(name + "." + name().toLowerCase(Locale.ROOT));
-    Path partial = folder.resolve("." + file.getFileName() + ".part");
+    return write(file, passagesFile(folder, name), passages, vectors);
+  }
+
+  /** The same with both files named. Only {@link #NPY} writes the second. */
+  public Path write(Path file, Path passagesFile, List<String> passages, Iterator<float[]> vectors)
+      throws IOException {
+    Path partial = file.resolveSibling("." + file.getFileName() + ".part");
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial))) {
       int index = 0;
       for (; index < passages.size() && vectors.hasNext(); index++) {
@@ -54,7 +60,7 @@ public enum VectorFormat {
       }
     }
     if (this == NPY) {
-      Files.writeString(passagesFile(folder, name), String.join("\n", passages) + "\n");
+      Files.writeString(passagesFile, String.join("\n", passages) + "\n");
     }
     return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
   }

@@ -11,6 +11,7 @@ import java.util.List;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.FakeCoordinator;
+import network.assay.coordinator.client.OrderStore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,13 @@ class OrderCommandsTest {
     assertThat(json("job", "top-up", order, "0.000050").path("funded").asString()).isEqualTo("150");
     assertThat(run(0, "job", "logs", order, "--json"))
         .containsSubsequence("\"RUNNING\"", "\"stdout\"", "\"half done\"");
+  }
+
+  @Test
+  void theTextOfAnOrderIsKeptForItsVectors(@TempDir Path elsewhere) throws Exception {
+    String order = submitted("0.0001");
+    assertThat(new OrderStore(folder.resolve("orders")).text(order)).contains("A passage.");
+    assertThat(new OrderStore(elsewhere).text(order)).isEmpty();
   }
 
   @Test
