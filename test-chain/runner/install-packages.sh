@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Installs the optional Debian packages that tests use: `build` for the linters, `all` for every test.
+# Installs the optional Debian packages that tests use: `build` for the linters, `all` for the default tier,
+# `deep` for every test.
 # The tools that every run needs are installed by test-chain/package/setup.sh.
 # Only root can install them. Other users get the command, and a test whose tool is missing reports a skip.
 set -euo pipefail
@@ -12,7 +13,7 @@ packages=()
 has ps || packages+=(procps)
 has shellcheck || packages+=(shellcheck)
 
-if [[ $1 == all ]]; then
+if [[ $1 != build ]]; then
   has z3 || packages+=(z3)
   # Container jobs run in real sandboxes.
   has podman || packages+=(podman)
@@ -32,6 +33,11 @@ if [[ $1 == all ]]; then
   [[ -x /usr/bin/python3 ]] || packages+=(python3)
   [[ -x /usr/bin/povray ]] || packages+=(povray)
   has chromium || packages+=(chromium fonts-inter)
+fi
+
+if [[ $1 == deep ]]; then
+  # A container job trains a model with real PyTorch.
+  [[ -d /usr/lib/python3/dist-packages/torch ]] || packages+=(python3-torch python3-numpy)
 fi
 
 ((${#packages[@]} > 0)) || exit 0
