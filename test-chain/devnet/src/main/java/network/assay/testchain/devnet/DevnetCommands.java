@@ -2,7 +2,6 @@ package network.assay.testchain.devnet;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import network.assay.agent.runtime.container.ContainerHome;
-import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -44,15 +41,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class DevnetCommands implements Runnable {
   private static final Duration START_LIMIT = Duration.ofMinutes(20);
 
-  /** Of a container, token base units: 0.36 an hour. */
-  private static final BigInteger PER_SECOND = BigInteger.valueOf(100);
-
-  /** One dollar: enough for the base audit rate. */
-  private static final long RESERVE = 1_000_000;
-
   private static final String IMAGES =
-      "also run containers, from this folder of OCI layouts (docs/examples/image.sh makes one); "
-          + "needs root, and podman or bubblewrap";
+      "Also sell containers, with the OCI layouts in this folder (docs/examples/image.sh makes one). "
+          + "Needs root, and podman or bubblewrap.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -121,7 +112,7 @@ final class DevnetCommands implements Runnable {
     Files.createDirectories(folder);
     List<String> more = new ArrayList<>(List.of("--chain", chain));
     if (images != null) {
-      requireSandbox(folder, images);
+      new DevnetProviders(folder).requireSandbox(images);
       more.addAll(List.of("--images", images.toAbsolutePath().toString()));
     }
     if (simulatedTee) {
@@ -138,15 +129,7 @@ final class DevnetCommands implements Runnable {
     return String.join(
         System.lineSeparator(),
         state.chain() + " at " + state.rpc() + ", coordinator at " + state.coordinator(),
-        "  export ASSAY_COORDINATOR="
-            + state.coordinator()
-            + " ASSAY_DEPLOYMENT="
-            + state.deployment()
-            + " ASSAY_KEY_FILE="
-            + state.consumerKey()
-            + " ASSAY_RPC="
-            + state.rpc()
-            + (image.isEmpty() ? "" : " ASSAY_IMAGE=" + image),
+        "  " + state.exports(image),
         "  ./assay run --text README.md --max-price 2",
         ask(state, "/v1/inference/offers").path("offers").isEmpty()
             ? "  No open-weight model is on offer; the bundled models are."
@@ -155,28 +138,6 @@ final class DevnetCommands implements Runnable {
                 + "; or open "
                 + state.coordinator()
                 + "/chat");
-  }
-
-  /** Says before anything starts what keeps this machine from running strangers' containers. */
-  private static void requireSandbox(Path folder, Path images)
-      throws IOException, InterruptedException {
-    if (!Files.isDirectory(images)) {
-      throw new DevnetException("--images: want a folder of OCI layouts, got " + images);
-    }
-    ContainerHome home =
-        ContainerHome.open(
-            boxes(folder),
-            List.of(images),
-            DevnetFiles.IMAGE_BYTES_MAX,
-            DevnetFiles.IMAGE_BYTES_MAX);
-    Optional<String> unfit = Sandboxes.byName("auto", home).unfit();
-    if (unfit.isPresent()) {
-      throw new DevnetException("--images: no container can run here: " + unfit.get());
-    }
-  }
-
-  private static Path boxes(Path folder) {
-    return folder.resolve("containers");
   }
 
   private Process spawn(Path folder, List<String> more) throws IOException {
@@ -243,17 +204,8 @@ final class DevnetCommands implements Runnable {
     Path folder = where.path();
     DevnetLogging.to(new DevnetLayout(folder).log());
     Progress progress = new Progress(spec.commandLine().getErr());
-    ProviderSetup plain = ProviderSetup.honest("two", "cpu-x86-64", BigInteger.valueOf(900_000), 2);
-    ProviderSetup two = simulatedTee ? plain.withSimulatedTee() : plain;
     List<ProviderSetup> providers =
-        List.of(
-            ProviderSetup.honest("one", "cpu-x86-64", BigInteger.valueOf(800_000), 2)
-                .selling(TokenSales.honest().established(5, RESERVE)),
-            images == null
-                ? two
-                : two.withContainers(
-                    new ProviderSetup.ContainerSetup(
-                        "auto", boxes(folder), images, Optional.of(PER_SECOND))));
+        new DevnetProviders(folder).setups(Optional.ofNullable(images), simulatedTee);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
     Runtime.getRuntime()
@@ -271,6 +223,8 @@ final class DevnetCommands implements Runnable {
     try (Devnet devnet =
         Devnet.start(
             kind, folder, providers, progress, ShortCalendar.MINUTES, OptionalLong.empty())) {
+      devnet.sendGasMoney(devnet.consumer().address());
+      progress.say("Sent the consumer ETH, for commands that send their own transactions.");
       Optional<Manifest> chat = model.join().map(LocalModel::manifest);
       if (chat.isPresent()) {
         devnet.list(chat.get());
@@ -348,7 +302,7 @@ final class DevnetCommands implements Runnable {
       sweep(state.get(), folder);
     }
     if (Files.isDirectory(folder.resolve("keys"))) {
-      removeContainers(folder);
+      new DevnetProviders(folder).removeContainers();
       remove(folder);
       spec.commandLine().getErr().println("Deleted " + folder + ", with its chain and keys.");
     }
@@ -386,19 +340,6 @@ final class DevnetCommands implements Runnable {
       Thread.currentThread().interrupt();
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
       var _ = process.destroyForcibly();
-    }
-  }
-
-  /** What they left outside of the folder, or mounted in it. */
-  private static void removeContainers(Path folder) throws Exception {
-    if (Files.isDirectory(boxes(folder))) {
-      ContainerHome home =
-          ContainerHome.open(
-              boxes(folder), List.of(), DevnetFiles.IMAGE_BYTES_MAX, DevnetFiles.IMAGE_BYTES_MAX);
-      if (Sandboxes.byName("podman", home).unfit().isEmpty()) {
-        Sandboxes.dropImages(home);
-      }
-      Sandboxes.removeTraces(home);
     }
   }
 

@@ -91,6 +91,26 @@ public record DevnetState(
                 .isPresent());
   }
 
+  /**
+   * The shell command that points all of Assay's commands at this network and its wallet.
+   *
+   * @param image empty if the network runs no containers
+   */
+  String exports(String image) {
+    return "export ASSAY_COORDINATOR=%s ASSAY_DEPLOYMENT=%s ASSAY_KEY_FILE=%s ASSAY_RPC=%s%s ASSAY_NETWORK=%s"
+        .formatted(
+            coordinator,
+            quoted(deployment),
+            quoted(consumerKey),
+            rpc,
+            image.isEmpty() ? "" : " ASSAY_IMAGE=" + quoted(image),
+            coordinator);
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w./:@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
   Map<String, Object> toMap(boolean running, String health) {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("running", running);
