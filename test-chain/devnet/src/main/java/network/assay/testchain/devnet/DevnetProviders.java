@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
 
 /** The providers of {@code assay devnet up} in this folder, and their containers' state. */

@@ -12,7 +12,6 @@ import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
-import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.DecryptedResult;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.WorkAccount;

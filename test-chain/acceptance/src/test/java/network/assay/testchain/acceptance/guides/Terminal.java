@@ -68,15 +68,20 @@ final class Terminal implements AutoCloseable {
   String run(Guide guide, String heading) throws IOException, InterruptedException {
     StringBuilder output = new StringBuilder();
     for (String line : guide.take(heading)) {
-      if (line.startsWith("export ")) {
-        exports.append(line).append('\n');
-        continue;
-      }
-      Started command = spawn(line);
-      assertThat(command.succeeds()).as("%s succeeds:%n%s", line, command.output()).isTrue();
-      output.append(command.output());
+      output.append(run(line));
     }
     return output.toString();
+  }
+
+  /** Runs one command, which must succeed, and returns its output. */
+  String run(String line) throws IOException, InterruptedException {
+    if (line.startsWith("export ")) {
+      exports.append(line).append('\n');
+      return "";
+    }
+    Started command = spawn(line);
+    assertThat(command.succeeds()).as("%s succeeds:%n%s", line, command.output()).isTrue();
+    return command.output();
   }
 
   /** Repeats a section of checks until they pass, as a reader does while services start. */
@@ -88,7 +93,11 @@ final class Terminal implements AutoCloseable {
   String start(Guide guide, String heading, String ready) throws IOException {
     List<String> lines = guide.take(heading);
     assertThat(lines).hasSize(1);
-    Started service = spawn("exec " + lines.getFirst());
+    return start(lines.getFirst(), ready);
+  }
+
+  String start(String line, String ready) throws IOException {
+    Started service = spawn("exec " + line);
     polling(service.line())
         .until(() -> service.output().contains(ready) || !service.process().isAlive());
     assertThat(service.output()).as(service.line()).contains(ready);
