@@ -18,7 +18,7 @@ function check() {
   run("forge", [...BUILD, "--sizes"]); // Red above the 24,576 bytes that a chain accepts.
   run("solhint", ["--disc", "--max-warnings", "0", "src/**/*.sol"]);
   run("layout.mjs", ["script/layout.mjs", "check"], { command: process.execPath });
-  timed("forge test", () => run("forge", ["test", "--summary", ...seed()], { show: true }));
+  timed("forge test", () => run("forge", ["test", "--summary", ...fuzzing()], { show: true }));
   timed("proofs", prove);
   if (mode === "deep") timed("mutation sample", mutate);
 }
@@ -44,8 +44,13 @@ function prove() {
   else process.stdout.write("SKIPPED: the proofs of contracts/smt; there is no z3 (Debian: apt-get install z3)\n");
 }
 
-function seed() {
-  if (mode !== "deep") return [];
+/** Sets how much is fuzzed, and returns forge's options for it. */
+function fuzzing() {
+  if (mode !== "deep") {
+    // The invariants take most of the time. The deep run gives each of them hundreds of call sequences.
+    process.env.FOUNDRY_INVARIANT_RUNS ??= "8";
+    return [];
+  }
   process.env.FOUNDRY_PROFILE = "deep";
   const drawn = "0x" + randomBytes(32).toString("hex");
   process.stdout.write(`fuzzing with --fuzz-seed ${drawn}\n`);
