@@ -27,9 +27,11 @@ import network.assay.oracle.verify.work.ModelRunner;
 import network.assay.oracle.verify.work.RelativeL2;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The guide itself: it knows its lessons, and whoever reads an answer again agrees on it. */
+@Tag("integration")
 class ChatModelTest {
   private static final Band FP32 = Band.of("fp32").orElseThrow();
 

@@ -13,8 +13,10 @@ import java.util.concurrent.Future;
 import network.assay.oracle.verify.work.RelativeL2;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class EmbeddingModelTest {
 
   private static EmbeddingModel fp32;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
  * than declared; so no two oracles come to opposite verdicts. The numbers are printed;
  * docs/VERIFICATION.md has those of the deep run.
  */
+@Tag("integration")
 class PrecisionBandsTest {
   private static final long SEED = 20_261_218;
 

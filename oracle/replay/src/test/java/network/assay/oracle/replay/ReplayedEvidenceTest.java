@@ -15,9 +15,11 @@ import network.assay.oracle.verify.fixture.Scenario;
 import network.assay.oracle.verify.work.ModelRunner;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real models on both sides: what a provider runs, and what the oracles run again. */
+@Tag("integration")
 class ReplayedEvidenceTest {
 
   private static final byte[] INPUT =

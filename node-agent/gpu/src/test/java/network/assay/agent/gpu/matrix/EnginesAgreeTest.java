@@ -24,6 +24,7 @@ import network.assay.contracts.protocol.work.MatrixDraw;
 import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.gemm.GemmCheck;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -31,6 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Whatever computes, the bits are those of contracts/vectors/gemm.json, and an oracle takes them.
  */
+@Tag("integration")
 class EnginesAgreeTest {
   private static final Bytes32 SEED = Keccak.hashUtf8("engines");
 

@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.devnet.AssayHome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * No operation costs more gas than contracts/gas.json says; the goals' distances stand in that
  * file.
  */
+@Tag("integration")
 class GasFileTest {
   @Test
   void noOperationCostsMoreThanTheCommittedFigure(@TempDir Path folder) throws Exception {
