@@ -136,6 +136,7 @@ class ReplicaClusterTest {
   @Test
   void whoWaitsForTheOthersToShowTheirsComesTooLate() {
     open(60_000);
+    committee.chain().secondsPerBlock(0); // Slow uploads must not use up the run window.
     long runS = work.group().first().runWindowS();
     long nowS = committee.chain().view().head().timestampS();
     work.acceptedAtS = nowS - runS / 2;
@@ -147,6 +148,7 @@ class ReplicaClusterTest {
     AckCertificate two = committed(second);
     assertThat(isDrawn(0, one)).isFalse();
     committee.chain().pass(runS / 2);
+    committee.chain().secondsPerBlock(1);
     Await.until("the first devices' time", () -> ALL.stream().allMatch(i -> isDrawn(i, one)));
     assertThatThrownBy(() -> agent.upload(0, lazy.job().jobId(), lazy.bundle()))
         .hasMessageContaining("ROUND_CLOSED");

@@ -54,6 +54,7 @@ public final class TestChain implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon(true).name("test-chain").factory());
   private volatile Chain.Head head = new Chain.Head(1, 1_000_000);
+  private volatile long blockS = 1;
   private volatile long liabilityWindowS;
   private volatile long epoch;
   private volatile Set<Address> removedKeys = Set.of();
@@ -67,7 +68,12 @@ public final class TestChain implements AutoCloseable {
   }
 
   private void mine() {
-    pass(1);
+    pass(blockS);
+  }
+
+  /** Sets how far each new block moves the chain's time. At 0, only {@link #pass} moves it. */
+  public void secondsPerBlock(long seconds) {
+    blockS = seconds;
   }
 
   /** Makes a block so many seconds after the last one. */
