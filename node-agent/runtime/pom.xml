@@ -6,6 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-node-agent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-runtime</artifactId>
   <description>Where work runs: the built-in workloads, and sandboxes for containers</description>
+  <properties><fabric8.version>8.0.0</fabric8.version></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-execute</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
@@ -19,6 +20,22 @@
       <!-- Others here bring the same in other versions. -->
       <exclusions><exclusion><groupId>commons-io</groupId><artifactId>commons-io</artifactId></exclusion><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>com.github.docker-java</groupId><artifactId>docker-java-transport-zerodep</artifactId><version>3.7.1</version></dependency>
+    <!-- Of fabric8, only the client, the JDK transport, the core and networking models, and the kubeconfig's parser. -->
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${fabric8.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-client-api</artifactId><version>${fabric8.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${fabric8.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${fabric8.version}</version></dependency>
+    <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
+    <!-- Unused here, but the client does not load without them. -->
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${fabric8.version}</version></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-autoscaling</artifactId><version>${fabric8.version}</version></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-batch</artifactId><version>${fabric8.version}</version></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-certificates</artifactId><version>${fabric8.version}</version></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-extensions</artifactId><version>${fabric8.version}</version></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${fabric8.version}</version></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -50,9 +67,9 @@
         <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The image of tests; sources, so that no phase needs a test jar built. -->
+            <!-- The image of tests, and the engines' contract test; sources, so that no phase needs a test jar built. -->
             <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/fixtures/java</source></sources></configuration>
+            <configuration><sources><source>src/fixtures/java</source><source>src/contract/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

@@ -10,13 +10,16 @@ import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.container.CardPool;
 import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.PublicPorts;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.container.Cdi;
 import network.assay.agent.runtime.container.ContainerHome;
+import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.JobSpec;
@@ -35,7 +38,7 @@ final class AgentContainers {
   /**
    * What the operator decided.
    *
-   * @param engine podman, bubblewrap or auto
+   * @param engine podman, bubblewrap, docker, kubernetes or auto
    * @param stateFolder on a disk; by default {@code containers} in the data folder
    * @param imageFolders where OCI layouts lie; others are pulled by name and digest
    * @param imageBytesMax of one image, unpacked
@@ -44,6 +47,7 @@ final class AgentContainers {
    * @param egress how far those are let out whose jobs list whom they must reach; empty for not at
    *     all
    * @param serve ports by which consumers reach what their containers serve; empty for none
+   * @param kubernetes the cluster of that engine
    */
   record Choice(
       String engine,
@@ -53,7 +57,8 @@ final class AgentContainers {
       Optional<Long> cacheBytesMax,
       ContainerLimits most,
       Optional<Egress> egress,
-      Optional<PublicPorts> serve) {
+      Optional<PublicPorts> serve,
+      Optional<KubernetesSettings> kubernetes) {
     Path state(Path dataFolder) {
       return stateFolder.orElse(dataFolder.resolve("containers"));
     }
@@ -81,21 +86,16 @@ final class AgentContainers {
    */
   static Containers open(Choice choice, Path dataFolder, Journal journal, Gpu gpu) {
     try {
-      Sandbox sandbox =
-          Sandboxes.byName(
-              choice.engine(),
-              ContainerHome.open(
-                  choice.state(dataFolder),
-                  choice.imageFolders(),
-                  choice.imageBytesMax(),
-                  choice.cacheBytesMax().orElse(4 * choice.imageBytesMax())),
-              choice.egress().map(Egress::policy));
+      CardPool cards = cards(gpu.uuids(), Cdi.standard().names());
+      Sandbox sandbox = sandbox(choice, dataFolder, cards);
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {
         throw new ConfigProblem("containers: " + unfit.get());
       }
       Set<RunId> gone = sandbox.sweep(wanted(journal));
-      CardPool cards = cards(gpu.uuids(), Cdi.standard().names());
+      if (choice.kubernetes().isPresent()) {
+        cards = schedulable(cards, sandbox, choice.most());
+      }
       LOG.info(
           "containers: {}, {} GPUs; {} left over and removed",
           sandbox.describe(),
@@ -108,6 +108,50 @@ final class AgentContainers {
       Thread.currentThread().interrupt();
       throw new ConfigProblem("containers: interrupted while opening the sandbox", e);
     }
+  }
+
+  static Sandbox sandbox(Choice choice, Path dataFolder, CardPool cards)
+      throws SandboxException, IOException, InterruptedException {
+    if (choice.engine().equals("kubernetes") != choice.kubernetes().isPresent()) {
+      throw new ConfigProblem(
+          "containers: set both the engine \"kubernetes\" and containers.kubernetes, or neither.");
+    }
+    ContainerHome home =
+        ContainerHome.open(
+            choice.state(dataFolder),
+            choice.imageFolders(),
+            choice.imageBytesMax(),
+            choice.cacheBytesMax().orElse(4 * choice.imageBytesMax()));
+    Optional<EgressPolicy> egress = choice.egress().map(Egress::policy);
+    if (choice.kubernetes().isEmpty()) {
+      return Sandboxes.byName(choice.engine(), home, egress);
+    }
+    Sandbox pods = Sandboxes.kubernetes(home, choice.kubernetes().get(), cards, egress);
+    // Offers announce these limits, so the node must be able to meet them.
+    Optional<String> refusal = pods.refusal(largest(choice.most()));
+    if (refusal.isPresent()) {
+      throw new ConfigProblem("containers.most: " + refusal.get());
+    }
+    return pods;
+  }
+
+  /** Offers announce the pool's size, so it holds only as many GPUs as a pod can get. */
+  private static CardPool schedulable(CardPool pool, Sandbox pods, ContainerLimits most) {
+    List<CardPool.Card> cards = pool.cards();
+    while (!cards.isEmpty()) {
+      List<String> devices = cards.stream().map(CardPool.Card::device).toList();
+      Optional<String> refusal = pods.refusal(largest(most).withDevices(devices));
+      if (refusal.isEmpty()) {
+        break;
+      }
+      LOG.warn("One GPU less is offered for containers. {}", refusal.get());
+      cards = cards.subList(0, cards.size() - 1);
+    }
+    return new CardPool(cards);
+  }
+
+  private static ContainerSpec largest(ContainerLimits most) {
+    return ContainerSpec.of(new RunId("most"), new ImageDigest("sha256:" + "0".repeat(64)), most);
   }
 
   private static CardPool cards(List<String> uuids, Set<String> cdiNames) {

@@ -9,13 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import network.assay.agent.execute.container.CardPool;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.Cdi;
 import network.assay.agent.runtime.container.ContainerHome;
+import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.service.ConfigProblem;
@@ -51,7 +54,7 @@ final class TryCommand implements Callable<Integer> {
       names = "--engine",
       defaultValue = "auto",
       description =
-          "Container engine: podman, docker, bubblewrap or auto. Default: ${DEFAULT-VALUE}.")
+          "Container engine: podman, docker, bubblewrap, kubernetes or auto. Default: ${DEFAULT-VALUE}.")
   String engine = "auto";
 
   @Option(
@@ -59,6 +62,11 @@ final class TryCommand implements Callable<Integer> {
       defaultValue = "/var/lib/assay-try",
       description = "Folder for images and runs. Default: ${DEFAULT-VALUE}.")
   Path state = Path.of("/var/lib/assay-try");
+
+  @Option(
+      names = "--config",
+      description = "For --engine kubernetes: the agent.json that has containers.kubernetes.")
+  Optional<Path> config = Optional.empty();
 
   @Option(names = "--into", description = "Folder to copy the outputs to.")
   Optional<Path> into = Optional.empty();
@@ -72,7 +80,7 @@ final class TryCommand implements Callable<Integer> {
     ContainerHome home =
         ContainerHome.open(state, images, TrySpec.IMAGE_BYTES_MAX, 2 * TrySpec.IMAGE_BYTES_MAX);
     try {
-      Sandbox sandbox = Sandboxes.byName(engine, home, Optional.of(EgressPolicy.standard()));
+      Sandbox sandbox = sandbox(home);
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {
         throw new ConfigProblem(unfit.get());
@@ -91,6 +99,24 @@ final class TryCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ConfigProblem(file + ": " + e.getMessage(), e);
     }
+  }
+
+  private Sandbox sandbox(ContainerHome home)
+      throws SandboxException, IOException, InterruptedException {
+    Optional<EgressPolicy> egress = Optional.of(EgressPolicy.standard());
+    if (!engine.equals("kubernetes")) {
+      return Sandboxes.byName(engine, home, egress);
+    }
+    KubernetesSettings cluster =
+        config
+            .flatMap(path -> AgentSettings.read(path, System.getenv()).containers())
+            .flatMap(AgentContainers.Choice::kubernetes)
+            .orElseThrow(() ->
+                new ConfigProblem(
+                    "--engine kubernetes needs --config with an agent.json that has containers.kubernetes."));
+    // A trial writes no evidence, so the CDI names serve as the GPUs' identifiers.
+    var cards = Cdi.standard().names().stream().map(name -> new CardPool.Card(name, name)).toList();
+    return Sandboxes.kubernetes(home, cluster, new CardPool(cards), egress);
   }
 
   private void show(Sandbox sandbox, ContainerOutcome outcome) throws IOException {

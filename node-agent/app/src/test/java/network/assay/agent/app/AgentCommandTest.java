@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.function.Function;
 import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.link.Endpoint;
+import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
@@ -104,6 +106,28 @@ class AgentCommandTest {
     assertThat(containers.egress().orElseThrow().policy().connectionsMax()).isEqualTo(64);
     assertThatThrownBy(() -> AgentSettings.read(file, Map.of("ASSAY_AGENT_RETENTION_S", "60")))
         .hasMessageContaining("'retentionS' must be from 86400");
+  }
+
+  @Test
+  void aClusterIsUsedOnlyIfBothItsEngineAndItsSettingsAreGiven() throws Exception {
+    Path file = initialised();
+    Files.writeString(
+        file,
+        Files.readString(file)
+            .replaceAll("(?m)^  // (\"containers\")", ", $1")
+            .replace("//   \"diskBytes", "\"diskBytes"));
+    String cluster =
+        "{\"kubeconfig\": \"none\", \"namespace\": \"jobs\", \"node\": \"gpu7\", \"containerdSocket\": \"none\"}";
+    Map<String, String> engine = Map.of("ASSAY_AGENT_CONTAINERS__ENGINE", "kubernetes");
+    Map<String, String> settings = Map.of("ASSAY_AGENT_CONTAINERS__KUBERNETES", cluster);
+    for (Map<String, String> half : List.of(engine, settings)) {
+      AgentContainers.Choice choice = AgentSettings.read(file, half).containers().orElseThrow();
+      assertThatThrownBy(() -> AgentContainers.sandbox(choice, file.getParent(), CardPool.none()))
+          .hasMessageContaining("set both the engine \"kubernetes\" and containers.kubernetes");
+    }
+    assertThat(AgentSettings.read(file, settings).containers().orElseThrow().kubernetes())
+        .map(KubernetesSettings::kubeconfig)
+        .contains(file.toAbsolutePath().resolveSibling("none"));
   }
 
   @Test

@@ -20,7 +20,7 @@ final class RunEvidence {
   /**
    * Of replicated work it has a salt, new each time: what counts is the one in the journal.
    *
-   * @param cards that the sandbox found inside before the first instruction of the stranger
+   * @param cards lent to the job; if a cluster assigned others, the evidence names those
    */
   static ContainerEvidence of(Ticket ticket, ContainerOutcome outcome, List<CardPool.Card> cards) {
     ContainerJob job = ticket.spec().container().orElseThrow();
@@ -40,7 +40,9 @@ final class RunEvidence {
         outcome.log().cut(),
         outcome.log().root(),
         List.copyOf(files.values()),
-        cards.stream().map(CardPool.Card::uuid).sorted().toList(),
+        outcome.assignedGpus().isEmpty()
+            ? cards.stream().map(CardPool.Card::uuid).sorted().toList()
+            : outcome.assignedGpus(),
         ticket.spec().replicas().map(_ -> new ContainerEvidence.Blind(ticket.jobId(), salt())));
   }
 

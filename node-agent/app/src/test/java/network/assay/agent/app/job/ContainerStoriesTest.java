@@ -106,6 +106,21 @@ class ContainerStoriesTest {
   }
 
   @Test
+  void theEvidenceNamesTheGpuThatAClusterAssigned() {
+    order(1);
+    PaperSandbox sandbox = new PaperSandbox(0);
+    sandbox.assignedGpus = List.of("GPU-c");
+    try (Agents.Life _ = agent(sandbox)) {
+      net.assignments.add(net.assignment());
+      Agents.await("acknowledged bundles", () -> net.ackedBundle.size() == 4);
+    }
+    assertThat(sandbox.ran.getFirst().devices()).containsExactly("nvidia.com/gpu=0");
+    byte[] bundle = net.bundles.values().iterator().next();
+    assertThat(ContainerEvidence.parse(EvidenceBundle.parse(bundle).container()).devices())
+        .containsExactly("GPU-c");
+  }
+
+  @Test
   void givenAJobForMoreCardsThanThereAreItIsLeftAlone() throws Exception {
     order(4);
     try (Agents.Life life = agent(new PaperSandbox(0))) {

@@ -26,6 +26,9 @@ final class PaperSandbox implements Sandbox {
   final List<ContainerSpec> ran = new CopyOnWriteArrayList<>();
   private final int failures;
 
+  /** The GPUs that a cluster chooses instead of the requested ones. */
+  volatile List<String> assignedGpus = List.of();
+
   /**
    * A sandbox.
    *
@@ -69,7 +72,8 @@ final class PaperSandbox implements Sandbox {
             new OutputFile(
                 spec.outputs().getFirst().path(), OUTPUT.length, ContentRoot.of(OUTPUT))),
         ContainerOutcome.Log.empty(),
-        1);
+        1,
+        assignedGpus);
   }
 
   @Override

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.ContentRoot;
  * @param exitCode of its first process; 128 + n where signal n ended it; empty where nothing ran
  * @param detail a sentence for people
  * @param outputs by path, ascending; empty unless it {@linkplain #delivered() delivered}
+ * @param assignedGpus the identifiers of its GPUs if a cluster chose them; otherwise empty
  */
 public record ContainerOutcome(
     EndReason reason,
@@ -19,7 +20,8 @@ public record ContainerOutcome(
     Counters counters,
     List<OutputFile> outputs,
     Log log,
-    long wallMs) {
+    long wallMs,
+    List<String> assignedGpus) {
 
   /**
    * What it wrote to stdout and stderr, as it came.
@@ -37,6 +39,19 @@ public record ContainerOutcome(
 
   public ContainerOutcome {
     outputs = List.copyOf(outputs);
+    assignedGpus = List.copyOf(assignedGpus);
+  }
+
+  /** Of a container that had exactly the devices of its specification. */
+  public ContainerOutcome(
+      EndReason reason,
+      OptionalInt exitCode,
+      String detail,
+      Counters counters,
+      List<OutputFile> outputs,
+      Log log,
+      long wallMs) {
+    this(reason, exitCode, detail, counters, outputs, log, wallMs, List.of());
   }
 
   /** Nothing ran, for this reason. */

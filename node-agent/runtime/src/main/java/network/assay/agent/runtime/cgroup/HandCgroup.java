@@ -97,6 +97,11 @@ public final class HandCgroup {
     for (Path folder : folders()) {
       Files.createDirectories(folder);
     }
+    limit(limits);
+  }
+
+  /** Sets the limits of a group that exists. */
+  public void limit(ContainerLimits limits) throws IOException {
     long quotaUs = Math.max(1_000, (long) limits.cpuMillis() * PERIOD_US / 1_000);
     String memory = Long.toString(limits.memoryBytes());
     String pids = Integer.toString(limits.pidsMax());
@@ -113,6 +118,11 @@ public final class HandCgroup {
     set("pids", "pids.max", pids);
     set("cpu", "cpu.cfs_period_us", Integer.toString(PERIOD_US));
     set("cpu", "cpu.cfs_quota_us", Long.toString(quotaUs));
+  }
+
+  public void limitProcesses(int pidsMax) throws IOException {
+    Path group = isUnified(root) ? root.resolve(parent).resolve(name) : group("pids");
+    Files.writeString(group.resolve("pids.max"), Integer.toString(pidsMax));
   }
 
   private Path group(String controller) {

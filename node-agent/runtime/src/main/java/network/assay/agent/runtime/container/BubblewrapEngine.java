@@ -389,7 +389,7 @@ final class BubblewrapEngine implements Engine {
     return env;
   }
 
-  private static List<String> command(JsonNode config, ContainerSpec spec) {
+  static List<String> command(JsonNode config, ContainerSpec spec) {
     if (!spec.argv().isEmpty() && !spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
       return spec.argv();
     }

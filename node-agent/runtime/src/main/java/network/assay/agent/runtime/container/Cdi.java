@@ -111,7 +111,7 @@ public final class Cdi {
     return Optional.empty();
   }
 
-  private static boolean sameDevice(Path inside, Path outside) {
+  static boolean sameDevice(Path inside, Path outside) {
     try {
       return Files.getAttribute(inside, "unix:rdev", LinkOption.NOFOLLOW_LINKS)
               .equals(Files.getAttribute(outside, "unix:rdev"))

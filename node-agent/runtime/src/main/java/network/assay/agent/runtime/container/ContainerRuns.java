@@ -171,11 +171,19 @@ public final class ContainerRuns implements Sandbox {
     try (Doors doors = new Doors(spec, egress)) {
       doors.lay(folder);
       return switch (started(spec, image, folder, doors)) {
-        case Engine.Launch.Started _ -> end(spec, folder, watch, doors);
+        case Engine.Launch.Started _ -> end(spec, folder, afterStart(spec, folder, watch), doors);
         case Engine.Launch.NotStarted no -> notRun(folder, EndReason.NOT_STARTED, no.why());
         case Engine.Launch.DeviceMissing no -> notRun(folder, EndReason.DEVICE_MISSING, no.why());
       };
     }
+  }
+
+  private Watch afterStart(ContainerSpec spec, RunFolder folder, Watch watch) throws IOException {
+    if (!engine.schedules()) {
+      return watch;
+    }
+    Begun.write(folder, mark(spec));
+    return Watch.begun();
   }
 
   /** What could not be started leaves nothing behind. */
@@ -244,7 +252,8 @@ public final class ContainerRuns implements Sandbox {
         ended.counters(),
         outputs,
         log,
-        wallMs);
+        wallMs,
+        StateFiles.read(folder.assignedGpus()).orElse("").lines().toList());
   }
 
   /** A container whose paid time ran out need not have left every output. */

@@ -33,7 +33,7 @@ import network.assay.agent.execute.container.ContainerSpec;
  */
 record DockerSetup(DockerClient client, Optional<String> unfit, String describe) {
   private static final URI STANDARD = URI.create("unix:///var/run/docker.sock");
-  private static final String USER = "assay";
+  static final String USER = "assay";
   private static final long OPEN_FILES_MAX = 1_024;
 
   /** The kernel counts these by user, over all our containers: the control group is what limits. */

@@ -13,8 +13,8 @@ import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 
 /**
- * What differs between podman, Docker and bubblewrap. A container, once started, lives without us:
- * its log goes to {@link RunFolder#log} through a pipe that keeps at most the limit and one byte.
+ * What differs between the container engines. A container, once started, lives without us: its log
+ * goes to {@link RunFolder#log} through a pipe that keeps at most the limit and one byte.
  */
 interface Engine {
 
@@ -26,6 +26,11 @@ interface Engine {
 
   /** The user, outside, that a container's root is. */
   int owner();
+
+  /** Whether starting waits for a scheduler. That wait is not part of the job's run time. */
+  default boolean schedules() {
+    return false;
+  }
 
   /** The engine's name for an image that it has loaded already. */
   Optional<String> cached(ImageDigest digest)

@@ -39,7 +39,8 @@ final class Outcomes {
       long logBytes,
       boolean logCut,
       String logRoot,
-      long wallMs) {}
+      long wallMs,
+      @Nullable List<String> assignedGpus) {}
 
   static void write(Path file, ContainerOutcome outcome) throws IOException {
     Counters counters = outcome.counters();
@@ -60,7 +61,8 @@ final class Outcomes {
             outcome.log().bytes(),
             outcome.log().cut(),
             outcome.log().root().toString(),
-            outcome.wallMs());
+            outcome.wallMs(),
+            outcome.assignedGpus());
     StateFiles.write(file, MAPPER.writeValueAsString(saved));
   }
 
@@ -93,7 +95,8 @@ final class Outcomes {
             .toList(),
         new ContainerOutcome.Log(
             saved.logBytes(), saved.logCut(), Bytes32.fromHex(saved.logRoot())),
-        saved.wallMs());
+        saved.wallMs(),
+        saved.assignedGpus() == null ? List.of() : saved.assignedGpus());
   }
 
   private static @Nullable Long boxed(OptionalLong value) {

@@ -68,6 +68,11 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("engine-id");
   }
 
+  /** The identifiers of its GPUs, one on each line, if the engine chose them. */
+  Path assignedGpus() {
+    return path.resolve("gpus");
+  }
+
   /** Why we stopped it, written before we do. */
   Path stopped() {
     return path.resolve("stopped");

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import network.assay.agent.execute.container.CardPool;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.Cgroups;
@@ -38,6 +39,21 @@ public final class Sandboxes {
     return new ContainerRuns(home, new DockerEngine(home, setup, Cdi.standard()));
   }
 
+  /**
+   * Pods on this machine's node of a cluster. Only this method loads the Kubernetes client.
+   *
+   * @param cards all GPUs that the cluster may assign
+   * @throws SandboxException with the reason, if the cluster or the machine cannot isolate a job
+   */
+  public static Sandbox kubernetes(
+      ContainerHome home,
+      KubernetesSettings settings,
+      CardPool cards,
+      Optional<EgressPolicy> egress)
+      throws SandboxException, IOException, InterruptedException {
+    return new ContainerRuns(home, KubernetesEngine.open(home, settings, cards), egress);
+  }
+
   /** A sandbox that lets nobody out. */
   public static Sandbox byName(String name, ContainerHome home)
       throws IOException, InterruptedException {
@@ -64,7 +80,7 @@ public final class Sandboxes {
       }
       default ->
           throw new IllegalArgumentException(
-              "want podman, bubblewrap, docker or auto, got " + name);
+              "want podman, bubblewrap, docker, kubernetes or auto, got " + name);
     };
   }
 

@@ -77,6 +77,11 @@ public record OciImage(
         layout, new ImageDigest(manifest.digest()), config, layers, configuration, unpacked);
   }
 
+  /** The same layers with another configuration, whose blob is in the folder. */
+  public OciImage withConfig(ImageDigest other) {
+    return new OciImage(folder, manifest, other, layers, configuration, unpackedBytes);
+  }
+
   /** The layer's tar archive. */
   static InputStream open(Path layout, Blob layer) throws IOException {
     InputStream raw =
