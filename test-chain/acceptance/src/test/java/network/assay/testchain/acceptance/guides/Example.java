@@ -57,6 +57,6 @@ record Example(String page, String command, boolean hasPrerequisite) {
 
   @Override
   public String toString() {
-    return page + ": " + command.replaceAll("\\\\?\\s+", " ");
+    return page + ": " + command.replaceAll("(\\\\?\\s)+", " ");
   }
 }
