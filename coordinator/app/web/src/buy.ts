@@ -41,7 +41,7 @@ type Part = HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement;
 /** What a person fills in, by names; chosen files no page can restore. */
 function parts(): [string, Part][] {
   const all = [...form.querySelectorAll<Part>("textarea, select, input:not([type=hidden], [type=file])")];
-  return all.map((part) => [part.type === "radio" ? `${part.name}=${part.value}` : part.id, part]);
+  return all.map((part) => [part.type === "radio" && part.id !== "on-delivery" ? `${part.name}=${part.value}` : part.id, part]);
 }
 
 /** Keeps what differs from the page as it comes, so that a new proposal of the server's is not hidden by an old one. */
@@ -75,6 +75,7 @@ function fillFromMarket(): void {
   one<HTMLInputElement>(`[name=work][value=${query.get("work") === "container" ? "container" : "embeddings"}]`).checked = true;
   one<HTMLSelectElement>("#class").value = query.get("class") ?? "";
   one<HTMLInputElement>("#price").value = query.get("price") ?? "";
+  if (query.get("payment") === "usage") one<HTMLInputElement>("#on-delivery").checked = true;
 }
 
 const isContainer = (): boolean => field("work") === "container";
@@ -83,7 +84,7 @@ const chosen = (id: string): number => Number(one<HTMLSelectElement>(id).value);
 
 function ordered(): Command {
   const limits = { gpus: chosen("#gpus"), memoryBytes: chosen("#memory") * 2 ** 20, timeMs: chosen("#minutes") * 60_000 };
-  return { image: typed("#image"), command: typed("#command"), output: typed("#output"), ...limits };
+  return { image: typed("#image"), command: typed("#command"), output: typed("#output"), onDelivery: one<HTMLInputElement>("#on-delivery").checked, ...limits };
 }
 
 function wish(): Wish {

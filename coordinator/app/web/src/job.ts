@@ -139,13 +139,16 @@ async function giveWord(where: HTMLElement, wallet: Wallet, kept: Kept, word: { 
 const PREVIEW_BYTES = 4_000;
 
 /** What a container left: its beginning, where that is text, and the file. */
-function file({ name, content, wallMs }: Outcome): HTMLElement[] {
+function file({ name, content, wallMs, exitCode }: Outcome): HTMLElement[] {
+  const failure = exitCode === 0 ? [] : [make("p", {}, make("b", {}, "The command failed. "), `Its exit code is ${exitCode}.`)];
+  if (!name) return failure;
   const start = new TextDecoder().decode(content.subarray(0, PREVIEW_BYTES));
   const isText = !/[\0-\x08\ufffd]/.test(start);
   const size = `${name}, ${content.length.toLocaleString("en")} bytes, after ${(wallMs / 1000).toFixed(1)} s.`;
   const link = download(name, "application/octet-stream", content.slice());
   link.classList.add("main");
   return [
+    ...failure,
     make("p", {}, make("b", {}, "Decrypted here. "), size),
     ...(isText && start ? [make("pre", { class: "file", tabindex: "0", "aria-label": `Start of ${name}` }, start)] : []),
     make("p", {}, link),

@@ -44,13 +44,15 @@ export interface Outcome {
   name: string;
   content: Uint8Array;
   wallMs: number;
+  /** Not 0 only if the job was paid on delivery. */
+  exitCode: number;
 }
 
 const EVIDENCE_BYTES_MAX = 64 * 1024;
 
 /** Refuses another image, a failure, and other files than the one that was ordered. */
 export function readOutcome(plaintext: Uint8Array, spec: string): Outcome {
-  const { image, outputs } = JSON.parse(spec) as { image: string; outputs: { path: string }[] };
+  const { image, outputs, gpus, features } = JSON.parse(spec) as { image: string; outputs: { path: string }[]; gpus: number; features?: string[] };
   const whole = new Reader(plaintext);
   const length = whole.number(4);
   if (length > EVIDENCE_BYTES_MAX) fail(`at most ${EVIDENCE_BYTES_MAX} bytes of evidence`, length);
@@ -58,18 +60,22 @@ export function readOutcome(plaintext: Uint8Array, spec: string): Outcome {
   const same = (what: string, got: unknown, want: unknown) => got === want || fail(`${what} ${want}`, got);
   same("evidence of version", evidence.number(1), 2);
   same("image", `sha256:${evidence.hex(32).slice(2)}`, image);
-  same("exit code", evidence.number(4), 0);
+  const exitCode = evidence.number(4);
+  if (!features?.includes("paid-on-delivery")) same("exit code", exitCode, 0);
   const wallMs = evidence.number(8);
   evidence.raw(4 * 8 + 1 + 32); // counters and the log's root: the kernel's and the node's word
-  same("number of files", evidence.number(2), outputs.length);
+  const files = evidence.number(2);
+  if (exitCode !== 0 && files === 0) return { name: "", content: new Uint8Array(), wallMs, exitCode };
+  same("number of files", files, outputs.length);
   const name = new TextDecoder().decode(evidence.raw(evidence.number(2)));
   same("file", name, outputs[0]!.path);
   const bytes = evidence.number(8);
   const root = evidence.hex(32);
-  same("number of cards", evidence.number(1), 0);
+  same("number of GPUs", evidence.number(1), gpus);
+  for (let gpu = 0; gpu < gpus; gpu++) evidence.raw(evidence.number(1));
   evidence.end();
   const content = whole.raw(bytes);
   whole.end();
   same("file with root", contentRoot(content), root);
-  return { name, content, wallMs };
+  return { name, content, wallMs, exitCode };
 }

@@ -30,6 +30,7 @@ const POLICY = {
   chat: hashText("assay/policy/chat/v1;tokens=all;band=fp32:1e-5;margin=4"),
   proved: hashText("assay/policy/proved/v1;rounds=3;rows=128/ceil(n/512);field=2^61-1"),
   accepted: hashText("assay/policy/accepted/v1;exit=0;outputs=declared;consumer=eip712"),
+  delivered: hashText("assay/policy/delivered/v1;exit=any;outputs=declared"),
   replicated: hashText("assay/policy/replicated/v1;draw=block;agree=count/2+1;alike=spec"),
 };
 const NO_ATTESTATION = hashText("assay/attestation/none");
@@ -176,7 +177,7 @@ class Verifier {
 
   async grade() {
     const { grade, policy, drawn, attestation } = this.leafOf;
-    const { kind, replicas, attested } = this.specOf;
+    const { kind, replicas, attested, onDelivery } = this.specOf;
     const wants = (wanted: number, by: Hex, isDrawn: number) => {
       same("grade", grade, wanted);
       same("policy", policy, by);
@@ -189,7 +190,7 @@ class Verifier {
       same("attempts", this.r.order["attemptsMax"], "1");
       holds("the list of owners signed by the matcher", await isListedBy(replicas, this.r.order["matcher"]!));
     } else if (attested) wants(GRADE.ATTESTED, policy, 0);
-    else if (kind === "container") wants(GRADE.ACCEPTED, POLICY.accepted, 0);
+    else if (kind === "container") wants(GRADE.ACCEPTED, onDelivery ? POLICY.delivered : POLICY.accepted, 0);
     if (kind === "matrix") wants(GRADE.PROVED, POLICY.proved, 1);
     if (grade === GRADE.SAMPLED) wants(grade, kind === "training" ? POLICY.trained : kind === "chat" ? POLICY.chat : POLICY.sampled, 1);
     holds("hardware rules and evidence of grade ATTESTED", grade !== GRADE.ATTESTED || (policy !== POLICY.sampled && attestation !== NO_ATTESTATION));

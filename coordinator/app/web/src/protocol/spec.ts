@@ -18,6 +18,7 @@ export interface Spec {
   replicas: Replicas | null;
   /** A container that is paid on a TEE's quote. */
   attested: boolean;
+  onDelivery: boolean;
 }
 
 const PRECISIONS: Record<Kind, string[]> = {
@@ -51,6 +52,8 @@ export interface Command {
   gpus: number;
   memoryBytes: number;
   timeMs: number;
+  /** Pays without an acceptance, also if the command fails. */
+  onDelivery?: boolean;
 }
 
 /** Bounded so that the sealed result holds the file itself, and never a reference to one that is stored elsewhere. */
@@ -58,7 +61,7 @@ const OUTPUT_BYTES_MAX = 2 * 1024 * 1024;
 const RESULT_BYTES_MAX = 3 * 1024 * 1024;
 
 /** The same text of a container without network; its other limits are those of `./assay run`. */
-export function containerText({ image, command, output, gpus, memoryBytes, timeMs }: Command, inputRoot: Hex, inputBytes: number): string {
+export function containerText({ image, command, output, gpus, memoryBytes, timeMs, onDelivery }: Command, inputRoot: Hex, inputBytes: number): string {
   const name = image.lastIndexOf("@");
   return JSON.stringify({
     version: 2,
@@ -75,6 +78,7 @@ export function containerText({ image, command, output, gpus, memoryBytes, timeM
     inputRoot,
     inputBytes,
     resultBytesMax: RESULT_BYTES_MAX,
+    features: onDelivery ? ["paid-on-delivery"] : undefined,
   });
 }
 
@@ -90,8 +94,8 @@ export function readSpec(text: string): Spec {
     if (kind !== "embeddings" && kind !== "chat" && model !== capability(kind)) fail(capability(kind), model);
   }
   const features = spec["features"];
-  const attested = kind === "container" && Array.isArray(features) && features.includes("attested");
-  return { kind, inputRoot: hex(String(spec["inputRoot"]), 32, true), replicas: (spec["replicas"] as Replicas) ?? null, attested };
+  const has = (feature: string): boolean => kind === "container" && Array.isArray(features) && features.includes(feature);
+  return { kind, inputRoot: hex(String(spec["inputRoot"]), 32, true), replicas: (spec["replicas"] as Replicas) ?? null, attested: has("attested"), onDelivery: has("paid-on-delivery") };
 }
 
 /** Whether the Order's matcher signed the list of owners from whom those of replicated work are drawn. */

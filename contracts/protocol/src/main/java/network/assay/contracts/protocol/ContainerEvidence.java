@@ -157,6 +157,11 @@ public record ContainerEvidence(
     return exitCode == ENDED;
   }
 
+  /** The exit code that this evidence must have for the job to be paid. */
+  public int payableExitCode(ContainerJob job, boolean metered) {
+    return job.has(ContainerFeature.PAID_ON_DELIVERY) || (metered && wasEnded()) ? exitCode : 0;
+  }
+
   /** What the WorkCommit names as its workRoot. */
   public Bytes32 workRoot() {
     return Merkle.leaf(encode());
@@ -244,7 +249,8 @@ public record ContainerEvidence(
         }
         bytes += file.bytes();
       }
-      boolean required = !wasEnded() && !job.has(ContainerFeature.OPTIONAL_OUTPUTS);
+      boolean failed = exitCode != 0 && job.has(ContainerFeature.PAID_ON_DELIVERY);
+      boolean required = !wasEnded() && !failed && !job.has(ContainerFeature.OPTIONAL_OUTPUTS);
       if ((held.isEmpty() && required) || held.size() > output.filesMax()) {
         return Optional.of(
             output.path() + " holds " + held.size() + " files of 1 to " + output.filesMax());

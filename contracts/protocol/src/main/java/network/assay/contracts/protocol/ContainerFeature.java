@@ -19,7 +19,11 @@ public enum ContainerFeature {
   /** The sealed input carries {@link ContainerSecrets}. */
   SECRETS,
   /** The job runs in a TEE, and is paid on its quote at grade ATTESTED. */
-  ATTESTED;
+  ATTESTED,
+  /** A fixed price is paid once the oracles hold the result, also if the container failed. */
+  PAID_ON_DELIVERY,
+  /** The consumer pays by the second with vouchers, while the container runs. */
+  VOUCHERS;
 
   /** The name in a specification, such as {@code file-names}. */
   public String text() {

@@ -276,6 +276,11 @@ public record ContainerJob(
     return features.contains(feature);
   }
 
+  /** Whether the provider is paid for the run, whatever the consumer thinks of the result. */
+  public boolean paysForUsage() {
+    return has(ContainerFeature.PAID_ON_DELIVERY) || has(ContainerFeature.VOUCHERS);
+  }
+
   /** The same beginning in this folder. */
   public ContainerJob startedIn(String folder) {
     return new ContainerJob(

@@ -165,6 +165,7 @@ public record JobSpec(
     require(job.serve().isEmpty(), "serve", "none of replicated work", job.serve());
     require(!job.isSealed(), "sealedTo", "none for replicated work", job.sealedTo());
     require(!job.has(ContainerFeature.ATTESTED), FEATURES, "replicas or attested", "both");
+    require(!job.paysForUsage(), FEATURES, "replicas or payment for usage", "both");
     require(
         replicas.pictures().isEmpty() || resultBytesMax <= Replicas.SHOWN_BYTES_MAX,
         "resultBytesMax",
@@ -286,7 +287,22 @@ public record JobSpec(
 
   /** Whether this is a container that is paid on a TEE's quote alone. */
   public boolean isAttestedContainer() {
-    return container.filter(job -> job.has(ContainerFeature.ATTESTED)).isPresent();
+    return has(ContainerFeature.ATTESTED);
+  }
+
+  /** Whether this is a container with that feature. */
+  public boolean has(ContainerFeature feature) {
+    return container.filter(job -> job.has(feature)).isPresent();
+  }
+
+  /** Whether the oracles decide from the bundle alone, without a sample or an acceptance. */
+  public boolean isPaidOnItsBundle() {
+    return isAttestedContainer() || has(ContainerFeature.PAID_ON_DELIVERY);
+  }
+
+  /** Whether the verdict waits for the consumer's signed {@link Acceptance}. */
+  public boolean needsAcceptance() {
+    return container.isPresent() && replicas.isEmpty() && !isPaidOnItsBundle();
   }
 
   private static void require(boolean holds, String member, Object want, Object got) {

@@ -16,13 +16,19 @@ public final class VerificationPolicy {
       "assay/policy/attested/v1;draws=4;band=fp32:1e-5,tf32:2e-3,fp16:2e-3,bf16:1.5e-2;rows=2;margin=4;rules=";
 
   private static final String ATTESTED_CONTAINER_V1_TEXT =
-      "assay/policy/attested-container/v1;exit=0;outputs=declared;rules=";
+      "assay/policy/attested-container/v1;exit=specified;outputs=declared;rules=";
 
   /** Delivery alone: held by 2f+1 oracles, and the consumer's signature for it. */
   public static final String ACCEPTED_V1_TEXT =
       "assay/policy/accepted/v1;exit=0;outputs=declared;consumer=eip712";
 
   public static final Bytes32 ACCEPTED_V1 = Keccak.hashUtf8(ACCEPTED_V1_TEXT);
+
+  /** Delivery to 2f+1 oracles, which the consumer accepted in advance. */
+  public static final String DELIVERED_V1_TEXT =
+      "assay/policy/delivered/v1;exit=any;outputs=declared";
+
+  public static final Bytes32 DELIVERED_V1 = Keccak.hashUtf8(DELIVERED_V1_TEXT);
 
   /** Matrix work: opened rows against a secret vector, or multiplied again. */
   public static final String PROVED_V1_TEXT =
@@ -74,5 +80,10 @@ public final class VerificationPolicy {
    */
   public static Bytes32 attestedContainerV1(Bytes32 rules) {
     return Keccak.hashUtf8(ATTESTED_CONTAINER_V1_TEXT + rules.hex());
+  }
+
+  /** The policy of a container at grade ACCEPTED. */
+  public static Bytes32 accepted(JobSpec spec) {
+    return spec.has(ContainerFeature.PAID_ON_DELIVERY) ? DELIVERED_V1 : ACCEPTED_V1;
   }
 }

@@ -27,6 +27,7 @@ import network.assay.coordinator.app.api.ProblemHandler;
 import network.assay.coordinator.app.api.QuoteController;
 import network.assay.coordinator.app.api.ReportsController;
 import network.assay.coordinator.app.api.StreamController;
+import network.assay.coordinator.app.api.VoucherController;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.complaint.ComplaintService;
 import network.assay.coordinator.app.figures.FiguresService;
@@ -64,6 +65,7 @@ import org.springframework.context.annotation.Import;
 @ImportAutoConfiguration(ThymeleafAutoConfiguration.class)
 @Import({
   AcceptanceController.class,
+  VoucherController.class,
   ApiWebConfiguration.class,
   ComplaintController.class,
   ComplaintService.class,

@@ -59,7 +59,8 @@ public final class ConsumerClient implements AutoCloseable {
     this.purchases = new Purchases(api, deployment, signer, store, random);
     this.changes = new OrderChanges(api, deployment, signer);
     this.results = new ResultService(api, deployment, signer, store);
-    this.follower = new OrderFollower(api, store, results);
+    this.follower =
+        new OrderFollower(api, store, results, new VoucherPayer(api, deployment, signer, store));
     this.mover = new WorkMover(prices, purchases, changes, store, patience);
     this.work = new WorkFollower(follower, store, mover, api);
   }

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceLeaf;
@@ -52,15 +51,18 @@ public record DecryptedResult(
 
   /**
    * Opens a container's result before anybody judged it, and checks what a consumer can: that it is
-   * sealed for this job, holds what was declared, with the roots that it names, and exit 0.
+   * sealed for this job, holds what was declared, with the roots that it names, and an exit code
+   * that is paid.
    */
   static DecryptedResult delivered(OrderFile order, ContainerJob job, long jobId, byte[] blob) {
     byte[] plaintext = ResultSealing.open(order.secret(), jobId, order.toOrder().specHash(), blob);
     FilePackage.Result result = FilePackage.readResult(plaintext, order.toSpec().resultBytesMax());
     require("image", "sha256:" + result.evidence().image().hex().substring(2), job.image());
-    // By the second it may have ended before its work did.
-    boolean ended = JobIds.isMetered(jobId) && result.evidence().wasEnded();
-    require("exit code", result.evidence().exitCode(), ended ? ContainerEvidence.ENDED : 0);
+
+    require(
+        "exit code",
+        result.evidence().exitCode(),
+        result.evidence().payableExitCode(job, JobIds.isMetered(jobId)));
     require("number of GPUs", result.evidence().devices().size(), job.gpus());
     require("files beside the declared", result.evidence().undeclared(job), Optional.empty());
     return new DecryptedResult(

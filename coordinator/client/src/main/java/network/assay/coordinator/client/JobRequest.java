@@ -306,6 +306,22 @@ public record JobRequest(
     });
   }
 
+  /**
+   * The same container, paid for its run whether or not it succeeds. Call this after {@link
+   * #bySecond}: such a job then runs only while a client waits for it and signs vouchers.
+   */
+  public JobRequest payingForUsage() {
+    ContainerJob job =
+        container
+            .filter(_ -> replicas.isEmpty())
+            .orElseThrow(() ->
+                new ConsumerException(
+                    "INVALID_SPEC", "Only a container on one device is paid for its usage."));
+    return running(
+        job.with(
+            budget.isPresent() ? ContainerFeature.VOUCHERS : ContainerFeature.PAID_ON_DELIVERY));
+  }
+
   /** Of the offers that it is for. */
   int unit() {
     return budget.isPresent() ? Offer.RATE : Offer.FIXED;

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import network.assay.contracts.protocol.Grade;
 import tools.jackson.databind.JsonNode;
 
 /** Where orders stand, asked until nothing more will happen. */
@@ -14,8 +14,11 @@ public final class OrderFollower {
   private final CoordinatorApi api;
   private final OrderStore store;
   private final ResultService results;
+  private final VoucherPayer vouchers;
 
-  OrderFollower(CoordinatorApi api, OrderStore store, ResultService results) {
+  OrderFollower(
+      CoordinatorApi api, OrderStore store, ResultService results, VoucherPayer vouchers) {
+    this.vouchers = vouchers;
     this.api = api;
     this.store = store;
     this.results = results;
@@ -152,6 +155,7 @@ public final class OrderFollower {
     private final Consumer<JobStatus> progress;
     private final boolean isTrusting;
     private String last = "";
+    private Optional<JobStatus> paying = Optional.empty();
 
     /**
      * @param progress is told each change once
@@ -169,9 +173,23 @@ public final class OrderFollower {
       this.progress = progress;
     }
 
+    /** Giving up would end a container that runs on vouchers, so its client outlasts outages. */
+    private JobStatus statusAndPay() {
+      try {
+        JobStatus status = status(id);
+        paying = Optional.of(status).filter(vouchers::isPaying);
+        paying.ifPresent(vouchers::pay);
+        return status;
+      } catch (ConsumerException e) {
+        return paying
+            .filter(_ -> !Set.of("INTERRUPTED", "WRONG_SIGNATURE").contains(e.reason()))
+            .orElseThrow(() -> e);
+      }
+    }
+
     /** Where it stands. A container's result that waits for its consumer's word gets it. */
     JobStatus look() {
-      JobStatus status = status(id);
+      JobStatus status = statusAndPay();
       if (isTrusting && accepts(status)) {
         var _ = results.accept(status.orderHash(), status.newest().jobId());
       }
@@ -195,7 +213,7 @@ public final class OrderFollower {
     return waits
         && store
             .known(status.orderHash())
-            .filter(order -> order.toOrder().grade() == Grade.ACCEPTED.code())
+            .filter(order -> order.toSpec().needsAcceptance())
             .isPresent()
         && store.chosen(status.orderHash()).filter(o -> !o.equals(status.orderHash())).isEmpty();
   }

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -205,6 +207,16 @@ public final class OrderStore {
           "order " + orderHash + " is not in " + folder + ": its result key was made elsewhere");
     }
     return read(file);
+  }
+
+  /** The time since the order was signed, by this machine's clock. */
+  Duration age(String orderHash) {
+    Path file = folder.resolve(Bytes32.fromHex(orderHash).hex() + ".json");
+    try {
+      return Duration.between(Files.getLastModifiedTime(file).toInstant(), Instant.now());
+    } catch (IOException e) {
+      throw new ConsumerException("CANNOT_READ", file + ": " + e.getMessage(), e);
+    }
   }
 
   public List<OrderFile> all() {

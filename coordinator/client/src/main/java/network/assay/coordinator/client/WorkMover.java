@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.service.Amounts;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,8 @@ final class WorkMover {
    * @param signed what the orders so far were for
    */
   static BigInteger left(JobRequest asked, List<BigInteger> signed) {
-    if (asked.grade() == Grade.ACCEPTED) {
+    if (asked.grade() == Grade.ACCEPTED
+        && asked.container().filter(ContainerJob::paysForUsage).isEmpty()) {
       return asked.amountMax(); // paid at its consumer's word alone, and that is given once
     }
     BigInteger spent = signed.stream().reduce(BigInteger.ZERO, BigInteger::add);
@@ -206,7 +208,8 @@ final class WorkMover {
       boolean fixed = asked.budget().isEmpty();
       purchases.sendFiles(again);
       try {
-        return purchases.sign(prices.quote(fixed ? again.forAtMost(left) : again), first);
+        return purchases.sign(
+            prices.quote(fixed ? again.forAtMost(left) : again.bySecond(left)), first);
       } catch (ConsumerException e) {
         if (e.reason().equals("NO_OFFER") && left.compareTo(asked.amountMax()) < 0) {
           throw tooLittle(left, String.valueOf(e.getMessage()));

@@ -24,6 +24,7 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.payment.Quote;
@@ -79,6 +80,9 @@ public final class FakeCoordinator implements AutoCloseable {
   public volatile long orderDeadlineS = LATER_S;
 
   volatile String committeeHealth = "UP: 4 of 4 oracles are well";
+
+  /** Every voucher that was posted. The amount due is always a million dollars. */
+  final List<JsonNode> vouchers = new CopyOnWriteArrayList<>();
 
   /** An order as it stands. */
   public static final class Taken {
@@ -146,6 +150,11 @@ public final class FakeCoordinator implements AutoCloseable {
         status = 409;
       } else if (path.equals("/v1/jobs")) {
         take(asked, out);
+      } else if (path.endsWith("/voucher")) {
+        if (!asked.isEmpty()) {
+          vouchers.add(asked);
+        }
+        out.put("acceptor", ANY.hex()).put("due", "1000000000000").put("signed", "0");
       } else if (path.equals("/v1/health")) {
         out.putObject("components").put("committee", committeeHealth);
       } else if (path.equals("/v1/network")) {
@@ -237,7 +246,8 @@ public final class FakeCoordinator implements AutoCloseable {
     Map<String, String> words = new LinkedHashMap<>();
     asked.path("order").properties().forEach(e -> words.put(e.getKey(), e.getValue().asString()));
     Order order = Order.fromWords(Order.TYPE.wordsFromText(words));
-    Bytes32 hash = order.digest(deployment.marketDomain());
+    Bytes32 hash =
+        order.digest(deployment.markets().ofUnit(asked.has("unit") ? Offer.RATE : Offer.FIXED));
     ObjectNode about = CoordinatorApi.JSON.createObjectNode();
     about.put("priceMax", order.priceMax().toString());
     about.set("hardware", asked.path("hardware"));

@@ -3,6 +3,7 @@ package network.assay.coordinator.match;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.admission.Resources;
 
@@ -12,7 +13,7 @@ final class LimitsText {
 
   static String needs(Resources needs) {
     return Arrays.stream(Resource.values())
-        .filter(resource -> needs.get(resource).orElse(0) > 0)
+        .filter(resource -> resource != Resource.TRUST && needs.get(resource).orElse(0) > 0)
         .map(resource -> resource.describe(needs.get(resource).orElseThrow()))
         .collect(Collectors.joining(", "));
   }
@@ -29,11 +30,13 @@ final class LimitsText {
     }
     return lacking.stream()
         .map(resource ->
-            "the most %s on offer is %s, and the job asks for %s"
-                .formatted(
-                    resource.label(),
-                    resource.format(largest.limit(resource)),
-                    resource.format(needs.get(resource).orElseThrow())))
+            resource == Resource.TRUST
+                ? "the providers require " + AdmissionRules.USAGE_REQUIRED
+                : "the most %s on offer is %s, and the job asks for %s"
+                    .formatted(
+                        resource.label(),
+                        resource.format(largest.limit(resource)),
+                        resource.format(needs.get(resource).orElseThrow())))
         .collect(Collectors.joining("; "));
   }
 }

@@ -130,6 +130,7 @@ class AgentConfiguration {
     return settings
         .containers()
         .map(choice -> AgentContainers.open(choice, settings.dataFolder(), journal, gpu).with(keys))
+        .map(containers -> containers.with(settings.offer().paymentTerms()))
         .orElse(null);
   }
 

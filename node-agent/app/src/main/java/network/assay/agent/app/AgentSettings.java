@@ -11,6 +11,7 @@ import network.assay.agent.app.inference.InferenceSettings;
 import network.assay.agent.app.job.OfferTerms;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.agent.evidence.TelemetryPlan;
+import network.assay.agent.execute.container.PaymentTerms;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
@@ -83,6 +84,7 @@ public record AgentSettings(
    * @param pricePerSecond of a container that is paid by the second; absent: none are
    * @param pricePerRequest of a session, which is paid by vouchers; absent: none are served
    * @param exactWork whether integer matrices are multiplied and small networks trained, too
+   * @param trustConsumers true if absent, as in the first release; {@code agent init} writes false
    */
   public record OfferSettings(
       BigInteger price,
@@ -94,7 +96,17 @@ public record AgentSettings(
       int concurrentMax,
       long regions,
       long ttlS,
-      @DefaultValue("false") boolean exactWork) {}
+      @DefaultValue("false") boolean exactWork,
+      @DefaultValue("true") boolean trustConsumers,
+      @DefaultValue("15") long unpaidMaxS) {
+    public OfferSettings {
+      require(unpaidMaxS >= 5 && unpaidMaxS <= 3_600, "'offer.unpaidMaxS' must be from 5 to 3600.");
+    }
+
+    PaymentTerms paymentTerms() {
+      return new PaymentTerms(trustConsumers, unpaidMaxS);
+    }
+  }
 
   /** Safety margins and timeouts; see {@link network.assay.agent.execute.Policy}. */
   public record TimingSettings(

@@ -117,4 +117,9 @@ final class MemoryJournal implements Journal {
   public void forget(long jobId) {
     throw new UnsupportedOperationException();
   }
+
+  @Override
+  public void putVoucher(long jobId, byte[] voucher) {
+    throw new UnsupportedOperationException();
+  }
 }

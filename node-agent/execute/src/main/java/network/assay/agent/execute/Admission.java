@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.admission.AdmissionRules;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,6 +131,10 @@ public final class Admission {
     }
     if (assignment.offer().message().unit() == Offer.RATE && spec.container().isEmpty()) {
       return refused("METERED_NEEDS_CONTAINER", spec.workload(), JobSpec.CONTAINER);
+    }
+    if (AdmissionRules.checkPayment(spec, assignment.offer().message().unit()).isPresent()) {
+      return refused(
+          "INVALID_SPEC", "a payment feature of the other market", "one that fits the offer");
     }
     Refused unfitting = unfitting(assignment.order(), spec);
     if (unfitting != null) {

@@ -79,6 +79,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
         .with(Resource.FILES, most.filesMax())
         .with(Resource.TIME, most.timeMs())
         .with(Resource.LOG, most.logBytesMax())
+        .with(Resource.TRUST, here.payment().trustConsumers() ? 1 : 0)
         .with(Resource.GPUS, here.cards().cards().size())
         .with(Resource.PORTS, here.ports().map(PublicPorts::size).orElse(0));
   }

@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Fail;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.matrix.EntryOpening;
+import network.assay.contracts.protocol.payment.Voucher;
 
 /**
  * The contracts, for one job. Sending methods return when the transaction was mined with success;
@@ -55,6 +56,9 @@ public interface Chain {
       throws PortException, InterruptedException;
 
   void fail(Ticket ticket, Signed<Fail> fail) throws PortException, InterruptedException;
+
+  /** Redeems a metered job's voucher, unless it is paid already or the job has ended. */
+  void redeem(Ticket ticket, Signed<Voucher> voucher) throws PortException, InterruptedException;
 
   /** Ends a job whose deadline has passed. */
   void expire(Ticket ticket) throws PortException, InterruptedException;

@@ -88,6 +88,14 @@ public interface Coordinator {
     return Optional.empty();
   }
 
+  /**
+   * Reports a container's run time. Returns the unchecked words and signature of a voucher, or no
+   * bytes.
+   */
+  default byte[] voucher(long jobId, long runS) throws PortException {
+    return new byte[0];
+  }
+
   /** Hints for the consumer: at most {@link LogLine#AT_ONCE_MAX} lines at once. */
   default void log(long jobId, List<LogLine> lines) throws PortException {}
 

@@ -42,8 +42,14 @@ public sealed interface Effect {
   /** Work with telemetry running, commit, sign, assemble the bundle. */
   record Execute() implements Effect {}
 
-  /** A metered job's time is over: end its container; what it left by now is its result. */
+  /** The job's time is over: end its container; what it left by now is its result. */
   record EndRun() implements Effect {}
+
+  /** Fetch the consumer's newest voucher, and end the container if it is overdue. */
+  record CollectVoucher() implements Effect {}
+
+  /** Redeem the newest voucher if it adds more than this many seconds. */
+  record RedeemVoucher(long aboveS) implements Effect {}
 
   /** Hand the bundle to one oracle. */
   record UploadBundle(Address oracle) implements Effect {

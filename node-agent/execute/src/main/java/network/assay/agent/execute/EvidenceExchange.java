@@ -154,7 +154,7 @@ final class EvidenceExchange {
             || (got >= committee.quorum() && waitedMs >= policy.patienceMs())
             || waitedMs >= policy.patienceMaxMs();
     // A quote with fewer than f+1 nonces is not paid, so the container would run for nothing.
-    if (enough && (got > committee.f() || !isQuoted(job))) {
+    if (enough && (got > committee.f() || !job.ticket().spec().isAttestedContainer())) {
       return List.of(new Effect.FixNonces());
     }
     return committee.keys().stream()
@@ -176,7 +176,7 @@ final class EvidenceExchange {
                 && now.monotonicMs() - job.sinceMs() >= policy.patienceMs());
     List<Effect> wants = new ArrayList<>();
     for (Address oracle : committee.keys()) {
-      if (ripe && !isQuoted(job) && job.opened().getOrDefault(oracle, 0) < reveals) {
+      if (ripe && !hasNothingToOpen(job) && job.opened().getOrDefault(oracle, 0) < reveals) {
         wants.add(new Effect.SendOpening(oracle));
       }
       if (job.certified() && !job.reveals().containsKey(oracle)) {
@@ -216,7 +216,7 @@ final class EvidenceExchange {
 
   private List<Effect> sampleWants(AgentJob job, Moment now, Predicate<Address> isAsked) {
     if (job.bundleHash().isEmpty()
-        || isQuoted(job)
+        || hasNothingToOpen(job)
         || job.ticket().order().grade() == Grade.ACCEPTED.code()) {
       return List.of();
     }
@@ -239,9 +239,8 @@ final class EvidenceExchange {
     return wants;
   }
 
-  /** An attested container has nothing to open. */
-  private static boolean isQuoted(AgentJob job) {
-    return job.ticket().spec().isAttestedContainer();
+  private static boolean hasNothingToOpen(AgentJob job) {
+    return job.ticket().spec().isPaidOnItsBundle();
   }
 
   /** Until a quorum has revealed, another replica could still commit to a copy of our answer. */

@@ -3,6 +3,7 @@ package network.assay.agent.execute;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 
@@ -26,6 +27,9 @@ public final class JobMachine {
 
   /** The coordinator normally expires a job. After this long the agent does, to free its stake. */
   private static final long EXPIRE_AFTER_S = 600;
+
+  /** A machine that is lost takes at most this much unredeemed run time with it. */
+  private static final long REDEEM_EVERY_S = 900;
 
   private static final String FRAUD = "FRAUD";
 
@@ -196,7 +200,20 @@ public final class JobMachine {
   }
 
   private boolean isLate(AgentJob job, Moment now) {
-    long marginS = isMetered(job) ? METERED_MARGIN_S : policy.runMarginS(now);
+    return isLate(job, now, isMetered(job) ? METERED_MARGIN_S : policy.runMarginS(now));
+  }
+
+  /**
+   * A container that is paid on delivery ends while there is time to commit. Its consumer could
+   * otherwise read the log and let the job run out unpaid.
+   */
+  private boolean mustEnd(AgentJob job, Moment now) {
+    return job.ticket().spec().has(ContainerFeature.PAID_ON_DELIVERY)
+        ? isLate(job, now, 2 * policy.runMarginS(now))
+        : isMetered(job) && isLate(job, now);
+  }
+
+  private static boolean isLate(AgentJob job, Moment now, long marginS) {
     return job.chain()
         .filter(facts -> facts.state() == JobState.RUNNING)
         .filter(facts -> now.chainTimeS() > facts.deadlineS() - marginS)
@@ -211,10 +228,23 @@ public final class JobMachine {
   /** Everything that this state wants, most urgent first. */
   private List<Effect> wants(AgentJob job, Moment now) {
     List<Effect> wants = new ArrayList<>(phaseWants(job, now));
+    if (job.ticket().spec().has(ContainerFeature.VOUCHERS) && job.chain().isPresent()) {
+      wants.addAll(voucherWants(job));
+    }
     if (isAbandoned(job, now)) {
       wants.add(new Effect.Expire());
     }
     return wants;
+  }
+
+  /** A verdict without an acceptance ends the job unpaid, so the voucher must be redeemed first. */
+  private static List<Effect> voucherWants(AgentJob job) {
+    return switch (job.phase()) {
+      case EXECUTING ->
+          List.of(new Effect.CollectVoucher(), new Effect.RedeemVoucher(REDEEM_EVERY_S));
+      case COMMITTED, FAILING -> List.of(new Effect.RedeemVoucher(0));
+      default -> List.of();
+    };
   }
 
   private static boolean isAbandoned(AgentJob job, Moment now) {
@@ -232,7 +262,7 @@ public final class JobMachine {
       case ACCEPTING -> acceptable(job, now) ? List.of(new Effect.SubmitAccept()) : List.of();
       case ACCEPTED -> exchange.nonceWants(job, now);
       case EXECUTING ->
-          isMetered(job) && isLate(job, now)
+          mustEnd(job, now)
               ? List.of(new Effect.Execute(), new Effect.EndRun())
               : List.of(new Effect.Execute());
       case COMMITTED -> committedWants(job, now);

@@ -27,7 +27,9 @@ public interface Journal extends SignOnce {
     /** The ports outside that lead to what a container serves, a line each. */
     PORTS,
     /** The 2f+1 Acks of the bundle, each as its words and its signature. */
-    CERTIFICATE
+    CERTIFICATE,
+    /** The consumer's highest voucher: its words and signature. Only this artifact is replaced. */
+    VOUCHER
   }
 
   /** A job as it was last noted. */
@@ -68,6 +70,8 @@ public interface Journal extends SignOnce {
 
   /** Writes it unless it is there; answers with what is there now. */
   byte[] putOnce(long jobId, Artifact artifact, byte[] bytes);
+
+  void putVoucher(long jobId, byte[] voucher);
 
   /** How many units are kept; they are 0 to that number − 1. */
   int unitCount(long jobId);

@@ -18,6 +18,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.EvidenceLeaf;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Hex;
@@ -300,13 +301,16 @@ final class VerifyCommand implements Callable<Integer> {
         + leaf.policy();
   }
 
-  /** What the verdict on a replicated or attested container rests on. */
+  /** What the verdict on a container rests on, if not on an acceptance. */
   private static Optional<String> notRerun(Receipt receipt) {
     JobSpec job = JobSpec.parse(receipt.authenticated().spec().getBytes(StandardCharsets.UTF_8));
     if (job.isAttestedContainer()) {
       return Optional.of(
           "ATTESTED: a TEE ran image %s on this input; no oracle re-ran it"
               .formatted(job.container().orElseThrow().image()));
+    }
+    if (job.has(ContainerFeature.PAID_ON_DELIVERY)) {
+      return Optional.of("PAID ON DELIVERY: the oracles hold the result; no oracle re-ran it");
     }
     return job.replicas()
         .map(several ->

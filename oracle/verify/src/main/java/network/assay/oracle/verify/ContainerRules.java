@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.ContainerEvidence;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.FilePackage;
@@ -58,9 +59,12 @@ final class ContainerRules implements WorkRules {
     } catch (ProtocolException refused) {
       return Finding.refused(refused, "the evidence of a container");
     }
-    // Only whoever is paid by the second may be ended before his work is.
-    boolean ended = job.metering().isPresent() && evidence.wasEnded();
-    return declared(evidence, spec, bundle.ciphertext().length, ended ? ContainerEvidence.ENDED : 0)
+    boolean metered = job.metering().isPresent();
+    int exitCode = evidence.payableExitCode(spec.container().orElseThrow(), metered);
+    // Without an acceptance, a device could bill every funded second.
+    boolean unchecked = metered && spec.has(ContainerFeature.PAID_ON_DELIVERY);
+    return declared(evidence, spec, bundle.ciphertext().length, exitCode)
+        .and("INVALID_SPEC", unchecked, false)
         .andThen(() -> time(evidence, job, nowS))
         .and("WRONG_COMMIT_WORK", bundle.workCommit().workRoot(), evidence.workRoot())
         .finding(
@@ -107,7 +111,12 @@ final class ContainerRules implements WorkRules {
       BundleIntake.Usable usable,
       ModelRunner models,
       List<Checked> findings) {
-    findings.add(new Checked(Check.ACCEPTANCE, acceptance(evidence, usable.bundle())));
+    findings.add(
+        new Checked(
+            Check.ACCEPTANCE,
+            usable.spec().needsAcceptance()
+                ? acceptance(evidence, usable.bundle())
+                : Finding.accepted("the order pays on delivery")));
   }
 
   /** Missing, it is nobody's fraud: the consumer is refunded and nobody loses anything. */

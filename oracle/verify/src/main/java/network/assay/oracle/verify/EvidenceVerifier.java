@@ -102,9 +102,10 @@ public final class EvidenceVerifier {
     return verifies(spec, grade) && grade != Grade.ACCEPTED && !spec.isAttestedContainer();
   }
 
-  private Bytes32 policy(Workload kind, Grade grade) {
+  private Bytes32 policy(JobSpec spec, Grade grade) {
+    Workload kind = spec.kind();
     return switch (grade) {
-      case ACCEPTED -> VerificationPolicy.ACCEPTED_V1;
+      case ACCEPTED -> VerificationPolicy.accepted(spec);
       case PROVED -> VerificationPolicy.PROVED_V1;
       case ATTESTED -> rules(kind).map(HardwareRules::policy).orElse(VerificationPolicy.SAMPLED_V1);
       case REPLICATED -> VerificationPolicy.REPLICATED_V1;
@@ -112,15 +113,16 @@ public final class EvidenceVerifier {
     };
   }
 
-  private String policyText(Workload kind, Grade grade) {
-    Bytes32 policy = policy(kind, grade);
+  private String policyText(JobSpec spec, Grade grade) {
+    Bytes32 policy = policy(spec, grade);
     return Stream.of(
             VerificationPolicy.SAMPLED_V1_TEXT,
             VerificationPolicy.TRAINED_V1_TEXT,
             VerificationPolicy.CHAT_V1_TEXT,
             VerificationPolicy.PROVED_V1_TEXT,
             VerificationPolicy.REPLICATED_V1_TEXT,
-            VerificationPolicy.ACCEPTED_V1_TEXT)
+            VerificationPolicy.ACCEPTED_V1_TEXT,
+            VerificationPolicy.DELIVERED_V1_TEXT)
         .filter(text -> Keccak.hashUtf8(text).equals(policy))
         .findFirst()
         .orElseGet(policy::toString);
@@ -140,7 +142,7 @@ public final class EvidenceVerifier {
         new Checked(
             Check.GRADE,
             verifies(usable.spec(), grade)
-                ? Finding.accepted(grade + ", policy " + policyText(usable.spec().kind(), grade))
+                ? Finding.accepted(grade + ", policy " + policyText(usable.spec(), grade))
                 : Finding.inconclusive("a verifier for grade " + grade)));
     return grade;
   }
@@ -174,7 +176,7 @@ public final class EvidenceVerifier {
             job.offerHash(),
             job.device(),
             grade,
-            policy(usable.spec().kind(), grade),
+            policy(usable.spec(), grade),
             isDrawn(usable.spec(), grade),
             attestationDigest,
             commit.digest(evidence.domains().market()),

@@ -175,6 +175,24 @@ class ContainerGradeTest {
   }
 
   @Test
+  void onDeliveryAFailedRunIsPaidWithoutAnAcceptanceButNeverByTheSecond() {
+    claimed = ran -> evidence(ran.image(), 7, new TreeMap<>());
+    assertRefused(build(new TreeMap<>()), Check.CONTAINER, "OUTPUTS_NOT_DECLARED");
+
+    job = JOB.with(ContainerFeature.PAID_ON_DELIVERY);
+    Assessment.Judged judged = judged(build(new TreeMap<>()), List.of());
+    assertThat(judged.verdict().code()).isEqualTo(VerdictCode.OK);
+    assertThat(judged.leaf().policy()).isEqualTo(VerificationPolicy.DELIVERED_V1);
+
+    scenario.metering = Optional.of(new Metering(STARTED + 60, BigInteger.ZERO));
+    Scenario.Built metered = build(new TreeMap<>());
+    BundleIntake.Result intake =
+        BundleIntake.forAck(
+            metered.bytes(), metered.job(), Parties.DOMAINS.markets(), null, STARTED + 60);
+    assertThat(intake.refusal().orElseThrow().toString()).contains("INVALID_SPEC");
+  }
+
+  @Test
   void anAttestedContainerHasItsGradeAndAFixedPrice() {
     job = JOB.with(ContainerFeature.ATTESTED);
     assertRefused(build(), Check.CONTAINER, "GRADE_DOES_NOT_FIT");

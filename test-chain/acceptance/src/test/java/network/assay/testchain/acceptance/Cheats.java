@@ -38,7 +38,8 @@ final class Cheats {
                         here.most(),
                         here.keys(),
                         here.cards(),
-                        here.ports())));
+                        here.ports(),
+                        here.payment())));
   }
 
   /**

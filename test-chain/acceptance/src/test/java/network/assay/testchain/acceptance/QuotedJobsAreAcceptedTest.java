@@ -27,6 +27,7 @@ import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.NetworkRule;
+import network.assay.agent.execute.container.PaymentTerms;
 import network.assay.agent.execute.container.PublicPorts;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.ModelsRuntime;
@@ -214,6 +215,7 @@ class QuotedJobsAreAcceptedTest {
             scaled.apply(MIB));
     List<CardPool.Card> cards = List.of(new CardPool.Card("GPU-0", "nvidia.com/gpu=0"));
     return new Containers(sandbox, most)
+        .with(new PaymentTerms(largest || random.nextBoolean(), 15))
         .withCards(random.nextBoolean() ? new CardPool(cards) : CardPool.none())
         .withPorts(
             Optional.of(new PublicPorts("localhost", 20_000, 20_000))

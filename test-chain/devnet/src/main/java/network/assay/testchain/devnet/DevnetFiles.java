@@ -249,6 +249,10 @@ final class DevnetFiles {
         .containers()
         .flatMap(ProviderSetup.ContainerSetup::pricePerSecond)
         .ifPresent(each -> offer.put("pricePerSecond", each.toString()));
+    provider
+        .containers()
+        .filter(setup -> !setup.trustConsumers())
+        .ifPresent(_ -> offer.put("trustConsumers", false));
     offer.put("pricePerRequest", PRICE_PER_REQUEST);
     offer.put("durationMinS", 1);
     offer.put("durationMaxS", 3_600);

@@ -42,7 +42,16 @@ public record ProviderSetup(
    * @param pricePerSecond of containers that are paid so, token base units; empty: none are
    */
   public record ContainerSetup(
-      String engine, Path state, Path images, Optional<BigInteger> pricePerSecond) {
+      String engine,
+      Path state,
+      Path images,
+      Optional<BigInteger> pricePerSecond,
+      boolean trustConsumers) {
+    /** Of a provider that also takes payment on acceptance. */
+    public ContainerSetup(
+        String engine, Path state, Path images, Optional<BigInteger> pricePerSecond) {
+      this(engine, state, images, pricePerSecond, true);
+    }
 
     /** At the provider's fixed price alone. */
     public ContainerSetup(String engine, Path state, Path images) {

@@ -3,10 +3,13 @@ package network.assay.contracts.protocol.admission;
 import com.google.errorprone.annotations.FormatMethod;
 import com.google.errorprone.annotations.FormatString;
 import java.util.Optional;
+import network.assay.contracts.protocol.ContainerEvidence;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ModelNames;
+import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.Workload;
@@ -24,6 +27,9 @@ public final class AdmissionRules {
   /** The width of every built-in embedding model. */
   public static final int DIMENSIONS = 384;
 
+  /** What a device that does not trust consumers requires. */
+  public static final String USAGE_REQUIRED = "payment for usage (--payment usage)";
+
   private static final int VECTOR_BYTES = DIMENSIONS * Float.BYTES;
   private static final int VECTORS_HEADER_BYTES = 8;
 
@@ -32,7 +38,8 @@ public final class AdmissionRules {
   /** Why no device would take this specification; empty if one may. */
   public static Optional<Refusal> check(JobSpec spec) {
     return switch (spec.kind()) {
-      case CONTAINER -> spec.container().flatMap(ContainerRules::check);
+      case CONTAINER ->
+          spec.container().flatMap(ContainerRules::check).or(() -> roomForFailure(spec));
       case EMBEDDINGS -> model(spec).or(() -> passages(spec, 1));
       case CHAT -> model(spec).or(() -> result(spec, ChatAnswer.BYTES_MAX));
       case MATRIX, TRAINING -> Optional.empty();
@@ -62,11 +69,33 @@ public final class AdmissionRules {
             needs.exceeding(limits).stream()
                 .findFirst()
                 .flatMap(resource ->
-                    refuse(
-                        "OVER_DEVICE_LIMIT",
-                        "The job asks for %s, but this device gives at most %s.",
-                        resource.describe(needs.get(resource).orElseThrow()),
-                        resource.format(limits.limit(resource)))));
+                    resource == Resource.TRUST
+                        ? refuse("OVER_DEVICE_LIMIT", "This device requires %s.", USAGE_REQUIRED)
+                        : refuse(
+                            "OVER_DEVICE_LIMIT",
+                            "The job asks for %s, but this device gives at most %s.",
+                            resource.describe(needs.get(resource).orElseThrow()),
+                            resource.format(limits.limit(resource)))));
+  }
+
+  /** Why the job's way of paying cannot work with an offer of this unit. */
+  public static Optional<Refusal> checkPayment(JobSpec spec, int unit) {
+    boolean fixed = unit == Offer.FIXED;
+    ContainerFeature unfit = fixed ? ContainerFeature.VOUCHERS : ContainerFeature.PAID_ON_DELIVERY;
+    return spec.has(unfit)
+        ? refuse(
+            "INVALID_SPEC",
+            "The feature %s needs %s.",
+            unfit.text(),
+            fixed ? "a price by the second" : "a fixed price")
+        : Optional.empty();
+  }
+
+  /** A run whose evidence does not fit into its result could not be paid. */
+  private static Optional<Refusal> roomForFailure(JobSpec spec) {
+    return spec.has(ContainerFeature.PAID_ON_DELIVERY)
+        ? result(spec, ContainerEvidence.BYTES_MAX)
+        : Optional.empty();
   }
 
   /** How many passages one embeddings job can have with this {@code resultBytesMax}. */

@@ -20,7 +20,11 @@ public enum Resource {
   /** Of embeddings. An agent that does not declare it takes no long passages. */
   PASSAGE("passageCodePointsMax", "passage length"),
   /** Only offers name it: a specification does not say how large its image is. */
-  IMAGE("imageBytesMax", "image size");
+  IMAGE("imageBytesMax", "image size"),
+  /**
+   * 1 for a container that its consumer could use without paying, and for a device that runs one.
+   */
+  TRUST("trustsConsumers", "trust in the consumer");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -54,7 +58,7 @@ public enum Resource {
       case CPU -> thousandths(amount) + (amount == 1_000 ? " core" : " cores");
       case TIME -> thousandths(amount) + " s";
       case PASSAGE -> amount + " characters";
-      case GPUS, PROCESSES, FILES, PORTS -> Long.toString(amount);
+      case GPUS, PROCESSES, FILES, PORTS, TRUST -> Long.toString(amount);
     };
   }
 

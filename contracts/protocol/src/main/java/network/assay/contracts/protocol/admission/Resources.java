@@ -41,7 +41,8 @@ public record Resources(Map<Resource, Long> amounts) {
         .map(job ->
             of(job.limits())
                 .with(Resource.GPUS, job.gpus())
-                .with(Resource.PORTS, job.serve().size()))
+                .with(Resource.PORTS, job.serve().size())
+                .with(Resource.TRUST, job.paysForUsage() || spec.replicas().isPresent() ? 0 : 1))
         .orElse(builtIn)
         .with(Resource.RESULT, spec.resultBytesMax());
   }

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.protocol.content.InputKey;
 import network.assay.contracts.wire.AcceptMessage;
 import network.assay.contracts.wire.Accepted;
@@ -35,6 +36,7 @@ import network.assay.contracts.wire.OfferMessage;
 import network.assay.contracts.wire.OfferReply;
 import network.assay.contracts.wire.ResultChunk;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.VoucherQuery;
 import network.assay.contracts.wire.WatchRequest;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.offers.OfferService;
@@ -47,6 +49,7 @@ import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.JobLogs;
 import network.assay.coordinator.app.store.JobLogs.Line;
+import network.assay.coordinator.app.store.JobVouchers;
 import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Jobs.Attempt;
 import network.assay.coordinator.app.store.NodeClaims;
@@ -242,11 +245,31 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
                       Status.NOT_FOUND
                           .withDescription("the consumer has not accepted the result yet")
                           .asRuntimeException());
-          return SignedStruct.newBuilder()
-              .setWords(ByteString.copyFrom(signed.message().words()))
-              .setSignature(ByteString.copyFrom(signed.signature().toArray()))
-              .build();
+          return struct(signed.message(), signed.signature());
         });
+  }
+
+  @Override
+  public void getVoucher(VoucherQuery query, StreamObserver<SignedStruct> reply) {
+    answer(
+        reply,
+        () -> {
+          long jobId = door.own(query.getJobId(), greet(query.getHello())).jobId();
+          return database
+              .transaction(tx -> {
+                JobVouchers.putRunTime(tx, jobId, Integer.toUnsignedLong(query.getRunS()));
+                return JobVouchers.highest(tx, jobId);
+              })
+              .map(signed -> struct(signed.voucher(), signed.signature()))
+              .orElse(SignedStruct.getDefaultInstance());
+        });
+  }
+
+  private static SignedStruct struct(TypedStruct message, Signature signature) {
+    return SignedStruct.newBuilder()
+        .setWords(ByteString.copyFrom(message.words()))
+        .setSignature(ByteString.copyFrom(signature.toArray()))
+        .build();
   }
 
   @Override

@@ -135,10 +135,10 @@ public final class ResultChecks {
     return result;
   }
 
-  /** The oracles do not have a container's large files. An attested container has none. */
+  /** Other containers are paid only after their delivery, which may include large files. */
   private static boolean isRecoverable(Job job) {
     JobSpec spec = JobSpec.parse(job.spec());
-    return spec.container().isEmpty() || spec.isAttestedContainer();
+    return spec.container().isEmpty() || spec.isPaidOnItsBundle();
   }
 
   /** Checks each paid job once, before its challenge window ends. */

@@ -36,6 +36,7 @@ import network.assay.coordinator.app.api.PaidJobController;
 import network.assay.coordinator.app.api.QuoteController;
 import network.assay.coordinator.app.api.ReportsController;
 import network.assay.coordinator.app.api.StreamController;
+import network.assay.coordinator.app.api.VoucherController;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.ProblemJson;
@@ -74,6 +75,7 @@ public final class OpenApiDocument {
           ObjectController.class,
           ComplaintController.class,
           AcceptanceController.class,
+          VoucherController.class,
           FaucetController.class,
           ModelsController.class,
           EmbeddingsController.class,

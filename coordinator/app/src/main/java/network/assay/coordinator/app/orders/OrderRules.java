@@ -15,6 +15,7 @@ import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Refusal;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.chain.Chain.Bounds;
@@ -118,6 +119,7 @@ public final class OrderRules {
 
   /** Seconds are counted for containers alone. */
   static void sold(JobSpec spec, int unit) {
+    admit(AdmissionRules.checkPayment(spec, unit));
     if (unit != Offer.FIXED && spec.container().isEmpty()) {
       throw malformed(
           "METERED_NEEDS_CONTAINER",

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.Grade;
@@ -275,8 +276,10 @@ public final class QuoteService {
 
   /** A container's time, and as much again as the rest of a job takes. */
   private long neededS(JobSpec spec) {
+    // An agent ends a container that is paid on delivery one margin earlier.
+    int margins = spec.has(ContainerFeature.PAID_ON_DELIVERY) ? 2 : 1;
     return spec.container()
-        .map(job -> job.limits().timeS() + atLeast(RUN_BLOCKS, OVERHEAD_S))
+        .map(job -> job.limits().timeS() + margins * atLeast(RUN_BLOCKS, OVERHEAD_S))
         .orElse(0L);
   }
 

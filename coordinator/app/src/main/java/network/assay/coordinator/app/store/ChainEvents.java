@@ -183,6 +183,7 @@ public final class ChainEvents {
           epoch = number(event, "epoch").longValue();
         }
         case "ToppedUp", "JobStopping" -> deadlineS = number(event, "runUntil").longValue();
+        case "VoucherPaid" -> paid = number(event, "paid");
         case "RateVerdict" -> judge(event);
         case "RateJobClosed" -> state = JobState.REFUNDED;
         case "JobRefunded" -> refunded = refunded.add(number(event, "amount"));

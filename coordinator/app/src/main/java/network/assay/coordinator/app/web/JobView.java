@@ -1,9 +1,12 @@
 package network.assay.coordinator.app.web;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
 import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.JobSpec;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -71,8 +74,12 @@ public record JobView(
             && newest.path("hasResult").asBoolean(false);
     boolean byBuyer =
         text(job.path("order"), "grade").equals(String.valueOf(Grade.ACCEPTED.code()));
+    boolean onDelivery = byBuyer && isPaidOnDelivery(text(job, "spec"));
     boolean delivered =
-        byBuyer && state.equals("RUNNING") && newest.path("hasResult").asBoolean(false);
+        byBuyer
+            && !onDelivery
+            && state.equals("RUNNING")
+            && newest.path("hasResult").asBoolean(false);
     boolean overturned = newest.path("timeline").valueStream().anyMatch(JobView::overturns);
     boolean judgedAfterRefund =
         !verdict.isEmpty()
@@ -216,8 +223,7 @@ public record JobView(
       return new Telling(
           stage,
           end && ready,
-          (byBuyer ? "Taken by its buyer" : "Verified")
-              + (ready ? "" : "; the receipt is on its way"),
+          (byBuyer ? "Delivered" : "Verified") + (ready ? "" : "; the receipt is on its way"),
           end
               ? "The verdict is final and the node is paid."
               : "The node is paid when the challenge window ends.");
@@ -249,5 +255,9 @@ public record JobView(
 
   private static String text(JsonNode from, String member) {
     return from.path(member).asString("");
+  }
+
+  private static boolean isPaidOnDelivery(String spec) {
+    return spec.contains("features") && JobSpec.parse(spec.getBytes(UTF_8)).isPaidOnItsBundle();
   }
 }

@@ -143,11 +143,12 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
       return "";
     }
     boolean buysContainer = container && !(embeddings && preferredWork.equals("embeddings"));
-    return "/?work=%s&owner=%s&class=%s&price=%s"
+    return "/?work=%s&owner=%s&class=%s&price=%s%s"
         .formatted(
             buysContainer ? "container" : "embeddings",
             shown.view().operator().hex(),
             node().deviceClass(),
-            jobPrice());
+            jobPrice(),
+            hardware().limits().limit(Resource.TRUST) == 0 ? "&payment=usage" : "");
   }
 }

@@ -40,6 +40,7 @@ final class Task {
     boolean isPaidOnItsWord =
         request.container().isPresent()
             && request.budget().isEmpty()
+            && !request.container().get().paysForUsage()
             && (request.grade() == Grade.ACCEPTED || request.grade() == Grade.REPLICATED);
     if (!isPaidOnItsWord) {
       throw new ConsumerException(

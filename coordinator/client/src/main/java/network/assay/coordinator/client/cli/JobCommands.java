@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -130,6 +131,23 @@ final class JobCommands implements Runnable {
         print(options.json(), status, RunCommand.line(status));
       }
       return 0;
+    }
+  }
+
+  @Command(
+      name = "wait",
+      mixinStandardHelpOptions = true,
+      description = "Wait for a job to end. Signs a container's vouchers and accepts its result.")
+  int waitFor(
+      @Mixin ClientOptions options,
+      @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id) {
+    PrintWriter err = spec.commandLine().getErr();
+    try (ConsumerClient client = options.open()) {
+      // Every job has a deadline on chain, which ends the wait long before this limit.
+      JobStatus status =
+          client.awaitResult(id, Duration.ofDays(365), now -> err.println(RunCommand.line(now)));
+      print(options.json(), status, RunCommand.line(status));
+      return status.newest().isPaid() ? 0 : 1;
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
@@ -48,9 +49,10 @@ final class OrderAndWait {
   @Option(
       names = "--wait-s",
       paramLabel = "SECONDS",
-      defaultValue = "600",
-      description = "Timeout for the job. Default: ${DEFAULT-VALUE}.")
-  private long waitS;
+      description = "Timeout for the job. Default: 600 more than a container's time limit.")
+  private @Nullable Long waitS;
+
+  private long containerS;
 
   @Option(
       names = "--no-move",
@@ -64,7 +66,7 @@ final class OrderAndWait {
       paramLabel = "AMOUNT",
       description =
           "Maximum total, in whole tokens, if a device fails and the work is reordered. "
-              + "Only one container run is ever paid. Default: the limit of one order.")
+              + "On acceptance, only one container run is paid. Default: the limit of one order.")
   private @Nullable String maxTotal;
 
   @Option(
@@ -73,6 +75,10 @@ final class OrderAndWait {
   private boolean waitsRefund;
 
   @Mixin private PaymentOptions payment = new PaymentOptions();
+
+  private Duration timeout() {
+    return Duration.ofSeconds(waitS == null ? 600 + containerS : waitS);
+  }
 
   List<URI> rpc() {
     return payment.rpc();
@@ -118,6 +124,7 @@ final class OrderAndWait {
       throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     audited.ifPresent(_ -> payment.requireDefault("--audit"));
+    containerS = work.single().container().map(job -> job.limits().timeS()).orElse(0L);
     try (ConsumerClient client = options.open()) {
       if (work.single().replicas().flatMap(ReplicaWish::pictures).isPresent()) {
         err.println("oracles compare the pictures: they see all files of the result");
@@ -137,7 +144,7 @@ final class OrderAndWait {
         tellMoves(client, status.orderHash(), summary, options.json(), err);
       }
       print(spec, options, summary);
-      return status.newest().isPaid() ? 0 : 1;
+      return status.newest().isPaid() && !summary.containsKey("exitCode") ? 0 : 1;
     }
   }
 
@@ -160,7 +167,7 @@ final class OrderAndWait {
           job.run(
               new SplitJob.Steps(
                   part -> payment.quote(client, options, part).quote(),
-                  Duration.ofSeconds(waitS),
+                  timeout(),
                   told(err),
                   err::println));
       boolean delivered = parts.getLast().delivered();
@@ -196,6 +203,11 @@ final class OrderAndWait {
                       "NO_RESULT_YET", "verified, but the coordinator has no result"));
       Path file = keeping.keep(result, out, "result-" + status.newest().jobId(), summary);
       summary.put("result", file.toString());
+      result
+          .container()
+          .map(ran -> ran.evidence().exitCode())
+          .filter(code -> code != 0 && !JobIds.isMetered(result.jobId()))
+          .ifPresent(code -> summary.put("exitCode", code));
     }
   }
 
@@ -229,7 +241,7 @@ final class OrderAndWait {
           Work.of(jobs.prepared(request)),
           outcome -> jobs.learn(client, request, outcome));
     }
-    Duration limit = Duration.ofSeconds(waitS);
+    Duration limit = timeout();
     String order = jobs.run(client, request, limit, told(waiting.err())).hex();
     return client.awaitResult(order, limit, waiting.progress(request));
   }
@@ -264,7 +276,7 @@ final class OrderAndWait {
       List<ConsumerClient.Submitted> orders,
       Consumer<JobStatus> progress,
       Consumer<ReplicaOrders.Outcome> learnt) {
-    Duration limit = Duration.ofSeconds(waitS);
+    Duration limit = timeout();
     ConsumerClient client = waiting.client();
     Map<String, Object> summary = waiting.summary();
     if (orders.size() == 1) {
@@ -290,7 +302,7 @@ final class OrderAndWait {
       try {
         for (WorkAccount.Part part : account.orders()) {
           if (part.held().signum() > 0) {
-            var _ = client.await(part.orderHash(), Duration.ofSeconds(waitS), told(err));
+            var _ = client.await(part.orderHash(), timeout(), told(err));
           }
         }
       } catch (ConsumerException e) {

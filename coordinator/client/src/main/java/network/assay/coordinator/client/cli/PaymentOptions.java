@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.Insurance;
@@ -41,6 +42,20 @@ final class PaymentOptions {
               + "--audit uses it to check who owns a device, instead of trusting the coordinator.")
   private List<URI> rpc = List.of();
 
+  @Option(
+      names = "--payment",
+      paramLabel = "auto|acceptance|usage",
+      description =
+          "When a container is paid. acceptance: only if it succeeds. usage: whenever it has run, "
+              + "which more providers take. auto (the default): usage if no provider takes acceptance.")
+  private Terms terms = Terms.AUTO;
+
+  private enum Terms {
+    AUTO,
+    ACCEPTANCE,
+    USAGE
+  }
+
   private Optional<Insurance> insurance = Optional.empty();
 
   List<URI> rpc() {
@@ -49,6 +64,10 @@ final class PaymentOptions {
 
   /** For orders that are not made through {@link #order}. */
   void requireDefault(String with) {
+    if (terms == Terms.USAGE) {
+      throw new ConsumerException(
+          "INVALID_SPEC", "--payment usage cannot be combined with " + with + ".");
+    }
     if (insure || fromCredit) {
       throw new ConsumerException(
           insure ? "CANNOT_INSURE" : "FIXED_PRICE_ALONE",
@@ -66,12 +85,43 @@ final class PaymentOptions {
   /** A quote, with its cover if that was asked for. */
   record Quoted(ConsumerClient.Quote quote, Optional<InsuredQuote> cover) {}
 
-  /** Quotes the lenient form of the work, or its strict form on a network that lacks the other. */
   Quoted quote(ConsumerClient client, ClientOptions options, Work work) {
-    JobRequest strict = work.single();
-    if (strict.container().isEmpty()) {
-      return quote(client, options, strict);
+    if (work.single().container().isEmpty()) {
+      return quote(client, options, work.single());
     }
+    if (terms == Terms.USAGE) {
+      return forUsage(client, options, work);
+    }
+    try {
+      return onAcceptance(client, options, work);
+    } catch (ConsumerException refused) {
+      if (terms != Terms.AUTO || !refused.reason().equals("NO_OFFER")) {
+        throw refused;
+      }
+      try {
+        return forUsage(client, options, work);
+      } catch (ConsumerException again) {
+        throw String.valueOf(refused.getMessage()).contains(AdmissionRules.USAGE_REQUIRED)
+            ? again
+            : refused;
+      }
+    }
+  }
+
+  private Quoted forUsage(ConsumerClient client, ClientOptions options, Work work) {
+    Quoted quoted = quote(client, options, work.lenient(work.single()).payingForUsage());
+    spec.commandLine()
+        .getErr()
+        .println(
+            work.single().budget().isPresent()
+                ? "You pay for each second as it runs. The container ends unless 'assay run' or 'assay job wait' keeps running."
+                : "You pay once the container has run, even if it fails.");
+    return quoted;
+  }
+
+  /** Quotes the lenient form of the work, or its strict form on a network that lacks the other. */
+  private Quoted onAcceptance(ConsumerClient client, ClientOptions options, Work work) {
+    JobRequest strict = work.single();
     try {
       return quote(client, options, work.lenient(strict));
     } catch (ConsumerException e) {

@@ -39,6 +39,7 @@ import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.matrix.EntryOpening;
+import network.assay.contracts.protocol.payment.Voucher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -237,6 +238,12 @@ public final class ContractsChain implements Chain {
     transactions.send(
         "fail/" + JobIds.text(ticket.jobId()),
         id -> contracts.market().fail(id, card(ticket), fail.message(), fail.signature()));
+  }
+
+  @Override
+  public void redeem(Ticket ticket, Signed<Voucher> voucher)
+      throws PortException, InterruptedException {
+    metered().redeem(voucher, readCard(ticket));
   }
 
   @Override

@@ -3,10 +3,12 @@ package network.assay.agent.app.chain;
 import static network.assay.agent.app.chain.ContractsChain.read;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import network.assay.agent.execute.ChainFacts;
 import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.Signed;
 import network.assay.agent.execute.Ticket;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.RateCalls;
@@ -18,6 +20,7 @@ import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.payment.Voucher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -105,6 +108,18 @@ final class MeteredChain {
       transactions.send("stop/" + JobIds.text(jobId), id -> market.stop(id, jobId, card));
     } else {
       close(jobId, card, nowS);
+    }
+  }
+
+  void redeem(Signed<Voucher> signed, JobCard card) throws PortException, InterruptedException {
+    long jobId = signed.message().jobId();
+    BigInteger amount = signed.message().cumulative();
+    RateFacts job = read(() -> market.job(jobId));
+    if (job.state() == JobState.RUNNING && job.paid().compareTo(amount.min(job.funded())) < 0) {
+      var claim = new RateCalls.Claim(jobId, card, amount, signed.signature());
+      transactions.send(
+          "redeem/" + JobIds.text(jobId) + "/" + amount,
+          id -> market.claimBatch(id, List.of(claim)));
     }
   }
 

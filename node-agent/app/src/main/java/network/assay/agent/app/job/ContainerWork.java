@@ -31,6 +31,7 @@ import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.ContentRoot;
@@ -118,10 +119,27 @@ final class ContainerWork implements JobWork {
       throw new WorkRefusedException(
           "GPU_NOT_ATTESTED: The job holds a card that is not in the pool.");
     }
-    try (LogTail _ = new LogTail(sandbox, run, log);
+    // A consumer could read a replica's answer in its log, and make the replicas disagree.
+    boolean sendsLog = !isReplicated() || here.payment().trustConsumers();
+    try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log) : null;
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
       ContainerOutcome outcome = sandbox.run(spec(files, lent), input -> content(files, input));
+      finish(sandbox, outcome, lent, log);
+    } catch (SandboxException | IOException e) {
+      throw failed(e);
+    } catch (IllegalArgumentException e) {
+      throw new WorkRefusedException("UNSUPPORTED: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * The consumer has read the log by now, so a job that is paid on delivery is paid for a failure
+   * too.
+   */
+  private void finish(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
+      throws WorkRefusedException, IOException {
+    try {
       if (!outcome.delivered()) {
         String exit = outcome.exitCode().isPresent() ? " " + outcome.exitCode().getAsInt() : "";
         // The detail may quote what the container said, and goes to the coordinator.
@@ -129,10 +147,12 @@ final class ContainerWork implements JobWork {
         throw new WorkRefusedException(outcome.reason() + exit + detail);
       }
       keep(sandbox, outcome, lent);
-    } catch (SandboxException | IOException e) {
-      throw failed(e);
-    } catch (IllegalArgumentException e) {
-      throw new WorkRefusedException("UNSUPPORTED: " + e.getMessage(), e);
+    } catch (WorkRefusedException e) {
+      if (!job.has(ContainerFeature.PAID_ON_DELIVERY) || !outcome.ran()) {
+        throw e;
+      }
+      keep(sandbox, outcome.withoutOutputs(), lent);
+      log.endWith("assay: " + e.getMessage());
     }
   }
 

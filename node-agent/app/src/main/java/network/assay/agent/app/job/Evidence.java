@@ -150,7 +150,7 @@ final class Evidence {
 
   boolean canOpen() {
     return isCommitted()
-        && !ticket.spec().isAttestedContainer()
+        && !ticket.spec().isPaidOnItsBundle()
         && (ticket.order().grade() != Grade.ACCEPTED.code() || isAccepted());
   }
 

@@ -140,7 +140,11 @@ final class JobDriver {
     running.remove(effect.key());
     pauses.remove(effect.key());
     // Polls succeed all the time, and must not hide why something else is failing.
-    if (!(effect instanceof Effect.AskUnopened) || trouble.startsWith(effect.key())) {
+    boolean isPoll =
+        effect instanceof Effect.AskUnopened
+            || effect instanceof Effect.CollectVoucher
+            || effect instanceof Effect.RedeemVoucher;
+    if (!isPoll || trouble.startsWith(effect.key())) {
       trouble = "";
     }
     if (effect instanceof Effect.Forget) {

@@ -41,6 +41,7 @@ final class JobEffects {
   private final Executor executor;
   private final JobWork work;
   private final Evidence evidence;
+  private final VoucherCollector vouchers;
 
   JobEffects(Ticket ticket, Ports ports, DeviceSigner signer, Worker worker, Executor executor) {
     this.ticket = ticket;
@@ -49,6 +50,7 @@ final class JobEffects {
     this.worker = worker;
     this.executor = executor;
     this.work = JobWork.of(ticket, ports);
+    this.vouchers = new VoucherCollector(ticket, ports, signer.markets());
     this.evidence =
         new Evidence(
             ticket, work, ports.journal(), signer, new BundleAssembler(signer, ports.tee()));
@@ -77,6 +79,22 @@ final class JobEffects {
       case Effect.Execute _ -> Optional.of(execute(job));
       case Effect.EndRun _ -> {
         work.end();
+        yield Optional.empty();
+      }
+      case Effect.CollectVoucher _ -> {
+        if (vouchers.collect(job.chain().orElseThrow().provider())) {
+          work.end();
+          ports
+              .coordinator()
+              .progress(
+                  ticket.jobId(),
+                  "EXECUTING",
+                  "The container was ended because its vouchers stopped.");
+        }
+        yield Optional.empty();
+      }
+      case Effect.RedeemVoucher redeem -> {
+        vouchers.redeem(redeem.aboveS());
         yield Optional.empty();
       }
       case Effect.UploadBundle upload -> Optional.of(upload(upload.oracle(), job));

@@ -42,6 +42,8 @@ final class LiveLog implements AutoCloseable {
   private final Deque<LogLine> waiting = new ArrayDeque<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread teller;
+  private volatile int nextSeq;
+  private volatile Optional<String> lastLine = Optional.empty();
 
   /**
    * @param seal where the coordinator must not read what the job says
@@ -59,12 +61,18 @@ final class LiveLog implements AutoCloseable {
     if (seq >= LogLine.LINES_MAX) {
       return;
     }
+    nextSeq = seq + 1;
     int charsMax = seal.isPresent() ? SEALED_CHARS_MAX : LogLine.CHARS_MAX;
     String cut = text.length() <= charsMax ? text : text.substring(0, charsMax);
     String told = seal.map(sealed -> sealed.apply(cut)).orElse(cut);
     synchronized (waiting) {
       waiting.add(new LogLine(seq, clock.wallMs(), kind, told));
     }
+  }
+
+  /** Sets a line that follows all of the job's own lines. */
+  void endWith(String text) {
+    lastLine = Optional.of(text);
   }
 
   /** Takes what the job used so far; only the newest is told. */
@@ -128,6 +136,7 @@ final class LiveLog implements AutoCloseable {
   /** Waits briefly for the last lines, so that they usually arrive before the result. */
   @Override
   public void close() {
+    lastLine.ifPresent(text -> say(nextSeq, "stderr", text));
     ended.countDown();
     try {
       boolean _ = teller.join(FLUSH_TIMEOUT);

@@ -15,6 +15,11 @@ import network.assay.contracts.protocol.ContainerJob;
 final class RunEvidence {
   private static final SecureRandom RANDOM = new SecureRandom();
 
+  /**
+   * For a program that exited with 0 but broke a rule. Docker uses this code for its own errors.
+   */
+  private static final int RULE_BROKEN = 125;
+
   private RunEvidence() {}
 
   /**
@@ -30,7 +35,7 @@ final class RunEvidence {
     }
     return new ContainerEvidence(
         Bytes32.fromHex("0x" + job.image().substring("sha256:".length())),
-        outcome.succeeded() ? 0 : ContainerEvidence.ENDED,
+        exitCode(outcome),
         outcome.wallMs(),
         new ContainerEvidence.Counters(
             outcome.counters().cpuNs(),
@@ -44,6 +49,14 @@ final class RunEvidence {
             ? cards.stream().map(CardPool.Card::uuid).sorted().toList()
             : outcome.assignedGpus(),
         ticket.spec().replicas().map(_ -> new ContainerEvidence.Blind(ticket.jobId(), salt())));
+  }
+
+  private static int exitCode(ContainerOutcome outcome) {
+    if (outcome.delivered()) {
+      return outcome.succeeded() ? 0 : ContainerEvidence.ENDED;
+    }
+    int own = outcome.exitCode().orElse(0);
+    return own > 0 ? own : RULE_BROKEN;
   }
 
   private static Bytes32 salt() {

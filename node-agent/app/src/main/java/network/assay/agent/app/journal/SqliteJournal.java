@@ -161,6 +161,14 @@ public final class SqliteJournal implements Journal {
     });
   }
 
+  @Override
+  public void putVoucher(long jobId, byte[] voucher) {
+    db.transaction(tx ->
+        tx.sql("INSERT OR REPLACE INTO artifact VALUES(?,?,?)")
+            .params(JobIds.text(jobId), Artifact.VOUCHER.name(), voucher)
+            .update());
+  }
+
   private static void insertArtifact(JdbcClient tx, String job, Artifact artifact, byte[] bytes) {
     tx.sql("INSERT INTO artifact VALUES(?,?,?) ON CONFLICT DO NOTHING")
         .params(job, artifact.name(), bytes)

@@ -54,6 +54,7 @@ import network.assay.contracts.wire.NodeCard;
 import network.assay.contracts.wire.OfferMessage;
 import network.assay.contracts.wire.ResultChunk;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.VoucherQuery;
 import network.assay.contracts.wire.WatchRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -323,6 +324,22 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
       if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
         return Optional.empty();
       }
+      throw Wire.failed("coordinator", e);
+    }
+  }
+
+  @Override
+  public byte[] voucher(long jobId, long runS) throws PortException {
+    VoucherQuery query =
+        VoucherQuery.newBuilder()
+            .setJobId(jobId)
+            .setHello(Wire.signed(hello()))
+            .setRunS(Math.toIntExact(runS))
+            .build();
+    try {
+      SignedStruct signed = shortCall().getVoucher(query);
+      return signed.getWords().concat(signed.getSignature()).toByteArray();
+    } catch (StatusException e) {
       throw Wire.failed("coordinator", e);
     }
   }

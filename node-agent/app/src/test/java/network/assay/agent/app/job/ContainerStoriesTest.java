@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import network.assay.agent.execute.Assignment;
 import network.assay.agent.execute.Journal;
@@ -14,9 +15,12 @@ import network.assay.agent.execute.Phase;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.container.CardPool;
 import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.EndReason;
 import network.assay.contracts.protocol.ContainerEvidence;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobIds;
@@ -25,6 +29,8 @@ import network.assay.contracts.protocol.Order;
 import network.assay.oracle.verify.fixture.Structs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Container jobs as the agent drives them; what a sandbox itself does is tested with real ones. */
 class ContainerStoriesTest {
@@ -74,6 +80,53 @@ class ContainerStoriesTest {
       Agents.await("the end", () -> note(life).startsWith("REFUNDED"));
       assertThat(note(life)).contains("SANDBOX_FAILED: 5 times").contains("no space left");
       assertThat(broken.ran).hasSize(5);
+    }
+  }
+
+  private PaperSandbox endingOnDelivery(EndReason reason, int exitCode) {
+    order(0);
+    net.orderContainer(net.spec.container().orElseThrow().with(ContainerFeature.PAID_ON_DELIVERY));
+    net.assignments.add(net.assignment());
+    PaperSandbox sandbox = new PaperSandbox(0);
+    sandbox.ending =
+        ran ->
+            new ContainerOutcome(
+                reason, OptionalInt.of(exitCode), "", ran.counters(), List.of(), ran.log(), 1);
+    return sandbox;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EXITED,7,7",
+    "KILLED,137,137",
+    "TIMED_OUT,137,137",
+    "OUTPUT_REFUSED,0,125",
+    "LOG_FLOOD,0,125"
+  })
+  void aContainerCannotAvoidPaymentOnDeliveryByFailing(
+      EndReason reason, int exitCode, int reported) {
+    try (Agents.Life _ = agent(endingOnDelivery(reason, exitCode))) {
+      Agents.await("acknowledged bundles", () -> net.ackedBundle.size() == 4);
+    }
+    byte[] bundle = net.bundles.values().iterator().next();
+    assertThat(ContainerEvidence.parse(EvidenceBundle.parse(bundle).container()).exitCode())
+        .isEqualTo(reported);
+  }
+
+  @Test
+  void aMissingGpuIsRefundedEvenOnDelivery() {
+    try (Agents.Life life = agent(endingOnDelivery(EndReason.DEVICE_MISSING, 137))) {
+      Agents.await("the refund", () -> note(life).startsWith("REFUNDED: DEVICE_MISSING"));
+    }
+  }
+
+  @Test
+  void vouchersAtAFixedPriceAreRefused() throws Exception {
+    order(0);
+    net.orderContainer(net.spec.container().orElseThrow().with(ContainerFeature.VOUCHERS));
+    try (Agents.Life life = agent(new PaperSandbox(0))) {
+      assertThat(life.loop.book().offerAssignment(net.assignment()))
+          .hasValueSatisfying(why -> assertThat(why).startsWith("INVALID_SPEC"));
     }
   }
 

@@ -105,6 +105,11 @@ class CrashTest {
     }
 
     @Override
+    public void putVoucher(long jobId, byte[] voucher) {
+      write(() -> disk.putVoucher(jobId, voucher));
+    }
+
+    @Override
     public void putUnit(long jobId, int unit, byte[] rows, byte[] result) {
       write(() -> disk.putUnit(jobId, unit, rows, result));
     }

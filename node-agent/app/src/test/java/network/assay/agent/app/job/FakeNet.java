@@ -51,6 +51,7 @@ import network.assay.contracts.protocol.TelemetryBatch;
 import network.assay.contracts.protocol.TelemetryNonce;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.WorkCommit;
+import network.assay.contracts.protocol.payment.Voucher;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.BundleIntake;
 import network.assay.oracle.verify.ChainJob;
@@ -106,6 +107,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   final Set<Long> liveBatches = new HashSet<>();
   final List<String> progress = new ArrayList<>();
   byte[] delivered = new byte[0];
+  final List<Long> redeemed = new ArrayList<>();
   Fail failed = new Fail(0, Bytes32.ZERO);
 
   volatile BlockPace pace = BlockPace.UNKNOWN;
@@ -113,6 +115,8 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
 
   // How it misbehaves.
   volatile boolean readsTimeOut;
+  volatile boolean vouchersTimeOut;
+  volatile byte[] voucher = new byte[0];
   final Map<Address, List<Signed<DrawReveal>>> unopened = new HashMap<>();
   final Set<Address> silent = new HashSet<>();
   byte[] input;
@@ -547,5 +551,18 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   @Override
   public synchronized void progress(long jobId, String phase, String message) {
     progress.add(phase);
+  }
+
+  @Override
+  public byte[] voucher(long jobId, long runS) throws PortException {
+    if (vouchersTimeOut) {
+      throw new PortException("timeout");
+    }
+    return voucher;
+  }
+
+  @Override
+  public synchronized void redeem(Ticket ticket, Signed<Voucher> signed) {
+    redeemed.add(signed.message().cumulative().longValueExact());
   }
 }

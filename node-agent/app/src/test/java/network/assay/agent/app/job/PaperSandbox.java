@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
@@ -25,6 +26,8 @@ final class PaperSandbox implements Sandbox {
 
   final List<ContainerSpec> ran = new CopyOnWriteArrayList<>();
   private final int failures;
+  volatile long runMs;
+  volatile UnaryOperator<ContainerOutcome> ending = UnaryOperator.identity();
 
   /** The GPUs that a cluster chooses instead of the requested ones. */
   volatile List<String> assignedGpus = List.of();
@@ -63,17 +66,23 @@ final class PaperSandbox implements Sandbox {
     if (isBroken()) {
       throw new SandboxException("podman failed with 125: no space left on device");
     }
-    return new ContainerOutcome(
-        EndReason.EXITED,
-        OptionalInt.of(0),
-        "it ended",
-        Counters.unknown(),
-        List.of(
-            new OutputFile(
-                spec.outputs().getFirst().path(), OUTPUT.length, ContentRoot.of(OUTPUT))),
-        ContainerOutcome.Log.empty(),
-        1,
-        assignedGpus);
+    return ending.apply(
+        new ContainerOutcome(
+            EndReason.EXITED,
+            OptionalInt.of(0),
+            "it ended",
+            Counters.unknown(),
+            List.of(
+                new OutputFile(
+                    spec.outputs().getFirst().path(), OUTPUT.length, ContentRoot.of(OUTPUT))),
+            ContainerOutcome.Log.empty(),
+            1,
+            assignedGpus));
+  }
+
+  @Override
+  public long runMs(RunId run) {
+    return runMs;
   }
 
   @Override

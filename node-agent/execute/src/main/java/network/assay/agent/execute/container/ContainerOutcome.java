@@ -68,4 +68,22 @@ public record ContainerOutcome(
   public boolean delivered() {
     return succeeded() || reason == EndReason.ENDED;
   }
+
+  /** Whether the program ran, and the machine gave it what was ordered. */
+  public boolean ran() {
+    return exitCode.isPresent() && reason != EndReason.DEVICE_MISSING;
+  }
+
+  /** The same run as a failure, without outputs. */
+  public ContainerOutcome withoutOutputs() {
+    return new ContainerOutcome(
+        delivered() ? EndReason.OUTPUT_REFUSED : reason,
+        exitCode,
+        detail,
+        counters,
+        List.of(),
+        log,
+        wallMs,
+        assignedGpus);
+  }
 }

@@ -23,26 +23,31 @@ public record Containers(
     ContainerLimits most,
     InputKeys keys,
     CardPool cards,
-    Optional<PublicPorts> ports) {
+    Optional<PublicPorts> ports,
+    PaymentTerms payment) {
   private static final RunId ASKED = new RunId("asked");
 
   /** Of an agent that opens no sealed inputs, and has neither cards nor served ports. */
   public Containers(Sandbox sandbox, ContainerLimits most) {
-    this(sandbox, most, InputKeys.none(), CardPool.none(), Optional.empty());
+    this(sandbox, most, InputKeys.none(), CardPool.none(), Optional.empty(), PaymentTerms.TRUSTING);
   }
 
   public Containers with(InputKeys other) {
-    return new Containers(sandbox, most, other, cards, ports);
+    return new Containers(sandbox, most, other, cards, ports, payment);
+  }
+
+  public Containers with(PaymentTerms terms) {
+    return new Containers(sandbox, most, keys, cards, ports, terms);
   }
 
   /** The same with these cards. */
   public Containers withCards(CardPool pool) {
-    return new Containers(sandbox, most, keys, pool, ports);
+    return new Containers(sandbox, most, keys, pool, ports, payment);
   }
 
   /** The same with ports that lead to what containers serve. */
   public Containers withPorts(Optional<PublicPorts> range) {
-    return new Containers(sandbox, most, keys, cards, range);
+    return new Containers(sandbox, most, keys, cards, range, payment);
   }
 
   /** The run of a job; the same after a restart. */

@@ -44,6 +44,11 @@ public interface Sandbox {
   /** What the kernel counted so far for a run that is under way; unknown for any other. */
   Counters counters(RunId run);
 
+  /** How long a container has been running; 0 before its start and after its end. */
+  default long runMs(RunId run) {
+    return 0;
+  }
+
   /** What a run that still waits for its image is doing, in a sentence; empty for any other. */
   default Optional<String> staging(RunId run) {
     return Optional.empty();

@@ -43,6 +43,7 @@ public final class ContainerRuns implements Sandbox {
   private final Optional<EgressPolicy> egress;
   private final ImageSource images;
   private final Map<RunId, StagingProgress> staging = new ConcurrentHashMap<>();
+  private final Map<RunId, Watch> watches = new ConcurrentHashMap<>();
   private final Set<RunId> busy = ConcurrentHashMap.newKeySet();
   private final Map<RunId, List<Path>> groups = new ConcurrentHashMap<>();
 
@@ -211,7 +212,13 @@ public final class ContainerRuns implements Sandbox {
 
   private ContainerOutcome end(ContainerSpec spec, RunFolder folder, Watch watch, Doors doors)
       throws SandboxException, IOException, InterruptedException {
-    Engine.State.Ended ended = watch.untilEnd(engine, folder, spec.limits());
+    Engine.State.Ended ended;
+    watches.put(spec.run(), watch);
+    try {
+      ended = watch.untilEnd(engine, folder, spec.limits());
+    } finally {
+      watches.remove(spec.run());
+    }
     ContainerOutcome outcome = judge(spec, folder, ended, watch.elapsedMs(), doors);
     Outcomes.write(folder.outcome(), outcome);
     engine.remove(folder);
@@ -294,6 +301,11 @@ public final class ContainerRuns implements Sandbox {
   @Override
   public Optional<String> staging(RunId run) {
     return Optional.ofNullable(staging.get(run)).flatMap(StagingProgress::state);
+  }
+
+  @Override
+  public long runMs(RunId run) {
+    return Optional.ofNullable(watches.get(run)).map(Watch::elapsedMs).orElse(0L);
   }
 
   @Override

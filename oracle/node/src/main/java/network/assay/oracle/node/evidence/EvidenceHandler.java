@@ -239,7 +239,7 @@ public final class EvidenceHandler {
             ? "waiting for the consumer's acceptance"
             : facts.coverage().needsOpening()
                 ? "waiting for the opening of the drawn rows"
-                : "verifying the attestation";
+                : "verifying the bundle";
     open.lastSpokenMs = turn.nowMs();
     cases.save(turn, open);
     SignedStruct message = Wire.struct(stored);

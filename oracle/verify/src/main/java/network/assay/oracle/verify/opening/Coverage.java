@@ -32,12 +32,12 @@ public record Coverage(Order order, JobSpec spec, WorkCommit commit) {
 
   /** Whether the consumer's acceptance takes the place of an opening. */
   public boolean needsAcceptance() {
-    return order.grade() == Grade.ACCEPTED.code();
+    return order.grade() == Grade.ACCEPTED.code() && needsOpening();
   }
 
-  /** False for an attested container, whose bundle holds all of its evidence. */
+  /** False for a container whose bundle holds all of its evidence. */
   public boolean needsOpening() {
-    return !spec.isAttestedContainer();
+    return !spec.isPaidOnItsBundle();
   }
 
   /** Whether several providers do the same work. */

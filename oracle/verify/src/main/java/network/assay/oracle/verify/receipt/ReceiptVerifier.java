@@ -323,7 +323,7 @@ public final class ReceiptVerifier {
       require("an attested container has no sample", !leaf.drawn(), true, false);
     } else if (spec.container().isPresent()) {
       same("grade of a container, which oracles cannot re-run", leaf.grade(), Grade.ACCEPTED);
-      same("policy", leaf.policy(), VerificationPolicy.ACCEPTED_V1);
+      same("policy", leaf.policy(), VerificationPolicy.accepted(spec));
       require("accepted means not drawn", !leaf.drawn(), true, false);
     }
     if (spec.kind() == Workload.MATRIX) {
