@@ -80,6 +80,13 @@ public record DecryptedResult(
         Optional.of(new ExactResult(kind, input, plaintext)));
   }
 
+  /** The exit code of a container that failed and was paid on delivery; otherwise empty. */
+  public Optional<Integer> failure() {
+    return container
+        .map(ran -> ran.evidence().exitCode())
+        .filter(code -> code != 0 && !JobIds.isMetered(jobId));
+  }
+
   /** Large files that belong to it. */
   Collection<StoredFile> stored() {
     return container.map(result -> result.stored().values()).orElse(List.of());

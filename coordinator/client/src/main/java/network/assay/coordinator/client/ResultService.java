@@ -8,6 +8,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobIds;
@@ -111,6 +112,11 @@ public final class ResultService {
     OrderFile order = store.find(orderHash);
     Optional<Receipt> receipt = receipt(orderHash);
     Optional<byte[]> blob = store.keptResult(orderHash).or(() -> sealed(orderHash));
+    if (receipt.isEmpty() && blob.isPresent() && order.toSpec().has(ContainerFeature.VOUCHERS)) {
+      // Vouchers have paid for it, even if the job closes without a verdict.
+      return Optional.of(
+          delivered(orderHash, api.get("/v1/jobs/" + orderHash).path("jobId").asString("")));
+    }
     if (receipt.isEmpty() || blob.isEmpty()) {
       return Optional.empty();
     }

@@ -324,7 +324,15 @@ public final class JobMachine {
     if (!job.resultTaken() && !job.isReplicated()) { // else the consumer gets it once it is paid
       wants.add(new Effect.DeliverResult());
     }
-    wants.addAll(exchange.evidenceWants(job, now));
+    // While there is time, large files reach the consumer before the verdict announces them.
+    boolean delivering =
+        job.ticket().spec().has(ContainerFeature.PAID_ON_DELIVERY)
+            && !job.resultTaken()
+            && job.chain().filter(facts -> facts.state() == JobState.RUNNING).isPresent()
+            && !mustEnd(job, now);
+    if (!delivering) {
+      wants.addAll(exchange.evidenceWants(job, now));
+    }
     return wants;
   }
 }

@@ -86,7 +86,7 @@ class UntrustedConsumerTest {
           () ->
               order("job quote", "true").exitCode() == 0
                   && order("job quote" + BY_SECOND, "true").exitCode() == 0);
-      assertThat(order("job submit --payment=acceptance", "true").err())
+      assertThat(order("job submit --payment=acceptance", "true").out())
           .contains("NO_OFFER", "--payment usage");
       assertThat(consumer.orders()).isEmpty();
 
@@ -101,16 +101,17 @@ class UntrustedConsumerTest {
   }
 
   private long paidAtAFixedPrice() throws Exception {
-    String silent = order("job submit", "echo 42 >/assay/out/answer").order();
-    Output failing = order("run --out=" + folder, "echo answer $((6 * 7)); exit 7");
+    String silent = order("job submit", "head -c 5000000 /dev/zero >/assay/out/answer").order();
+    Output failing = order("run --out=" + folder, "echo answer $((6 * 7)); exit 137");
 
     assertThat(failing.exitCode()).isOne();
-    assertThat(failing.err()).contains("even if it fails", "answer 42", "assay: EXITED 7");
-    assertThat(failing.json().required("exitCode").asInt()).isEqualTo(7);
+    assertThat(assay("job wait " + failing.order()).exitCode()).isOne();
+    assertThat(failing.err()).contains("even if it fails", "answer 42", "assay: EXITED 137");
+    assertThat(failing.json().required("exitCode").asInt()).isEqualTo(137);
     assertThat(paid(failing.order())).isEqualTo(PRICE);
 
     until("the result without an acceptance", () -> consumer.result(silent).isPresent());
-    assertThat(consumer.result(silent).orElseThrow().container().orElseThrow().files())
+    assertThat(consumer.result(silent).orElseThrow().container().orElseThrow().stored())
         .containsKey("answer");
     assertThat(
             CheckedReceipt.accepted(devnet, "on-delivery", consumer.receipt(silent).orElseThrow()))
@@ -140,6 +141,7 @@ class UntrustedConsumerTest {
     StoryChain.passTimeUntil(devnet, closesAtS + 1);
     until("the refund", () -> Long.parseLong(attempt(silent).refunded()) == PRICE - signed);
     assertThat(paid(silent)).isEqualTo(signed);
+    assertThat(consumer.result(silent)).as("what the vouchers paid for").isPresent();
     return signed + paid(honest);
   }
 

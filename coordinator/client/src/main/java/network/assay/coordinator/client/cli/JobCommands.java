@@ -147,7 +147,10 @@ final class JobCommands implements Runnable {
       JobStatus status =
           client.awaitResult(id, Duration.ofDays(365), now -> err.println(RunCommand.line(now)));
       print(options.json(), status, RunCommand.line(status));
-      return status.newest().isPaid() ? 0 : 1;
+      return status.newest().isPaid()
+              && client.result(status.orderHash()).flatMap(DecryptedResult::failure).isEmpty()
+          ? 0
+          : 1;
     }
   }
 

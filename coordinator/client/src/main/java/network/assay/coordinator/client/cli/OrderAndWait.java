@@ -14,7 +14,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.Deployment;
-import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
@@ -203,11 +202,7 @@ final class OrderAndWait {
                       "NO_RESULT_YET", "verified, but the coordinator has no result"));
       Path file = keeping.keep(result, out, "result-" + status.newest().jobId(), summary);
       summary.put("result", file.toString());
-      result
-          .container()
-          .map(ran -> ran.evidence().exitCode())
-          .filter(code -> code != 0 && !JobIds.isMetered(result.jobId()))
-          .ifPresent(code -> summary.put("exitCode", code));
+      result.failure().ifPresent(code -> summary.put("exitCode", code));
     }
   }
 

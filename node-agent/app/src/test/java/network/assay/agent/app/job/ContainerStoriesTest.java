@@ -96,13 +96,7 @@ class ContainerStoriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "EXITED,7,7",
-    "KILLED,137,137",
-    "TIMED_OUT,137,137",
-    "OUTPUT_REFUSED,0,125",
-    "LOG_FLOOD,0,125"
-  })
+  @CsvSource({"EXITED,7,7", "TIMED_OUT,137,137", "OUTPUT_REFUSED,0,125", "LOG_FLOOD,0,125"})
   void aContainerCannotAvoidPaymentOnDeliveryByFailing(
       EndReason reason, int exitCode, int reported) {
     try (Agents.Life _ = agent(endingOnDelivery(reason, exitCode))) {
@@ -113,10 +107,11 @@ class ContainerStoriesTest {
         .isEqualTo(reported);
   }
 
-  @Test
-  void aMissingGpuIsRefundedEvenOnDelivery() {
-    try (Agents.Life life = agent(endingOnDelivery(EndReason.DEVICE_MISSING, 137))) {
-      Agents.await("the refund", () -> note(life).startsWith("REFUNDED: DEVICE_MISSING"));
+  @ParameterizedTest
+  @CsvSource({"DEVICE_MISSING", "KILLED"})
+  void theMachinesFaultIsRefundedEvenOnDelivery(EndReason reason) {
+    try (Agents.Life life = agent(endingOnDelivery(reason, 137))) {
+      Agents.await("the refund", () -> note(life).startsWith("REFUNDED: " + reason));
     }
   }
 

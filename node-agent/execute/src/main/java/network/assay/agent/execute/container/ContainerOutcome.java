@@ -71,7 +71,7 @@ public record ContainerOutcome(
 
   /** Whether the program ran, and the machine gave it what was ordered. */
   public boolean ran() {
-    return exitCode.isPresent() && reason != EndReason.DEVICE_MISSING;
+    return exitCode.isPresent() && reason != EndReason.DEVICE_MISSING && reason != EndReason.KILLED;
   }
 
   /** The same run as a failure, without outputs. */

@@ -165,6 +165,9 @@ public final class ContainerRuns implements Sandbox {
       discard(folder);
       return ContainerOutcome.notRun(EndReason.INPUT_MISMATCH, wrong.get());
     }
+    if (StateFiles.read(folder.stopped()).isPresent()) {
+      return notRun(folder, EndReason.KILLED, "It was stopped before its inputs were ready.");
+    }
     Disk.mount(folder, spec.limits(), engine.owner());
     // The run time starts here, also for an agent that resumes the run.
     Begun.write(folder, mark(spec));
@@ -240,6 +243,12 @@ public final class ContainerRuns implements Sandbox {
             log.cut(),
             (ended.exitCode() != 0 || stopped.isPresent()) && Disk.isFull(folder));
     EndReason reason = facts.reason();
+    // KILLED is refunded, and a program can exit with that signal's code by itself.
+    if (reason == EndReason.KILLED
+        && stopped.isEmpty()
+        && spec.options().features().contains(ContainerFeature.PAID_ON_DELIVERY)) {
+      reason = EndReason.EXITED;
+    }
     List<OutputFile> outputs = List.of();
     String detail = Details.of(reason, ended.exitCode(), spec.limits());
     if ((reason == EndReason.EXITED && ended.exitCode() == 0) || reason == EndReason.ENDED) {
