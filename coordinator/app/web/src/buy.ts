@@ -195,14 +195,14 @@ async function purchase(wallet: Wallet, quote: Quote, wanted: Wish): Promise<Hex
   const price = BigInt(quote.order["amount"]!);
   const { balance, paysBySignature, permitNonce } = await look(account);
   if (balance < price) {
-    throw new WalletProblem("Not enough money in this account.", `It holds ${money(balance)} ${network.token.name}, the job costs ${money(price)}. Choose another account in the wallet, or fill this one.`);
+    throw new WalletProblem("Not enough money in this account.", `It holds ${money(balance)} ${network.token.name}, the job costs ${money(price)}. Choose another account in the wallet, or fund this one.`);
   }
   const signed = async (lane: string, toSign: (kept: Kept) => ToSign[]) => bySignature(wallet, quote, wanted, await prepare(quote, account, lane), toSign);
   const order = paysBySignature
     ? await signed(LANE.signature, (kept) => authorisation(kept, network))
     : permitNonce !== undefined && (await signed(LANE.permit, (kept) => permit(kept, network, permitNonce)));
   if (!order && wanted.grade === "ACCEPTED") {
-    throw new WalletProblem("This account cannot buy a container.", "It signs nothing, and a container is paid when its buyer has signed that he takes the result. Choose an ordinary account. Nothing is paid.");
+    throw new WalletProblem("This account cannot buy a container.", "It cannot sign messages, and a container's result must be accepted by signature. Choose an ordinary account. Nothing is paid.");
   }
   return order || byTransfer(wallet, quote, wanted, account);
 }
@@ -245,13 +245,13 @@ async function signAll(wallet: Wallet, account: Hex, wanted: ToSign[]): Promise<
 /** A wallet may send without our hearing of it: so the order is kept unless its owner declines. */
 async function byTransfer(wallet: Wallet, quote: Quote, wanted: Wish, account: Hex): Promise<Hex> {
   if (!network.deposits) {
-    throw new WalletProblem("This account cannot pay here.", "It signs no payments, and this network takes no transfers. Choose an ordinary account. Nothing is paid.");
+    throw new WalletProblem("This account cannot pay here.", "It cannot sign payments, and this network does not accept transfers. Choose an ordinary account. Nothing is paid.");
   }
   const kept = await prepare(quote, account, LANE.transfer);
   const { order, orderHash } = kept;
   const deposit = depositOf(network, { orderHash, payer: account, refundableAt: order["orderDeadline"]!, amount: order["amount"]! });
   keep({ ...kept, deposit, state: "signed", body: submission(quote, kept, wanted, { validBefore: order["orderDeadline"]!, signature: NO_SIGNATURE }) });
-  say(told, "wait", "Look at your wallet.", `This account pays by a transfer to ${deposit.address}, an address of this order alone: from there the money goes into its escrow or back to you. The chain's fee is yours.`);
+  say(told, "wait", "Look at your wallet.", `This account pays by a transfer to ${deposit.address}, this order's deposit address. The funds can only go into its escrow or back to you. You pay the gas.`);
   try {
     await send(wallet, account, transfer(network.token.verifyingContract, deposit), "Nothing is sent and nothing is paid. Your text is still here.");
   } catch (e) {

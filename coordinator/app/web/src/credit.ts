@@ -17,7 +17,7 @@ export async function offerCredit(where: HTMLElement, owner: Hex): Promise<boole
 
 function offer(where: HTMLElement, owner: Hex, credit: bigint): void {
   const buttons = walletButtons("Withdraw the credit", (wallet) => void takeOut(where, wallet, owner, credit));
-  const text = `Take the ${money(credit)} to your wallet: a transaction of yours, for whose fee it needs some of the chain's own coin.`;
+  const text = `Withdraw the ${money(credit)} to your wallet. This transaction needs some native token for gas.`;
   say(where, "wait", "You have credit in the network's vault.", text, make("div", { class: "choices" }, ...buttons));
 }
 

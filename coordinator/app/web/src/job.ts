@@ -107,7 +107,7 @@ async function judge(): Promise<void> {
     box.replaceChildren(make("div", {}, ...file(outcome)), word);
     offerWord(word, kept, { jobId, resultHash });
   } catch (e) {
-    say(box, "bad", "The result is not what you ordered.", `${(e as Error).message}. Do nothing, and your money comes back.`);
+    say(box, "bad", "The result is not what you ordered.", `${(e as Error).message}. If you do nothing, you are refunded.`);
   }
 }
 
@@ -129,7 +129,7 @@ async function giveWord(where: HTMLElement, wallet: Wallet, kept: Kept, word: { 
       body: JSON.stringify({ resultHash: word.resultHash, signature }),
     });
     if (!answer.ok) throw new Error(((await answer.json()) as { detail?: string }).detail ?? "");
-    say(where, "good", "You took the result.", "The oracles report your acceptance, and the node is paid.");
+    say(where, "good", "You accepted the result.", "The oracles report your acceptance, and the node is paid.");
   } catch (e) {
     offerWord(where, kept, word);
     where.prepend(make("p", { class: "note bad" }, make("b", {}, e instanceof WalletProblem ? e.title : "That did not work."), ` ${(e as Error).message}`));

@@ -19,7 +19,7 @@ async function find(wallet: Wallet, transaction: string): Promise<Deposit> {
   let mined = await receipt();
   for (; !mined; mined = await receipt()) await new Promise((done) => setTimeout(done, AGAIN_MS));
   const deposit = depositIn(network, sent.input, mined.logs);
-  if (!deposit) throw new WalletProblem("That paid for no order.", "Take the hash of the transfer that your wallet made when you bought here.");
+  if (!deposit) throw new WalletProblem("This transaction did not pay for an order.", "Use the hash of the transfer that your wallet made when you bought here.");
   return deposit;
 }
 
@@ -29,7 +29,7 @@ async function reclaim(wallet: Wallet, transaction: string): Promise<void> {
     const deposit = await find(wallet, transaction);
     if (await waits(deposit)) return await giveBack(told, wallet, deposit);
     const order = make("a", { href: `/jobs/${deposit.orderHash}` }, "See what became of it");
-    say(told, "wait", "Nothing waits there any more.", "Its order took the money, or you have it back already.", make("p", {}, order));
+    say(told, "wait", "The deposit address is empty.", "The order used the funds, or they were already refunded.", make("p", {}, order));
   } catch (e) {
     say(told, "bad", e instanceof WalletProblem ? e.title : "That did not work.", (e as Error).message);
   }
@@ -46,7 +46,7 @@ async function showCredit(where: HTMLElement, wallet: Wallet): Promise<void> {
 /** The wallets of this browser, to choose from. */
 function choose(where: HTMLElement, action: string, chosen: (wallet: Wallet) => void): void {
   const buttons = walletButtons(action, chosen);
-  if (buttons.length === 0) return say(where, "wait", "No wallet in this browser.", "Open this page where the wallet that paid is.");
+  if (buttons.length === 0) return say(where, "wait", "No wallet in this browser.", "Open this page in the browser that has the paying wallet.");
   say(where, "wait", "Choose the wallet that paid.", "", make("div", { class: "choices" }, ...buttons));
 }
 

@@ -14,7 +14,7 @@ export async function waits(deposit: Deposit): Promise<boolean | null> {
 
 export function offerBack(where: HTMLElement, deposit: Deposit, title: string, text: string): void {
   const buttons = walletButtons("Get the refund", (wallet) => void giveBack(where, wallet, deposit));
-  const lies = `Your ${money(BigInt(deposit.amount))} wait at an address of this order alone, from which you get them back with the wallet that paid:`;
+  const lies = `Your ${money(BigInt(deposit.amount))} are at this order's deposit address. Reclaim them with the wallet that paid:`;
   say(where, "bad", title, text, make("p", {}, lies), make("div", { class: "choices" }, ...buttons));
 }
 

@@ -137,7 +137,7 @@ async function takeCredit(browser, order, storageState) {
       await page.click("#look");
       await page.click("#credit .wallet");
     }
-    await said(page, "You have credit in the network's vault. Take the 0.25 to your wallet");
+    await said(page, "You have credit in the network's vault. Withdraw the 0.25 to your wallet");
     await look(page, `credit-${path.split("/")[1]}`);
     const { execute } = wallet;
     wallet.execute = ({ to }) => execute({ to, data: encodeFunctionData({ abi: VAULT, functionName: "withdraw", args: [wallet.account, 250_001n] }), gas: 200_000n });
@@ -304,13 +304,13 @@ async function moneyBack(browser, payer) {
   assert.equal(await balance(), before);
   await look(page, "11-reclaimed");
   await reclaim(page, await madeUp(page, wallet));
-  await said(page, "That paid for no order.");
+  await said(page, "This transaction did not pay for an order.");
   await context.close();
 }
 
 async function reclaim(page, transaction) {
   await page.fill("#transaction", transaction);
-  await page.click("text=Get the money back");
+  await page.click("text=Reclaim the funds");
   await page.click(".wallet");
 }
 

@@ -125,11 +125,11 @@ final class DeployCommand implements Callable<Integer> {
     if (file == null) {
       throw new ParameterException(
           spec.commandLine(),
-          "say what to deploy: --network FILE (assay deploy --template testnet prints one)");
+          "Specify what to deploy with --network FILE. For an example, run assay deploy --template testnet.");
     }
     if (planOnly == yes) {
       throw new ParameterException(
-          spec.commandLine(), "say one of --plan (show it) and --yes (do it)");
+          spec.commandLine(), "Specify either --plan to preview or --yes to deploy.");
     }
     return run(NetworkFile.read(file));
   }
@@ -213,13 +213,9 @@ final class DeployCommand implements Callable<Integer> {
     Deployment planned = steps.book(found.chainId(), found.deployBlock(), found.contracts());
     if (!planned.equals(found)) {
       throw new ConfigProblem(
-          "the address book "
-              + book
-              + " is of another plan, key or build (its market is "
-              + found.market()
-              + ", this plan's "
-              + planned.market()
-              + "): name another file with --out to deploy this one too");
+          ("The address book %s belongs to another plan, key or build: its market is %s, "
+                  + "but this plan's is %s. Choose another file with --out.")
+              .formatted(book, found.market(), planned.market()));
     }
   }
 
@@ -234,11 +230,8 @@ final class DeployCommand implements Callable<Integer> {
         rpc.read("the deployer's balance", node -> node.balance(signer.address().hex()));
     if (balance.signum() == 0) {
       throw new ConfigProblem(
-          "the deployer "
-              + signer.address()
-              + " has no coins on chain "
-              + rpc.chainId()
-              + ": send it some for gas first");
+          "The deployer %s has no funds for gas on chain %s. Fund it first."
+              .formatted(signer.address(), rpc.chainId()));
     }
     String name = rpc.chainId() + "-" + signer.address().hex();
     try (SqliteStore store = SqliteStore.open(state.resolve(name + ".db"));
@@ -288,7 +281,8 @@ final class DeployCommand implements Callable<Integer> {
     } else {
       text.println(status + " on chain " + deployment.chainId() + "; address book: " + book);
       if (sources.isEmpty()) {
-        text.println("No sources for block explorers: this is no checkout with compiled contracts");
+        text.println(
+            "No sources for block explorers: this is not a checkout with compiled contracts.");
       } else {
         text.println(sources.size() + " standard JSON inputs for Sourcify and Etherscan beside it");
       }

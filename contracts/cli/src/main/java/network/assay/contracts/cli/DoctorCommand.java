@@ -80,7 +80,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!chain.isGiven() && (deployment != null || !accounts.isEmpty() || !payers.isEmpty())) {
-      throw new ParameterException(spec.commandLine(), "say which chain: --rpc URL");
+      throw new ParameterException(spec.commandLine(), "Specify the chain with --rpc URL.");
     }
     List<CheckResult> results =
         new ArrayList<>(
@@ -119,7 +119,7 @@ final class DoctorCommand implements Callable<Integer> {
     if (rpc.size() == 1) {
       results.add(
           new CheckResult.Noted(
-              "endpoints", "only one: what moves money is not compared; give --rpc twice"));
+              "endpoints", "only one, so payment data is not cross-checked; give --rpc twice"));
     }
     var head = rpc.read("the head", RpcNode::head);
     long ageS = System.currentTimeMillis() / 1_000 - head.timestampS();
@@ -182,7 +182,8 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       return Deployment.parse(Files.readAllBytes(book));
     } catch (IOException e) {
-      throw new ConfigProblem("cannot read the address book " + book + ": " + e.getMessage(), e);
+      throw new ConfigProblem(
+          "Cannot read the address book %s: %s".formatted(book, e.getMessage()), e);
     }
   }
 

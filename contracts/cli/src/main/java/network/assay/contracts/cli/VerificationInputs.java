@@ -113,9 +113,8 @@ final class VerificationInputs {
     Bytes32 hash = Keccak.hash(Hex.decode(code + arguments, 1 << 17));
     if (!hash.equals(deployed.initCodeHash())) {
       throw new ConfigProblem(
-          "the "
-              + name
-              + " in contracts/out is another than the deployed one: build the sources it was deployed from");
+          name
+              + " in contracts/out differs from the deployed contract. Build the sources that it was deployed from.");
     }
   }
 
@@ -123,38 +122,34 @@ final class VerificationInputs {
     try {
       Path file = contracts.resolve(path).normalize();
       if (!file.startsWith(contracts.normalize())) {
-        throw new ConfigProblem("the artifact names a source outside of contracts/: " + path);
+        throw new ConfigProblem("The artifact names a source outside contracts/: " + path);
       }
       String text = Files.readString(file);
       String got = Keccak.hashUtf8(text).hex();
       String want = recorded.path("keccak256").asString();
       if (!got.equals(want)) {
         throw new ConfigProblem(
-            "contracts/"
-                + path
-                + " was changed since it was compiled: want the hash "
-                + want
-                + ", got "
-                + got);
+            "contracts/%s was changed since it was compiled: its hash is %s instead of %s."
+                .formatted(path, got, want));
       }
       return text;
     } catch (IOException e) {
       throw new ConfigProblem(
-          "cannot read the source contracts/" + path + ": " + e.getMessage(), e);
+          "Cannot read the source contracts/%s: %s".formatted(path, e.getMessage()), e);
     }
   }
 
   private static JsonNode read(Path file) {
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
-        throw new ConfigProblem("want an artifact of at most 32 MiB, got " + file);
+        throw new ConfigProblem("The artifact exceeds the limit of 32 MiB: " + file);
       }
       return JsonMapper.shared().readTree(Files.readAllBytes(file));
     } catch (IOException e) {
       throw new ConfigProblem(
-          "no artifact "
+          "The artifact "
               + file
-              + ": build the contracts first (./assay test, or npm run build in contracts/)",
+              + " is missing. Build the contracts with ./assay test, or npm run build in contracts/.",
           e);
     }
   }

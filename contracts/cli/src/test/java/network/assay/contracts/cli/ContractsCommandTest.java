@@ -172,7 +172,7 @@ class ContractsCommandTest {
   void anInterruptedDeploymentGoesOnAndSendsNothingTwice() throws IOException {
     Path blocked = Files.writeString(folder.resolve("file"), "no folder").resolve("31337.json");
     assertThat(deploy(blocked)).isEqualTo(3);
-    assertThat(json().get("error").asString()).contains("cannot write");
+    assertThat(json().get("error").asString()).contains("Cannot write");
     long nonce = nonce();
     Path book = folder.resolve("31337.json");
     assertThat(deploy(book)).as(out + "" + err).isZero();
@@ -207,7 +207,7 @@ class ContractsCommandTest {
     committee = committee(7);
     long nonce = nonce();
     assertThat(deploy(book)).isEqualTo(3);
-    assertThat(json().get("error").asString()).contains("is of another plan, key or build");
+    assertThat(json().get("error").asString()).contains("belongs to another plan, key or build");
     assertThat(nonce()).isEqualTo(nonce);
   }
 
@@ -250,7 +250,7 @@ class ContractsCommandTest {
   @Test
   void neitherPlanNorYesIsAUsageError() {
     assertThat(run("deploy", "--network", network().toString())).isEqualTo(2);
-    assertThat(err.toString()).contains("--plan (show it) and --yes (do it)");
+    assertThat(err.toString()).contains("--plan to preview or --yes to deploy");
   }
 
   @Test
@@ -367,7 +367,7 @@ class ContractsCommandTest {
     Path network =
         write("environment.jsonc", network2("{\"environment\": \"ASSAY_NO_SUCH_VARIABLE\"},"));
     assertThat(deploy(network, folder.resolve("31337.json"), "--yes")).isEqualTo(3);
-    assertThat(json().get("error").asString()).contains("ASSAY_NO_SUCH_VARIABLE, it is not set");
+    assertThat(json().get("error").asString()).contains("ASSAY_NO_SUCH_VARIABLE is not set");
   }
 
   @Test

@@ -234,8 +234,7 @@ class DoctorTest {
     chain.as(at.vault(), at.token(), call("transfer(address,uint256)", word(owner), word(1)));
     assertThat(doctor())
         .endsWith("1 to mend.\nexit 1")
-        .contains(
-            "BAD   vault's tokens: got 999 units, want at least 1000: somebody's money is gone");
+        .contains("BAD   vault's tokens: got 999 units, want at least 1000: funds are missing");
   }
 
   @Test

@@ -93,7 +93,7 @@ class VerificationInputsTest {
     assertThatThrownBy(() ->
             new VerificationInputs(CONTRACTS).input("DeviceRegistry", registry(binary() + "00")))
         .isInstanceOf(ConfigProblem.class)
-        .hasMessageContaining("is another than the deployed one");
+        .hasMessageContaining("differs from the deployed contract");
   }
 
   @Test

@@ -58,6 +58,7 @@ public final class FollowedSetting<T> {
     String reason = trouble;
     return reason.isEmpty()
         ? HealthReading.up("as configured")
-        : HealthReading.degraded("still as it was, for the next start would fail: " + reason);
+        : HealthReading.degraded(
+            "the previous value stays in use, and a restart would fail: " + reason);
   }
 }

@@ -74,17 +74,15 @@ public final class HsmKey implements EcdsaSigner {
       long[] found = token.findObjects(wanted, 2);
       if (found.length != 1) {
         throw new ConfigProblem(
-            "want one private key labelled "
-                + at.key()
-                + " in the token "
-                + at.token()
-                + ", got "
-                + (found.length == 0 ? "none" : "several"));
+            "Expected one private key labelled %s in the token %s, but found %s."
+                .formatted(at.key(), at.token(), found.length == 0 ? "none" : "several"));
       }
       return new HsmKey(token, found[0]);
     } catch (TokenException | IOException e) {
       throw new ConfigProblem(
-          "the token " + at.token() + " behind " + at.pkcs11() + ": " + e.getMessage(), e);
+          "Cannot use the token %s through %s: %s"
+              .formatted(at.token(), at.pkcs11(), e.getMessage()),
+          e);
     }
   }
 
@@ -111,7 +109,7 @@ public final class HsmKey implements EcdsaSigner {
         return slot;
       }
     }
-    throw new ConfigProblem("want a token labelled " + at.token() + ", got none");
+    throw new ConfigProblem("No token is labelled " + at.token() + ". Check the label.");
   }
 
   /** Two signatures have one possible signer in common; so no public key need be kept beside it. */
@@ -119,7 +117,7 @@ public final class HsmKey implements EcdsaSigner {
     Set<Address> signers = signers(Keccak.hashUtf8("who signs this?"));
     signers.retainAll(signers(Keccak.hashUtf8("and this?")));
     if (signers.size() != 1) {
-      throw new ConfigProblem("the hardware's key is none of secp256k1");
+      throw new ConfigProblem("The hardware key is not a secp256k1 key.");
     }
     return signers.iterator().next();
   }

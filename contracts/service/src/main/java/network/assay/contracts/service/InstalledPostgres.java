@@ -42,7 +42,7 @@ public record InstalledPostgres(Path programs, int version) {
     return find(version -> version >= OLDEST)
         .orElseThrow(() ->
             new ConfigProblem(
-                "no PostgreSQL %d or newer is installed here: install the package postgresql (Debian, Ubuntu, conda-forge, Homebrew)"
+                "PostgreSQL %d or newer is not installed. Install the package postgresql (Debian, Ubuntu, conda-forge, Homebrew)."
                     .formatted(OLDEST)));
   }
 
@@ -55,7 +55,7 @@ public record InstalledPostgres(Path programs, int version) {
     return find(found -> found == version)
         .orElseThrow(() ->
             new ConfigProblem(
-                "the data was written by PostgreSQL %d, which is not installed here: install it, or move the data to a newer one with its pg_upgrade"
+                "The data was written by PostgreSQL %d, which is not installed. Install it, or migrate the data with pg_upgrade."
                     .formatted(version)));
   }
 

@@ -80,15 +80,13 @@ public final class KeyFiles {
             text,
             password.orElseThrow(() ->
                 new ConfigProblem(
-                    "the key file " + file + " is encrypted: want a password, got none")));
+                    "The key file " + file + " is encrypted, but no password was given.")));
       }
       return Secp256k1.PrivateKey.of(Hex.decode(text, 32));
     } catch (ProtocolException e) {
       // The text may be half a key: it must not reach a message.
       throw new ConfigProblem(
-          "want a version 3 key store or 0x and 64 hexadecimal digits in "
-              + file
-              + ", got neither");
+          file + " must contain a version 3 keystore, or 0x and 64 hexadecimal digits.");
     } catch (IllegalArgumentException e) {
       throw new ConfigProblem(file + ": " + e.getMessage(), e);
     }
@@ -122,6 +120,6 @@ public final class KeyFiles {
         Optional.ofNullable(environment.get(name))
             .orElseThrow(() ->
                 new ConfigProblem(
-                    "want the password in the environment variable " + name + ", it is not set")));
+                    "The environment variable " + name + " is not set. Set it to the password.")));
   }
 }

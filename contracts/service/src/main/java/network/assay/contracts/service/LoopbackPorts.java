@@ -48,7 +48,7 @@ public final class LoopbackPorts {
       }
     }
     throw new ConfigProblem(
-        "want a free port of loopback between %d and %d, found none in %d tries: end what listens there"
+        "No free loopback port between %d and %d was found in %d attempts. Free a port in that range."
             .formatted(FIRST, END, TRIES));
   }
 

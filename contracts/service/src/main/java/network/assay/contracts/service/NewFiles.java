@@ -33,9 +33,9 @@ public final class NewFiles {
       }
     } catch (FileAlreadyExistsException e) {
       throw new ConfigProblem(
-          "the file " + e.getFile() + " exists and is not overwritten: move it away first", e);
+          "The file " + e.getFile() + " exists and is not overwritten. Move it first.", e);
     } catch (IOException e) {
-      throw new ConfigProblem("cannot write " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem("Cannot write " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -77,7 +77,7 @@ public final class NewFiles {
           && (Files.size(file) != content.length
               || !Arrays.equals(Files.readAllBytes(file), content));
     } catch (IOException e) {
-      throw new ConfigProblem("cannot read " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem("Cannot read " + file + ": " + e.getMessage(), e);
     }
   }
 }

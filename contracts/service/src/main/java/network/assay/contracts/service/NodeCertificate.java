@@ -104,10 +104,9 @@ public final class NodeCertificate {
         || !(parts.getFirst() instanceof PEMKeyPair pair)
         || !(parts.getLast() instanceof X509CertificateHolder holder)) {
       throw new ConfigProblem(
-          "want one EC key and then one certificate in "
-              + file
-              + ", got "
-              + parts.stream().map(part -> part.getClass().getSimpleName()).toList());
+          "%s must contain one EC key and then one certificate, but contains %s."
+              .formatted(
+                  file, parts.stream().map(part -> part.getClass().getSimpleName()).toList()));
     }
     try {
       PrivateKey key =
@@ -118,7 +117,7 @@ public final class NodeCertificate {
       return new NodeCertificate(certificate, key);
     } catch (IOException | GeneralSecurityException e) {
       throw new ConfigProblem(
-          "want a PEM key and certificate in " + file + ": " + e.getMessage(), e);
+          "Cannot read a PEM key and certificate from %s: %s".formatted(file, e.getMessage()), e);
     }
   }
 
@@ -131,7 +130,7 @@ public final class NodeCertificate {
       return parts;
     } catch (IOException e) {
       throw new ConfigProblem(
-          "want a PEM key and certificate in " + file + ": " + e.getMessage(), e);
+          "Cannot read a PEM key and certificate from %s: %s".formatted(file, e.getMessage()), e);
     }
   }
 
@@ -142,7 +141,7 @@ public final class NodeCertificate {
     byte[] signed = signature.sign();
     signature.initVerify(certificate.getPublicKey());
     if (!signature.verify(signed)) {
-      throw new ConfigProblem("the key in " + file + " is not the certificate's");
+      throw new ConfigProblem("The key in " + file + " does not match the certificate.");
     }
   }
 

@@ -44,23 +44,21 @@ final class PrivateFiles {
         Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
         if (!OWNER_ONLY.containsAll(mode)) {
           throw new ConfigProblem(
-              "want "
-                  + file
-                  + " readable by its owner only (chmod 600), got mode "
-                  + PosixFilePermissions.toString(mode));
+              "%s must be readable by its owner only, but has mode %s. Run chmod 600 on it."
+                  .formatted(file, PosixFilePermissions.toString(mode)));
         }
       }
       if (Files.size(file) > BYTES_MAX) {
         throw new ConfigProblem(
-            "want " + file + " of at most " + BYTES_MAX + " bytes, got " + Files.size(file));
+            "%s has %s bytes, but the limit is %s.".formatted(file, Files.size(file), BYTES_MAX));
       }
       return SavedText.decode(Files.readAllBytes(file), file.toString()).text();
     } catch (SavedText.NotTextException e) {
       throw new ConfigProblem(String.valueOf(e.getMessage()), e);
     } catch (NoSuchFileException e) {
-      throw new ConfigProblem("there is no file " + file, e);
+      throw new ConfigProblem("There is no file " + file, e);
     } catch (IOException e) {
-      throw new ConfigProblem("cannot read " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem("Cannot read " + file + ": " + e.getMessage(), e);
     }
   }
 

@@ -31,7 +31,7 @@ public final class SigningKeys {
           Json.read(text, HsmKey.Place.class, file.toString()),
           password.orElseThrow(() ->
               new ConfigProblem(
-                  file + " names a key in hardware: want its PIN as password, got none")));
+                  file + " refers to a hardware key. Give its PIN as the password.")));
     }
     if (text.startsWith("{") && text.contains("\"web3signer\"")) {
       Far far = Json.read(text, Far.class, file.toString());

@@ -69,13 +69,8 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
       }
     }
     throw new ConfigProblem(
-        "the signer at "
-            + base
-            + " holds "
-            + keys.size()
-            + " keys, and none of them is "
-            + address
-            + "'s");
+        "The signer at %s holds %s keys, but none of them is %s's."
+            .formatted(base, keys.size(), address));
   }
 
   private static boolean belongs(String publicKey, Address address) {
@@ -131,20 +126,19 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
       Optional<Address> signer = Secp256k1.recover(digest, signature);
       if (!signer.equals(Optional.of(address))) {
         throw new ConfigProblem(
-            "the signer at "
-                + base
-                + " answered with a signature of "
-                + signer.map(Address::hex).orElse("nobody")
-                + ", want "
-                + address
-                + (request.containsKey("applyHash")
-                    ? ": a version whose eth1 interface is older than 1.2.0 cannot sign votes"
-                    : ""));
+            "The signer at %s returned a signature of %s instead of %s%s."
+                .formatted(
+                    base,
+                    signer.map(Address::hex).orElse("nobody"),
+                    address,
+                    request.containsKey("applyHash")
+                        ? ": a version whose eth1 interface is older than 1.2.0 cannot sign votes"
+                        : ""));
       }
       return signature;
     } catch (ProtocolException e) {
       throw new ConfigProblem(
-          "the signer at " + base + " answered with no signature: " + e.getMessage(), e);
+          "The signer at %s returned an invalid signature: %s".formatted(base, e.getMessage()), e);
     }
   }
 
@@ -154,7 +148,7 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
       BoundedHttp.Answer answer = body == null ? http.get(uri) : http.postJson(uri, body);
       if (!answer.isOk()) {
         throw new ConfigProblem(
-            "the signer at " + base + " answers " + answer.status() + " to " + path);
+            "The signer at %s returned HTTP %s for %s.".formatted(base, answer.status(), path));
       }
       return new String(answer.body().toArray(), StandardCharsets.UTF_8);
     } catch (IOException e) {
@@ -167,14 +161,12 @@ public final class Web3SignerTx implements TxSigner, EcdsaSigner {
       JsonNode read = Json.mapper().readTree(text);
       if (!read.isArray()) {
         throw new ConfigProblem(
-            "want a list of public keys from the signer at "
-                + base
-                + ", got "
-                + read.getNodeType());
+            "The signer at %s did not return a list of public keys: %s"
+                .formatted(base, read.getNodeType()));
       }
       return read;
     } catch (JacksonException e) {
-      throw new ConfigProblem("want JSON from the signer at " + base + ", got something else", e);
+      throw new ConfigProblem("The signer at " + base + " returned invalid JSON.", e);
     }
   }
 }

@@ -156,9 +156,9 @@ class HsmKeyTest {
   void whatIsNotThereIsNamed() {
     assertThatThrownBy(() -> open("assay", "another", "1234"))
         .isInstanceOf(ConfigProblem.class)
-        .hasMessageContaining("labelled another in the token assay, got none");
+        .hasMessageContaining("labelled another in the token assay, but found none");
     assertThatThrownBy(() -> open("elsewhere", "votes", "1234"))
         .isInstanceOf(ConfigProblem.class)
-        .hasMessageContaining("want a token labelled elsewhere");
+        .hasMessageContaining("No token is labelled elsewhere");
   }
 }

@@ -27,7 +27,7 @@ class KeyFilesTest {
     assertThatThrownBy(() -> KeyFiles.load(file, Optional.of("guess")))
         .isInstanceOf(ConfigProblem.class);
     assertThatThrownBy(() -> KeyFiles.load(file, Optional.empty()))
-        .hasMessageContaining("want a password, got none");
+        .hasMessageContaining("is encrypted, but no password was given");
   }
 
   @Test
@@ -47,7 +47,7 @@ class KeyFilesTest {
     assertThatThrownBy(() -> KeyFiles.load(file, Optional.empty()))
         .isInstanceOf(ConfigProblem.class)
         .hasMessageContaining("chmod 600")
-        .hasMessageContaining("got mode rw-r--r--");
+        .hasMessageContaining("has mode rw-r--r--");
   }
 
   @Test
@@ -64,7 +64,7 @@ class KeyFilesTest {
     PrivateFiles.create(file, "0x1234secret");
     assertThatThrownBy(() -> KeyFiles.load(file, Optional.empty()))
         .isInstanceOf(ConfigProblem.class)
-        .hasMessageContaining("got neither")
+        .hasMessageContaining("must contain a version 3 keystore")
         .hasMessageNotContaining("1234secret");
   }
 
@@ -77,7 +77,7 @@ class KeyFilesTest {
         .contains("other");
     assertThat(KeyFiles.password(Optional.empty(), Optional.empty(), Map.of())).isEmpty();
     assertThatThrownBy(() -> KeyFiles.password(Optional.empty(), Optional.of("P"), Map.of()))
-        .hasMessageContaining("it is not set");
+        .hasMessageContaining("is not set. Set it to the password");
   }
 
   @Test

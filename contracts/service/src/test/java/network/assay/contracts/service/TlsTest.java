@@ -182,6 +182,6 @@ class TlsTest {
     Path file = folder.resolve("tls.pem");
     PrivateFiles.create(file, "hello");
     assertThatThrownBy(() -> NodeCertificate.load(file))
-        .hasMessageContaining("want one EC key and then one certificate");
+        .hasMessageContaining("must contain one EC key and then one certificate");
   }
 }

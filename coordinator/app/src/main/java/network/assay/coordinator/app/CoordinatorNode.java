@@ -89,7 +89,7 @@ public final class CoordinatorNode implements AutoCloseable {
           KeyFiles.password(config.keyPasswordFile(), Optional.empty(), System.getenv());
       return start(config, at, KeyFiles.loadOrGenerate(keyFile, password));
     } catch (IOException e) {
-      throw new ConfigProblem("cannot read the address book " + config.deploymentFile(), e);
+      throw new ConfigProblem("Cannot read the address book " + config.deploymentFile(), e);
     }
   }
 

@@ -58,7 +58,7 @@ public record ObjectsConfig(
               : new DiskStore(folder.orElse(dataFolder.resolve("objects")));
       return new StoredObjects(database, store, dataFolder.resolve("incoming"), limits);
     } catch (IOException e) {
-      throw new ConfigProblem("the object store cannot be used: " + e.getMessage(), e);
+      throw new ConfigProblem("The object store cannot be used: " + e.getMessage(), e);
     }
   }
 
@@ -83,6 +83,6 @@ public record ObjectsConfig(
 
   private static <T> T wanted(String name, Optional<T> value) {
     return value.orElseThrow(
-        () -> new ConfigProblem("want objects." + name + " beside objects.s3Endpoint, got none"));
+        () -> new ConfigProblem("objects." + name + " is required with objects.s3Endpoint."));
   }
 }

@@ -139,7 +139,7 @@ class CoordinatorNodeTest {
     assertThat(chainWithToken(d.token()).paysBySignature(d.vault())).as("a contract").isFalse();
     assertThat(chainWithToken(d.vault()).paysBySignature(person)).as("no EIP-3009").isFalse();
     assertThatThrownBy(() -> chainWithToken(d.vault()).authorizationUsed(person, Bytes32.ZERO))
-        .hasMessageContaining("knows no EIP-3009");
+        .hasMessageContaining("does not support EIP-3009");
     assertThat(chainWithToken(d.token()).permitNonce(person)).contains(BigInteger.ZERO);
     assertThat(chainWithToken(d.token()).permitNonce(d.vault())).as("a contract").isEmpty();
     assertThat(chainWithToken(d.vault()).permitNonce(person)).as("no EIP-2612").isEmpty();
@@ -581,7 +581,7 @@ class CoordinatorNodeTest {
                     && !a.json().at("/components/committee").asString("").startsWith("UP"));
     assertThat(health.path("components").path("committee").asString())
         .isEqualTo(
-            "DEGRADED: 0 of 1 oracles are well, want 1: no job is settled, and what is paid comes"
-                + " back");
+            "DEGRADED: 0 of 1 oracles are well (1 required): no job is settled, and payments will"
+                + " be refunded");
   }
 }

@@ -26,7 +26,7 @@ public final class ConsumerException extends RuntimeException {
   public static ConsumerException unreadable(Path file, IOException e) {
     // Its own message is just the name.
     String why = e instanceof NoSuchFileException ? "there is no such file" : e.getMessage();
-    return new ConsumerException("CANNOT_READ", "cannot read " + file + ": " + why, e);
+    return new ConsumerException("CANNOT_READ", "Cannot read " + file + ": " + why, e);
   }
 
   public String reason() {

@@ -39,11 +39,11 @@ public final class ContractOrders {
     if (quote.resultSecret().isPresent()) {
       throw new ConsumerException(
           "CANNOT_SEAL",
-          "a sealed input is bound to the wallet that orders it: a contract cannot, leave --seal out");
+          "A contract cannot order with a sealed input, which is bound to a wallet. Omit --seal.");
     }
     if (quote.request().budget().isPresent()) {
       throw new ConsumerException(
-          "FIXED_PRICE_ALONE", "a contract orders at a fixed price: leave --per-second out");
+          "FIXED_PRICE_ALONE", "A contract can order only at a fixed price. Omit --per-second.");
     }
     Bytes32 secret = ResultSealing.newSecret(random);
     Order t = quote.order();
@@ -85,7 +85,7 @@ public final class ContractOrders {
             .keptInput(orderHash.hex())
             .orElseThrow(() ->
                 new ConsumerException(
-                    "NO_INPUT", "the input of " + orderHash + " was not kept: prepare it again"));
+                    "NO_INPUT", "The input of " + orderHash + " was not saved. Prepare it again."));
     ObjectNode body = CoordinatorApi.JSON.createObjectNode();
     body.put("spec", file.spec());
     body.put("inputBase64", Base64.getEncoder().encodeToString(input));
@@ -97,7 +97,8 @@ public final class ContractOrders {
   /** As a market bounds it. */
   public static long gas(long wanted) {
     if (BigInteger.valueOf(wanted).bitLength() > 32 || wanted < 0) {
-      throw new ConsumerException("CALLBACK_GAS", "want gas from 0 to 5000000, got " + wanted);
+      throw new ConsumerException(
+          "CALLBACK_GAS", "The callback gas must be from 0 to 5000000, but is " + wanted + ".");
     }
     return wanted;
   }

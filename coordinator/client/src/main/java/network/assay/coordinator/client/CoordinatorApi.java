@@ -106,7 +106,9 @@ public final class CoordinatorApi implements AutoCloseable {
       }
     } catch (IOException e) {
       throw new ConsumerException(
-          "COORDINATOR_UNREACHABLE", "the stream from " + base + " broke: " + e.getMessage(), e);
+          "COORDINATOR_UNREACHABLE",
+          "The stream from %s was interrupted: %s".formatted(base, e.getMessage()),
+          e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConsumerException(
@@ -128,7 +130,8 @@ public final class CoordinatorApi implements AutoCloseable {
         byte[] body = in.readNBytes(bytesMax + 1);
         if (body.length > bytesMax) {
           throw new ConsumerException(
-              "ANSWER_TOO_LARGE", "the coordinator answered with more than " + bytesMax + " bytes");
+              "ANSWER_TOO_LARGE",
+              "The coordinator's response has more than " + bytesMax + " bytes.");
         }
         if (response.statusCode() / 100 != 2) {
           throw problem(response.statusCode(), body);
@@ -138,7 +141,9 @@ public final class CoordinatorApi implements AutoCloseable {
     } catch (IOException e) {
       String why = Objects.requireNonNullElse(e.getMessage(), "no connection");
       throw new ConsumerException(
-          "COORDINATOR_UNREACHABLE", "no answer from " + base + ": " + why + "; is it up?", e);
+          "COORDINATOR_UNREACHABLE",
+          "No response from %s: %s. Check that the coordinator is running.".formatted(base, why),
+          e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConsumerException(
@@ -159,7 +164,7 @@ public final class CoordinatorApi implements AutoCloseable {
     }
     return new ConsumerException(
         reason == null || reason.isEmpty() ? "HTTP_" + status : reason,
-        "the coordinator refused: " + detail);
+        "The coordinator rejected the request: " + detail);
   }
 
   private static JsonNode json(byte[] body) {
@@ -167,7 +172,9 @@ public final class CoordinatorApi implements AutoCloseable {
       return JSON.readTree(body);
     } catch (JacksonException e) {
       throw new ConsumerException(
-          "MALFORMED_ANSWER", "the coordinator's answer is no JSON: " + e.getOriginalMessage(), e);
+          "MALFORMED_ANSWER",
+          "The coordinator's response is not valid JSON: " + e.getOriginalMessage(),
+          e);
     }
   }
 

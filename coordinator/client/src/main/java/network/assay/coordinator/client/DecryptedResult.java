@@ -184,13 +184,8 @@ public record DecryptedResult(
     if (!got.equals(want)) {
       throw new ConsumerException(
           "BAD_RESULT",
-          "the result is not what was committed to: "
-              + what
-              + " is "
-              + got
-              + ", want "
-              + want
-              + "; the receipt and your result key prove it");
+          "The result does not match its commitment: %s is %s instead of %s. The receipt and your result key prove it."
+              .formatted(what, got, want));
     }
   }
 }

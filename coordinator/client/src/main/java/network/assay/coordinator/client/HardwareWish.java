@@ -39,12 +39,12 @@ public record HardwareWish(
     avoided = List.copyOf(avoided);
     if (reputationMin < 0 || reputationMin > 1_000) {
       throw new ConsumerException(
-          "BAD_REPUTATION", "want a reputation from 0 to 1000, got " + reputationMin);
+          "BAD_REPUTATION", "The reputation must be from 0 to 1000, but is " + reputationMin + ".");
     }
     if (cards < 0 || vramMinBytes < 0 || vramMinBytes > vramMaxBytes) {
       throw new ConsumerException(
           "BAD_HARDWARE",
-          "want no negative number and a range of VRAM, got %d GPUs and %d to %d bytes"
+          "Cannot request %d GPUs with %d to %d bytes of VRAM. Use non-negative values and an ascending range."
               .formatted(cards, vramMinBytes, vramMaxBytes));
     }
   }

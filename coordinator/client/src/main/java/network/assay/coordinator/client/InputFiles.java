@@ -68,10 +68,8 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
     if (files.size() + inline.size() > FilePackage.FILES_MAX_EXTENDED) {
       throw new ConsumerException(
           "INPUT_COUNT",
-          "want at most "
-              + FilePackage.FILES_MAX_EXTENDED
-              + " input files, got "
-              + (files.size() + inline.size()));
+          "A job may have at most %s input files, but this one has %s."
+              .formatted(FilePackage.FILES_MAX_EXTENDED, files.size() + inline.size()));
     }
     try {
       TreeMap<String, byte[]> small = new TreeMap<>(inline);
@@ -89,7 +87,7 @@ public record InputFiles(FilePackage.Input input, Map<Bytes32, Large> large) {
       }
       return new InputFiles(new FilePackage.Input(small, stored), large);
     } catch (IOException e) {
-      throw new ConsumerException("CANNOT_READ", "cannot read an input: " + e.getMessage(), e);
+      throw new ConsumerException("CANNOT_READ", "Cannot read an input: " + e.getMessage(), e);
     }
   }
 

@@ -58,7 +58,7 @@ final class InputKeyCheck {
     long nowS = clock.instant().getEpochSecond();
     if (key.validUntil() < nowS + MARGIN_S || key.validUntil() > nowS + LIFE_MAX_S) {
       return Optional.of(
-          "the key is stale: want one that ends %d to %d s from now, got %d s; check this machine's clock, or try again in a minute"
+          "the key is stale: it must expire %d to %d s from now, not %d s; check this machine's clock, or try again in a minute"
               .formatted(MARGIN_S, LIFE_MAX_S, key.validUntil() - nowS));
     }
     return wish.rules()
@@ -75,7 +75,7 @@ final class InputKeyCheck {
       long ageS = clock.instant().getEpochSecond() - shown.madeAt();
       if (ageS > LIFE_MAX_S || ageS < -AHEAD_MAX_S) {
         return Optional.of(
-            "its evidence is stale: want at most %d s of age, got %d s"
+            "its evidence is stale: it may be at most %d s old, but is %d s old"
                 .formatted(LIFE_MAX_S, ageS));
       }
       Finding finding = rules.appraise(shown, InputKey.reportData(digest));

@@ -61,7 +61,7 @@ final class InputSealer {
             .orElseThrow(() ->
                 new ConsumerException(
                     "CANNOT_SEAL",
-                    "only a container's input can be sealed: oracles re-run everything else"));
+                    "Only a container's input can be sealed, because oracles re-run all other work."));
     Map<Address, String> refused = new LinkedHashMap<>();
     while (refused.size() < DEVICES_TRIED_MAX) {
       InputKeyCheck.Offered offered = next(request, wish, refused);
@@ -115,7 +115,7 @@ final class InputSealer {
       throw refused.isEmpty()
           ? new ConsumerException(
               e.reason(),
-              "of the devices that publish a key for sealed inputs " + e.getMessage(),
+              "Among the devices that publish a key for sealed inputs: " + e.getMessage(),
               e)
           : untrusted(refused);
     }
@@ -138,7 +138,7 @@ final class InputSealer {
     refused.forEach((device, why) -> lines.add(device + ": " + why));
     return new ConsumerException(
         "NO_TRUSTED_KEY",
-        "nothing was sealed, sent or paid: no device that fits can be trusted with the input; "
+        "No matching device can be trusted with the input, so nothing was sealed, sent or paid: "
             + String.join("; ", lines));
   }
 }

@@ -69,15 +69,13 @@ public record JobRequest(
     if (input.length == 0 || input.length > EvidenceBundle.INPUT_BYTES_MAX) {
       throw new ConsumerException(
           "INPUT_SIZE",
-          "want an input of 1 to "
-              + EvidenceBundle.INPUT_BYTES_MAX
-              + " bytes, got "
-              + input.length);
+          "The input must have 1 to %s bytes, but has %s."
+              .formatted(EvidenceBundle.INPUT_BYTES_MAX, input.length));
     }
     if (seal.isPresent() && attemptsMax > 1) {
       throw new ConsumerException(
           "CANNOT_RETRY_SEALED",
-          "only one device can read a sealed input: want 1 attempt, got " + attemptsMax);
+          "Only one device can read a sealed input. Use 1 attempt, not " + attemptsMax + ".");
     }
     if (container.filter(job -> job.has(ContainerFeature.ATTESTED)).isPresent()
         && (budget.isPresent() || replicas.isPresent())) {
@@ -86,10 +84,12 @@ public record JobRequest(
           "An attested container runs on one device at a fixed price. It cannot be replicated or paid by the second.");
     }
     if (priceMax.signum() <= 0 || priceMax.bitLength() > 96) {
-      throw new ConsumerException("PRICE", "want a price above 0 in 96 bits, got " + priceMax);
+      throw new ConsumerException(
+          "PRICE", "The price must be above 0 and fit in 96 bits, but is " + priceMax + ".");
     }
     if (totalMax.filter(total -> total.signum() < 0 || total.bitLength() > 96).isPresent()) {
-      throw new ConsumerException("PRICE", "want a total in 96 bits, got " + totalMax.get());
+      throw new ConsumerException(
+          "PRICE", "The total must fit in 96 bits, but is " + totalMax.get() + ".");
     }
   }
 
@@ -268,10 +268,8 @@ public record JobRequest(
     if (container.isEmpty() || funds.compareTo(priceMax) < 0) {
       throw new ConsumerException(
           "BUDGET",
-          "want a container, and a budget of at least one second at "
-              + priceMax
-              + ", got "
-              + funds);
+          "Per-second billing requires a container and a budget of at least one second (%s). The budget is %s."
+              .formatted(priceMax, funds));
     }
     return with(parts -> parts.budget = Optional.of(funds));
   }
@@ -285,7 +283,7 @@ public record JobRequest(
     if (container.isEmpty() || seal.isPresent() || budget.isPresent()) {
       throw new ConsumerException(
           "CANNOT_REPLICATE",
-          "want a container at a fixed price whose input several devices can read");
+          "Replication requires a fixed-price container whose input is not sealed.");
     }
     return with(parts -> {
       parts.grade = Grade.REPLICATED;

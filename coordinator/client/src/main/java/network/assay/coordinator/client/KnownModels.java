@@ -21,9 +21,7 @@ public final class KnownModels {
         .orElseThrow(() ->
             new ConsumerException(
                 "UNKNOWN_MODEL",
-                "no model is called '"
-                    + nameOrHash
-                    + "': use a hash (0x…) or one of "
-                    + ModelNames.all()));
+                "The model '%s' is unknown. Use a hash (0x…) or one of %s."
+                    .formatted(nameOrHash, ModelNames.all())));
   }
 }

@@ -124,7 +124,7 @@ final class LargeTransfers {
     if (tries + 1 >= TRIES_MAX) {
       throw new ConsumerException(
           "COORDINATOR_UNREACHABLE",
-          "a large file breaks off again and again at " + base + ": " + why.getMessage(),
+          "A large file transfer with %s failed repeatedly: %s".formatted(base, why.getMessage()),
           why);
     }
     try {
@@ -208,7 +208,7 @@ final class LargeTransfers {
     if (!why.isEmpty()) {
       Files.delete(sealed);
       throw new ConsumerException(
-          "BAD_RESULT", "a file of the result is not what was committed to: " + why);
+          "BAD_RESULT", "A result file does not match its commitment: " + why);
     }
   }
 

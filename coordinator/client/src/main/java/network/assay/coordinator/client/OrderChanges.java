@@ -61,7 +61,6 @@ final class OrderChanges {
     return JobIds.isMetered(jobId)
         ? new ConsumerException("NOT_RUNNING", "The job has not started yet. Retry shortly.")
         : new ConsumerException(
-            "FIXED_PRICE",
-            "the job has a fixed price, paid when it began: there is nothing to top up");
+            "FIXED_PRICE", "The job was paid at a fixed price, so there is nothing to top up.");
   }
 }

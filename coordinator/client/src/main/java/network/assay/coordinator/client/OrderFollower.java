@@ -47,7 +47,8 @@ public final class OrderFollower {
               a.path("stalled").asBoolean(false)));
     }
     if (attempts.isEmpty()) {
-      throw new ConsumerException("MALFORMED_ANSWER", "the coordinator's job has no attempt");
+      throw new ConsumerException(
+          "MALFORMED_ANSWER", "The coordinator returned a job without attempts.");
     }
     return new JobStatus(
         node.path("orderHash").asString(""), node.path("state").asString(""), attempts);
@@ -142,11 +143,8 @@ public final class OrderFollower {
   static ConsumerException stillOpen(JobStatus status, Duration limit) {
     return new ConsumerException(
         "STILL_OPEN",
-        "the job is "
-            + status.state()
-            + " after "
-            + limit.toSeconds()
-            + " s; nothing is lost, so check again later");
+        "The job is %s after %s s. Nothing is lost, so check again later."
+            .formatted(status.state(), limit.toSeconds()));
   }
 
   /** An order that is looked at again and again. */

@@ -79,7 +79,9 @@ public final class OrderStore {
       // decided before
     } catch (IOException | UnsupportedOperationException e) {
       throw new ConsumerException(
-          "CANNOT_STORE", "nothing is accepted: cannot link " + choice + ": " + e.getMessage(), e);
+          "CANNOT_STORE",
+          "The result was not accepted. Cannot link %s: %s".formatted(choice, e.getMessage()),
+          e);
     }
     return chosen(hash).orElseThrow();
   }
@@ -166,7 +168,7 @@ public final class OrderStore {
     } catch (IOException e) {
       throw new ConsumerException(
           "CANNOT_STORE",
-          "nothing can be kept in " + folder + ": " + e.getMessage() + "; nothing was sent",
+          "Cannot write to %s, so nothing was sent: %s".formatted(folder, e.getMessage()),
           e);
     }
   }
@@ -204,7 +206,8 @@ public final class OrderStore {
     if (!Files.isRegularFile(file)) {
       throw new ConsumerException(
           "UNKNOWN_ORDER",
-          "order " + orderHash + " is not in " + folder + ": its result key was made elsewhere");
+          "Order %s is not in %s. Its result key was created elsewhere."
+              .formatted(orderHash, folder));
     }
     return read(file);
   }
@@ -242,7 +245,7 @@ public final class OrderStore {
           .forEach(name -> orders.add(read(folder.resolve(name))));
     } catch (IOException e) {
       throw new ConsumerException(
-          "CANNOT_READ", "cannot list " + folder + ": " + e.getMessage(), e);
+          "CANNOT_READ", "Cannot list " + folder + ": " + e.getMessage(), e);
     }
     return orders;
   }
@@ -251,7 +254,8 @@ public final class OrderStore {
     try {
       return CoordinatorApi.JSON.readValue(Files.readAllBytes(file), OrderFile.class);
     } catch (IOException | JacksonException e) {
-      throw new ConsumerException("CANNOT_READ", file + " is no order file: " + e.getMessage(), e);
+      throw new ConsumerException(
+          "CANNOT_READ", "%s is not a valid order file: %s".formatted(file, e.getMessage()), e);
     }
   }
 }

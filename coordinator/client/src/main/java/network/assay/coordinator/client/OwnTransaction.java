@@ -120,7 +120,7 @@ public final class OwnTransaction {
     } catch (TimeoutException e) {
       throw new ConsumerException(
           refusal,
-          "not mined within %d s; it is still pending, so check again later (%s)"
+          "The transaction was not mined within %d s. It is still pending, so check again later (%s)."
               .formatted(timeoutS, sender.health().reason()),
           e);
     }
@@ -172,6 +172,6 @@ public final class OwnTransaction {
   }
 
   private ConsumerException refused(String why) {
-    return new ConsumerException(refusal, "the contract refused: " + why);
+    return new ConsumerException(refusal, "The contract rejected the call: " + why);
   }
 }

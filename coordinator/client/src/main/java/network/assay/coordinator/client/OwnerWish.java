@@ -22,7 +22,7 @@ public record OwnerWish(Address only, Set<Address> not) {
     if (not.size() > NOT_MAX) {
       throw new ConsumerException(
           "TOO_MANY_OWNERS",
-          "at most %d owners can be excluded, got %d: list the owners that you want instead"
+          "At most %d owners can be excluded, not %d. List the allowed owners instead."
               .formatted(NOT_MAX, not.size()));
     }
   }

@@ -94,7 +94,7 @@ final class Purchases {
         if (i == SENDS_MAX) {
           throw new ConsumerException(
               e.reason(),
-              "order %s may have been accepted; check with 'job get': %s"
+              "Order %s may have been accepted. Check with 'job get'. %s"
                   .formatted(purchase.orderHash(), e.getMessage()),
               e);
         }

@@ -115,7 +115,7 @@ final class QuoteService {
   private static void require(String member, boolean holds) {
     if (!holds) {
       throw new ConsumerException(
-          "QUOTE_DIFFERS", "the coordinator's order differs from the request: " + member);
+          "QUOTE_DIFFERS", "The coordinator's order differs from the request: " + member);
     }
   }
 

@@ -77,7 +77,7 @@ public final class ReplicaOrders {
             && listed.isListedBy(order.matcher());
     if (!asked) {
       throw new ConsumerException(
-          "QUOTE_DIFFERS", "the coordinator's specification differs from the request");
+          "QUOTE_DIFFERS", "The coordinator's specification differs from the request.");
     }
     return new ConsumerClient.Quote(
         request,

@@ -19,7 +19,7 @@ public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
     if (count < Replicas.COUNT_MIN || count > Replicas.COUNT_MAX) {
       throw new ConsumerException(
           "REPLICAS",
-          "want %d to %d replicas, got %d"
+          "Specify %d to %d replicas, not %d."
               .formatted(Replicas.COUNT_MIN, Replicas.COUNT_MAX, count));
     }
   }
@@ -39,7 +39,9 @@ public record ReplicaWish(int count, Optional<Replicas.Likeness> pictures) {
       return of(count);
     }
     if (!alike.matches("[0-9]{1,4},[0-9]{1,4}")) {
-      throw new ConsumerException("MALFORMED_LIKENESS", "want MEAN,WORST, got " + alike);
+      throw new ConsumerException(
+          "MALFORMED_LIKENESS",
+          "The tolerance must have the form MEAN,WORST, but is " + alike + ".");
     }
     String[] parts = alike.split(",", 2);
     return new ReplicaWish(

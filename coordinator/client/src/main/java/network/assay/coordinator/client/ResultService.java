@@ -58,11 +58,13 @@ public final class ResultService {
             .container()
             .orElseThrow(() ->
                 new ConsumerException(
-                    "NOTHING_TO_ACCEPT", "only a container's result waits for its consumer"));
+                    "NOTHING_TO_ACCEPT",
+                    "Only a container's result needs the consumer's acceptance."));
     byte[] blob =
         api.bytes("/v1/jobs/" + jobId + "/result", EvidenceBundle.CIPHERTEXT_BYTES_MAX)
-            .orElseThrow(
-                () -> new ConsumerException("NO_RESULT_YET", "the device has not delivered yet"));
+            .orElseThrow(() ->
+                new ConsumerException(
+                    "NO_RESULT_YET", "The device has not delivered a result yet."));
     long id = Long.parseUnsignedLong(jobId);
     DecryptedResult result = DecryptedResult.delivered(order, job, id, blob);
     result.stored().forEach(file -> fetch(orderHash, jobId, file));
@@ -75,7 +77,7 @@ public final class ResultService {
     if (!chosen.equals(store.find(orderHash).orderHash())) {
       throw new ConsumerException(
           "OTHER_ACCEPTED",
-          "the result of order %s for the same work is accepted: only one is paid"
+          "Order %s for the same work is already accepted, and only one is paid."
               .formatted(chosen));
     }
     store.keepResult(orderHash, looked.blob());
@@ -102,7 +104,8 @@ public final class ResultService {
     ReceiptVerdict verdict = ReceiptVerifier.verify(receipt, null);
     if (!verdict.accepted()) {
       throw new ConsumerException(
-          "BAD_RECEIPT", "the coordinator's receipt fails " + verdict.checks().getLast());
+          "BAD_RECEIPT",
+          "The coordinator's receipt failed verification: " + verdict.checks().getLast());
     }
     return receipt;
   }
@@ -160,6 +163,6 @@ public final class ResultService {
         .keptInput(orderHash)
         .orElseThrow(() ->
             new ConsumerException(
-                "INPUT_LOST", "what order " + orderHash + " was about is not kept here any more"));
+                "INPUT_LOST", "The data of order " + orderHash + " is no longer stored here."));
   }
 }

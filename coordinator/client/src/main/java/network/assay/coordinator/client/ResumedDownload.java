@@ -44,7 +44,7 @@ final class ResumedDownload {
       }
     }
     throw new ConsumerException(
-        "COORDINATOR_UNREACHABLE", "no answer from " + uri + ": " + last.getMessage(), last);
+        "COORDINATOR_UNREACHABLE", "No response from " + uri + ": " + last.getMessage(), last);
   }
 
   private static boolean isNobodyThere(IOException e) {
@@ -83,7 +83,7 @@ final class ResumedDownload {
     for (int got = in.read(buffer); got >= 0; got = in.read(buffer)) {
       if (content.size() + got > bytesMax) {
         throw new ConsumerException(
-            "ANSWER_TOO_LARGE", "the coordinator answered with more than " + bytesMax + " bytes");
+            "ANSWER_TOO_LARGE", "The coordinator's response has more than " + bytesMax + " bytes.");
       }
       content.write(buffer, 0, got);
     }

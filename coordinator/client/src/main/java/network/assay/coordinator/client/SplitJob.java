@@ -254,6 +254,7 @@ public final class SplitJob {
   }
 
   private static ConsumerException missing() {
-    return new ConsumerException("NO_RESULT_YET", "verified, but the coordinator has no result");
+    return new ConsumerException(
+        "NO_RESULT_YET", "The job is verified, but the coordinator has no result.");
   }
 }

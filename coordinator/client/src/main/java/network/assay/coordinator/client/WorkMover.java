@@ -192,7 +192,8 @@ final class WorkMover {
           store.work(first).stream().map(order -> store.find(order).toOrder().amount()).toList();
       if (amounts.size() >= ORDERS_MAX) {
         throw new ConsumerException(
-            "TOO_MANY_LOST", amounts.size() + " devices were lost with this work: not tried again");
+            "TOO_MANY_LOST",
+            amounts.size() + " devices were lost while running this job, so it is not retried.");
       }
       BigInteger left = left(asked, amounts);
       if (left.signum() == 0) {
@@ -221,10 +222,10 @@ final class WorkMover {
     private ConsumerException tooLittle(BigInteger left, String why) {
       return new ConsumerException(
           "TOO_LITTLE_LEFT",
-          ("it is not ordered elsewhere: the first order holds all but %s of your"
-                  + " limit (%s). It is refunded automatically unless the device returns. Order again"
-                  + " if you cannot wait; to move such work automatically, give --max-total"
-                  + " AMOUNT, at least twice its price")
+          ("The job was not reordered: the first order holds all but %s of your limit "
+                  + "(%s). It is refunded automatically unless the device returns. Order again if "
+                  + "you cannot wait. For automatic failover, set --max-total AMOUNT to at least "
+                  + "twice the price.")
               .formatted(Amounts.dollars(left), why));
     }
 

@@ -84,7 +84,7 @@ class InputKeyCheckTest {
   void aKeyNearItsEndOrForEverIsRefusedWithWhatToDo() {
     for (long left : new long[] {-1, 59, 86_401}) {
       assertThat(refusal(offered(NOW_S + left, DEVICE)))
-          .contains("stale", "clock", "got " + left + " s");
+          .contains("stale", "clock", "not " + left + " s");
     }
   }
 

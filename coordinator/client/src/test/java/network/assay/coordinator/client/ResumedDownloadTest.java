@@ -113,7 +113,7 @@ class ResumedDownloadTest {
   void aContentThatChangedMeanwhileIsReadFromItsBeginning() {
     changes = true;
     breakAfter = 150_000;
-    assertThatThrownBy(() -> download(TOTAL)).hasMessageContaining("no answer");
+    assertThatThrownBy(() -> download(TOTAL)).hasMessageContaining("No response from");
     assertThat(froms).isNotEmpty();
   }
 

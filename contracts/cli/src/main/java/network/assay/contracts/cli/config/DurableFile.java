@@ -27,7 +27,7 @@ public final class DurableFile {
       Files.write(part, bytes, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
       Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      throw new ConfigProblem("cannot write " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem("Cannot write " + file + ": " + e.getMessage(), e);
     }
   }
 }

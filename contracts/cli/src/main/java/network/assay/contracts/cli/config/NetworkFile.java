@@ -160,7 +160,8 @@ public record NetworkFile(
     rpc = List.copyOf(rpc);
     committee = List.copyOf(committee);
     if (rpc.isEmpty() || rpc.size() > RPC_MAX) {
-      throw new ConfigProblem("want 1 to " + RPC_MAX + " endpoints in \"rpc\", got " + rpc.size());
+      throw new ConfigProblem(
+          "\"rpc\" must list 1 to %s endpoints, but lists %s.".formatted(RPC_MAX, rpc.size()));
     }
     if (blockTimeS.filter(seconds -> seconds < 1 || seconds > DAY_S).isPresent()) {
       throw new ConfigProblem("\"blockTimeS\" must be from 1 to " + DAY_S + ", or left out.");
@@ -171,16 +172,18 @@ public record NetworkFile(
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
         throw new ConfigProblem(
-            "want a network file of at most " + FILE_BYTES_MAX + " bytes, got " + Files.size(file));
+            "The network file has %s bytes, but the limit is %s."
+                .formatted(Files.size(file), FILE_BYTES_MAX));
       }
       NetworkFile read = parse(Files.readAllBytes(file));
       new Committee(1, read.keys(), read.pins()); // refuses what the contract would
       DescriptionFile.validate(read);
       return read;
     } catch (IOException e) {
-      throw new ConfigProblem("cannot read the network file " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem(
+          "Cannot read the network file %s: %s".formatted(file, e.getMessage()), e);
     } catch (JacksonException e) {
-      throw new ConfigProblem("the network file " + file + ": " + where(e), e);
+      throw new ConfigProblem("The network file %s is invalid: %s".formatted(file, where(e)), e);
     }
   }
 
@@ -325,21 +328,19 @@ public record NetworkFile(
     long split = (long) funds.oracleBps() + funds.insuranceBps() + funds.treasuryBps();
     if (split != 10_000) {
       throw new ConfigProblem(
-          "want oracleBps, insuranceBps and treasuryBps of \"funds\" to be 10000 together, got "
-              + split);
+          "oracleBps, insuranceBps and treasuryBps in \"funds\" must add up to 10000, not "
+              + split
+              + ".");
     }
     if (court.draw().size() < 1 || court.draw().size() > PANEL_MAX) {
       throw new ConfigProblem(
-          "want 1 to " + PANEL_MAX + " in \"court.draw.size\", got " + court.draw().size());
+          "\"court.draw.size\" must be from 1 to %s, but is %s."
+              .formatted(PANEL_MAX, court.draw().size()));
     }
     if (plan.panel().size() > PANEL_MAX || plan.governors().proposers().isEmpty()) {
       throw new ConfigProblem(
-          "want at most "
-              + PANEL_MAX
-              + " members in \"panel\" and at least one proposer, got "
-              + plan.panel().size()
-              + " and "
-              + plan.governors().proposers().size());
+          "\"panel\" may have at most %s members, and a proposer is required. Found %s members and %s proposers."
+              .formatted(PANEL_MAX, plan.panel().size(), plan.governors().proposers().size()));
     }
   }
 
@@ -362,7 +363,8 @@ public record NetworkFile(
 
   private static void above(String name, long got, long bound, String why) {
     if (got <= bound) {
-      throw new ConfigProblem("want " + name + " above " + bound + ", " + why + "; got " + got);
+      throw new ConfigProblem(
+          "%s is %s, but must be above %s, %s.".formatted(name, got, bound, why));
     }
   }
 }

@@ -36,11 +36,13 @@ public record SignerChoice(
     long given = Stream.of(keystore, environment, web3signer).filter(Optional::isPresent).count();
     if (given != 1) {
       throw new ConfigProblem(
-          "want exactly one of \"keystore\", \"environment\" and \"web3signer\" in \"signer\", got "
-              + given);
+          "\"signer\" must have exactly one of \"keystore\", \"environment\" and \"web3signer\", but has "
+              + given
+              + ".");
     }
     if (web3signer.isPresent() && address.isEmpty()) {
-      throw new ConfigProblem("want \"address\" beside \"web3signer\": whose key it is");
+      throw new ConfigProblem(
+          "\"web3signer\" requires \"address\". Set it to the signing key's address.");
     }
   }
 
@@ -66,7 +68,8 @@ public record SignerChoice(
                 .orElseGet(() -> fromFile(environmentNow)));
     address.ifPresent(want -> {
       if (!want.equals(signer.address())) {
-        throw new ConfigProblem("want the key of " + want + ", got that of " + signer.address());
+        throw new ConfigProblem(
+            "The key belongs to %s, but \"address\" is %s.".formatted(signer.address(), want));
       }
     });
     return signer;
@@ -82,14 +85,14 @@ public record SignerChoice(
     String text = now.get(name);
     if (text == null) {
       throw new ConfigProblem(
-          "want the deployer's key in the environment variable " + name + ", it is not set");
+          "The environment variable " + name + " is not set. Set it to the deployer's key.");
     }
     try {
       return Secp256k1.PrivateKey.of(Hex.decode(text.strip(), 32));
     } catch (ProtocolException e) {
       // The text may be half a key: it must not reach a message.
       throw new ConfigProblem(
-          "want 0x and 64 hexadecimal digits in the environment variable " + name);
+          "The environment variable " + name + " must contain 0x and 64 hexadecimal digits.");
     }
   }
 }

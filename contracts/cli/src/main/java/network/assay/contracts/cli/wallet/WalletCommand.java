@@ -161,7 +161,7 @@ public final class WalletCommand {
           @Nullable String to) {
     Optional<Address> named = Optional.ofNullable(to).map(Units::address);
     if (named.filter(Address::isZero).isPresent()) {
-      throw new ConfigProblem("--to is the zero address, where the money would be lost.");
+      throw new ConfigProblem("--to is the zero address, where the funds would be lost.");
     }
     options.run(
         "withdraw",

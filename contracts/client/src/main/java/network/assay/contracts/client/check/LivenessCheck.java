@@ -83,9 +83,7 @@ public final class LivenessCheck {
               ? new CheckResult.Accepted(
                   "vault's tokens", has + " units, of which ledgers and burned are " + owed)
               : new CheckResult.Rejected(
-                  "vault's tokens",
-                  has + " units",
-                  "at least " + owed + ": somebody's money is gone");
+                  "vault's tokens", has + " units", "at least " + owed + ": funds are missing");
         });
   }
 

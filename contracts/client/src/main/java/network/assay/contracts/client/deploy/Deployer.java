@@ -204,13 +204,9 @@ public final class Deployer {
       rpc.read(what, node -> node.sendRaw(PROXY_TRANSACTION));
     } catch (RpcException.ErrorAnswer e) {
       throw new DeploymentException(
-          "this chain has no "
-              + what
-              + " at "
-              + DeploymentSteps.DETERMINISTIC_PROXY
-              + " and refuses the transaction that makes it ("
-              + e.nodeMessage()
-              + "): put it into the genesis block, or allow transactions without a chain id once",
+          ("This chain has no %s at %s and rejects its deployment (%s). Add it to the "
+                  + "genesis block, or temporarily allow transactions without a chain id.")
+              .formatted(what, DeploymentSteps.DETERMINISTIC_PROXY, e.nodeMessage()),
           e);
     }
     for (int i = 0; i < STEP_TIMEOUT_S && !rpc.hasCode(DeploymentSteps.DETERMINISTIC_PROXY); i++) {
@@ -224,7 +220,7 @@ public final class Deployer {
       Thread.sleep(1_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new DeploymentException("interrupted; run it again to go on", e);
+      throw new DeploymentException("The deployment was interrupted; run it again to resume.", e);
     }
   }
 
@@ -260,17 +256,13 @@ public final class Deployer {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new DeploymentException(
-          "interrupted while " + what + " was deployed; run it again to go on", e);
+          "The deployment was interrupted at " + what + "; run it again to resume.", e);
     } catch (ExecutionException e) {
-      throw new DeploymentException("deploying " + what + " failed: " + e.getMessage(), e);
+      throw new DeploymentException("Deploying " + what + " failed: " + e.getMessage(), e);
     } catch (TimeoutException e) {
       throw new DeploymentException(
-          what
-              + " was not mined within "
-              + STEP_TIMEOUT_S
-              + " s ("
-              + sender.health().reason()
-              + "); run it again to go on",
+          "%s was not mined within %s s (%s); run it again to resume."
+              .formatted(what, STEP_TIMEOUT_S, sender.health().reason()),
           e);
     }
   }
@@ -278,7 +270,7 @@ public final class Deployer {
   private void requireCode(String what, Address place) {
     if (!rpc.hasCode(place)) {
       throw new DeploymentException(
-          what + " is not at " + place + " after its transaction was mined", null);
+          "%s is not at %s, although its transaction was mined.".formatted(what, place), null);
     }
   }
 

@@ -236,13 +236,12 @@ public final class ChainFollower implements AutoCloseable {
     long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - p.atNanos);
     if (ageMs > config.staleAfter().toMillis()) {
       return HealthReading.down(
-          config.name()
-              + ": last look at the chain "
-              + ageMs
-              + " ms ago, want at most "
-              + config.staleAfter().toMillis()
-              + " ms: "
-              + (p.trouble == null ? "the follower is not running" : p.trouble));
+          "%s: the chain was last polled %s ms ago (limit %s ms): %s"
+              .formatted(
+                  config.name(),
+                  ageMs,
+                  config.staleAfter().toMillis(),
+                  p.trouble == null ? "the follower is not running" : p.trouble));
     }
     if (p.trouble != null) {
       return HealthReading.degraded(config.name() + ": " + p.trouble);

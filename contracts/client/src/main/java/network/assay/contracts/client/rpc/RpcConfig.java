@@ -37,17 +37,18 @@ public record RpcConfig(
   public RpcConfig {
     urls = List.copyOf(urls);
     if (urls.isEmpty() || urls.size() > URLS_MAX) {
-      throw new IllegalArgumentException("want 1 to " + URLS_MAX + " RPC urls, got " + urls.size());
+      throw new IllegalArgumentException(
+          "Specify 1 to %s RPC URLs, not %s.".formatted(URLS_MAX, urls.size()));
     }
     if (new HashSet<>(urls).size() != urls.size()) {
       throw new IllegalArgumentException(
-          "want different RPC urls: one endpoint compared with itself proves nothing");
+          "The RPC URLs must differ, so that their responses can be cross-checked.");
     }
     for (URI url : urls) {
       String scheme = url.getScheme();
       if (url.getHost() == null || scheme == null || !SCHEMES.contains(scheme)) {
         throw new IllegalArgumentException(
-            "want an RPC url such as http://127.0.0.1:8545, got " + url);
+            "Expected an RPC URL such as http://127.0.0.1:8545, but got " + url);
       }
     }
     positive("chainId", chainId);

@@ -59,7 +59,7 @@ public final class TransactionSender implements AutoCloseable {
   private volatile boolean woken;
   private volatile @Nullable Thread thread;
   private volatile HealthReading health =
-      HealthReading.down("the transaction sender has not looked at the chain yet");
+      HealthReading.down("the transaction sender has not polled the chain yet");
 
   /**
    * @param store of its own or shared with the rest of the process; one process per file

@@ -31,7 +31,8 @@ public final class KeystoreV3 {
   public static Secp256k1.PrivateKey decrypt(String json, String password) {
     if (json.length() > TEXT_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "want a key file of at most " + TEXT_CHARS_MAX + " characters, got " + json.length());
+          "A key file may have at most %s characters, but this one has %s."
+              .formatted(TEXT_CHARS_MAX, json.length()));
     }
     try {
       WalletFile file = MAPPER.readValue(json, WalletFile.class);
@@ -41,7 +42,7 @@ public final class KeystoreV3 {
     } catch (CipherException e) {
       throw new IllegalArgumentException("the key file does not open: " + e.getMessage(), e);
     } catch (JacksonException | NullPointerException e) {
-      throw new IllegalArgumentException("want a version 3 key file, got something else", e);
+      throw new IllegalArgumentException("The file is not a version 3 key file.", e);
     }
   }
 
@@ -59,14 +60,8 @@ public final class KeystoreV3 {
     if (file.getCrypto().getKdfparams() instanceof WalletFile.ScryptKdfParams scrypt
         && (scrypt.getN() > SCRYPT_N_MAX || scrypt.getR() > 8 || scrypt.getP() > 16)) {
       throw new IllegalArgumentException(
-          "want scrypt cost of at most n="
-              + SCRYPT_N_MAX
-              + ", r=8, p=16, got n="
-              + scrypt.getN()
-              + ", r="
-              + scrypt.getR()
-              + ", p="
-              + scrypt.getP());
+          "The key file's scrypt cost (n=%s, r=%s, p=%s) exceeds the limit of n=%s, r=8, p=16."
+              .formatted(scrypt.getN(), scrypt.getR(), scrypt.getP(), SCRYPT_N_MAX));
     }
   }
 }

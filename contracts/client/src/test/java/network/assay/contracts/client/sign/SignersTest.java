@@ -87,7 +87,7 @@ class SignersTest {
   void aKeystoreThatWouldExhaustMemoryIsRefusedUnopened() {
     String file = KeystoreV3.encrypt(KEY, "correct").replaceAll("\"n\":\\d+", "\"n\":1073741824");
     assertThatThrownBy(() -> KeystoreV3.decrypt(file, "correct"))
-        .hasMessageContaining("want scrypt cost");
+        .hasMessageContaining("The key file's scrypt cost");
   }
 
   @Test

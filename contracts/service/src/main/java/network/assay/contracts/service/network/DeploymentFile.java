@@ -18,9 +18,11 @@ public final class DeploymentFile {
     try (InputStream in = Files.newInputStream(file)) {
       return Deployment.parse(in.readNBytes(BYTES_MAX));
     } catch (IOException e) {
-      throw new ConfigProblem("cannot read the address book " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem(
+          "Cannot read the address book %s: %s".formatted(file, e.getMessage()), e);
     } catch (ProtocolException e) {
-      throw new ConfigProblem("the address book " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem(
+          "The address book %s is invalid: %s".formatted(file, e.getMessage()), e);
     }
   }
 }

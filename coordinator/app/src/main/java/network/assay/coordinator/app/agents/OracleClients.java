@@ -44,7 +44,7 @@ public final class OracleClients implements AutoCloseable {
 
   private volatile Map<OracleTarget, ManagedChannel> channels = Map.of();
   private volatile HealthReading health =
-      HealthReading.degraded("the oracles were not asked yet how they do");
+      HealthReading.degraded("the oracles' health has not been checked yet");
 
   private volatile List<OracleEntry> configured = List.of();
   private final Supplier<Map<Address, Bytes32>> pins;
@@ -140,7 +140,8 @@ public final class OracleClients implements AutoCloseable {
         well >= want
             ? HealthReading.up(found)
             : HealthReading.degraded(
-                found + ", want " + want + ": no job is settled, and what is paid comes back");
+                "%s (%s required): no job is settled, and payments will be refunded"
+                    .formatted(found, want));
   }
 
   /** A rotation can change an oracle's pin, or give it its first one. */

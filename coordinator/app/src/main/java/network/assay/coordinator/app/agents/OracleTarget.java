@@ -11,7 +11,8 @@ import network.assay.contracts.protocol.Bytes32;
 public record OracleTarget(String target, Bytes32 pin) {
   public OracleTarget {
     if (!target.matches("[^/\\s]+:[0-9]{1,5}")) {
-      throw new IllegalArgumentException("want host:port of an oracle, got \"" + target + "\"");
+      throw new IllegalArgumentException(
+          "An oracle's address must be host:port, not \"" + target + "\".");
     }
   }
 }

@@ -108,7 +108,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
 
   private static RefusedException away(Address device) {
     return RefusedException.unavailable(
-        "DEVICE_AWAY", "the session's device " + device + " is not connected here; try again");
+        "DEVICE_AWAY", "The session's device " + device + " is not connected here. Try again.");
   }
 
   /** One device's stream. */
@@ -160,7 +160,7 @@ public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBas
       if (answer.hasRefused()) {
         asked.completeExceptionally(
             RefusedException.unavailable(
-                "DEVICE_REFUSED", "the device reported: " + answer.getRefused()));
+                "DEVICE_REFUSED", "The device reported: " + answer.getRefused()));
       } else {
         asked.complete(answer);
       }

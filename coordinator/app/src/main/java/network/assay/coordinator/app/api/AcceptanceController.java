@@ -55,13 +55,15 @@ public class AcceptanceController {
       @PathVariable("id") String id, @JsonBody(bytesMax = BODY_BYTES_MAX) AcceptanceRequest body) {
     if (id.startsWith("0x")) {
       throw RefusedException.malformed(
-          "WANT_JOB_ID", "an acceptance is for one attempt: want its job id");
+          "WANT_JOB_ID", "An acceptance applies to one attempt. Use that attempt's job id.");
     }
     Job job = queries.find(id);
     if (job.order().grade() != Grade.ACCEPTED.code()) {
       throw RefusedException.conflict(
           "NOTHING_TO_ACCEPT",
-          "grade " + Grade.of(job.order().grade()) + " is verified, not accepted");
+          "Jobs of grade "
+              + Grade.of(job.order().grade())
+              + " are verified and need no acceptance.");
     }
     long jobId = JobId.parse(id).value();
     Acceptance.Signed signed =
@@ -69,7 +71,8 @@ public class AcceptanceController {
     requireResult(signed.message());
     if (!signed.isBy(job.order().consumer(), market)) {
       throw RefusedException.malformed(
-          "WRONG_SIGNATURE", "want the signature of consumer " + job.order().consumer());
+          "WRONG_SIGNATURE",
+          "The acceptance must be signed by consumer " + job.order().consumer() + ".");
     }
     database.run(tx -> Acceptances.put(tx, signed, clockMs.getAsLong()));
     return new Accepted(new JobId(jobId));
@@ -81,13 +84,15 @@ public class AcceptanceController {
     WorkCommit commit =
         result
             .orElseThrow(() ->
-                RefusedException.notFound("NO_RESULT_YET", "the device has not handed in a result"))
+                RefusedException.notFound(
+                    "NO_RESULT_YET", "The device has not delivered a result yet."))
             .commit();
     Bytes32 want = Acceptance.of(commit).resultHash();
     if (!want.equals(acceptance.resultHash())) {
       throw RefusedException.conflict(
           "NOT_THIS_RESULT",
-          "the device committed to " + want + ", got " + acceptance.resultHash());
+          "The device committed to %s, but the request names %s."
+              .formatted(want, acceptance.resultHash()));
     }
   }
 }

@@ -80,7 +80,8 @@ public class BooksController {
     if (lines.size() > LINES_MAX) {
       throw RefusedException.malformed(
           "TOO_MANY_LINES",
-          "want a period with at most %d attempts: set fromS and toS".formatted(LINES_MAX));
+          "The period has more than %d attempts. Narrow it with fromS and toS."
+              .formatted(LINES_MAX));
     }
     Csv csv = new Csv(COLUMNS);
     lines.forEach(line -> add(csv, line));

@@ -46,7 +46,7 @@ public class FacilitatorController {
 
     private static JsonNode object(JsonNode tree, String name) {
       if (!tree.isObject()) {
-        throw RefusedException.malformed("MISSING_FIELD", "want the object " + name);
+        throw RefusedException.malformed("MISSING_FIELD", "The object " + name + " is required.");
       }
       return tree;
     }

@@ -146,7 +146,7 @@ public class JobController {
   private OrderIntake.Taken take(Submission submission) {
     if (!turns.tryAcquire()) {
       throw RefusedException.unavailable(
-          "TOO_BUSY", "too many orders at once; try again in a moment");
+          "TOO_BUSY", "Too many orders are in progress. Try again shortly.");
     }
     try {
       return intake.submit(submission);
@@ -216,7 +216,7 @@ public class JobController {
   }
 
   private static RefusedException noResult() {
-    return RefusedException.notFound("NO_RESULT_YET", "the device has not handed in a result");
+    return RefusedException.notFound("NO_RESULT_YET", "The device has not delivered a result yet.");
   }
 
   @Operation(summary = "The receipt, which anyone can verify offline")

@@ -57,8 +57,9 @@ public final class JobQueryService {
             id.startsWith("0x")
                 ? Jobs.find(tx, Bytes32.fromHex(id))
                 : Jobs.findByJobId(tx, JobId.parse(id).value()));
-    return job.orElseThrow(
-        () -> RefusedException.notFound("UNKNOWN_JOB", "no order or job of this id came here"));
+    return job.orElseThrow(() ->
+        RefusedException.notFound(
+            "UNKNOWN_JOB", "This coordinator has no order or job with this id."));
   }
 
   Bytes32 orderHash(Submission s) {

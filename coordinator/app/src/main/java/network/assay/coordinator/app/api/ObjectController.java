@@ -95,14 +95,16 @@ public class ObjectController {
     long declared = request.getContentLengthLong();
     if (declared > StoredObjects.PART_BYTES_MAX) {
       throw RefusedException.tooLarge(
-          "want parts of at most " + StoredObjects.PART_BYTES_MAX + " bytes, got " + declared);
+          "The part has %s bytes, but the limit is %s."
+              .formatted(declared, StoredObjects.PART_BYTES_MAX));
     }
     Claim claim = claim(root, bytes, until, by);
     long start = new Decimal("from", from).toLong(63);
     if (start + Math.max(0, declared) > claim.bytes()) {
       throw RefusedException.malformed(
           "OBJECT_TOO_LONG",
-          "want %d bytes in all, got %d from %d on".formatted(claim.bytes(), declared, start));
+          "The object has %d bytes, so a part of %d bytes at offset %d does not fit."
+              .formatted(claim.bytes(), declared, start));
     }
     objects.reserve(claim);
     try (StoredObjects.Incoming part = objects.append(claim, start);
@@ -113,7 +115,7 @@ public class ObjectController {
         total += got;
         if (total > StoredObjects.PART_BYTES_MAX) {
           throw RefusedException.tooLarge(
-              "want parts of at most " + StoredObjects.PART_BYTES_MAX + " bytes, got more");
+              "The part exceeds the limit of " + StoredObjects.PART_BYTES_MAX + " bytes.");
         }
         part.write(buffer, 0, got);
       }
@@ -133,7 +135,7 @@ public class ObjectController {
     if (grant.validUntilS() < nowS || grant.validUntilS() > nowS + AHEAD_S_MAX) {
       throw RefusedException.conflict(
           "GRANT_EXPIRED",
-          "want until from %d to %d (chain time), got %d"
+          "until must be from %d to %d (chain time), but is %d."
               .formatted(nowS, nowS + AHEAD_S_MAX, grant.validUntilS()));
     }
     Signature signature =
@@ -141,12 +143,13 @@ public class ObjectController {
             .map(text -> Signature.fromHex(text.substring(SCHEME.length())))
             .orElseThrow(() ->
                 RefusedException.malformed(
-                    "MISSING_SIGNATURE", "want the header Authorization: Assay 0x<signature>"));
+                    "MISSING_SIGNATURE",
+                    "The header Authorization: Assay 0x<signature> is required."));
     Optional<Address> signer = grant.signer(signature);
     if (signer.isEmpty() || chain.tokenBalance(signer.get()).signum() == 0) {
       throw RefusedException.forbidden(
           "UNKNOWN_CONSUMER",
-          "want \"%s\" signed by an account with some of the token, got %s"
+          "\"%s\" must be signed by an account that holds the payment token, but was signed by %s."
               .formatted(grant.text(), signer.map(Address::hex).orElse("nobody")));
     }
     return Claim.ofConsumer(signer.get(), grant.root(), grant.bytes());

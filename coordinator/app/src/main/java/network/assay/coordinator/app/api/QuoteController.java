@@ -83,7 +83,7 @@ public class QuoteController {
     long value = Decimal.orElse(number, 16, -1);
     if (value < min || value > max) {
       throw RefusedException.malformed(
-          "OUT_OF_RANGE", "want %s from %d to %d".formatted(name, min, max));
+          "OUT_OF_RANGE", "%s must be from %d to %d.".formatted(name, min, max));
     }
     return (int) value;
   }

@@ -222,7 +222,7 @@ public final class ContractsChain implements Chain, PaymentCalls {
         .orElseThrow(() ->
             RefusedException.malformed(
                 "UNSUPPORTED_LANE",
-                "this network's token knows no EIP-3009: pay by a permit or a transfer, as the Buy page does"));
+                "This network's token does not support EIP-3009. Pay by permit or transfer, as the Buy page does."));
   }
 
   @Override

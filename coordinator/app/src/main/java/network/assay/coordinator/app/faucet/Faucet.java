@@ -90,7 +90,7 @@ public final class Faucet {
     if (given.size() >= GIFTS_AN_HOUR_MAX && !given.contains(to)) {
       throw RefusedException.unavailable(
           "FAUCET_EMPTY",
-          "it funds at most " + GIFTS_AN_HOUR_MAX + " addresses an hour; retry later");
+          "The faucet funds at most " + GIFTS_AN_HOUR_MAX + " addresses an hour. Retry later.");
     }
     given.add(to);
   }
@@ -100,13 +100,13 @@ public final class Faucet {
       return outcome.get(TIMEOUT_S, TimeUnit.SECONDS).requireIncluded().transactionHash();
     } catch (TimeoutException e) {
       throw RefusedException.unavailable(
-          "NOT_YET_INCLUDED", "the transfer is pending; it is safe to retry");
+          "NOT_YET_INCLUDED", "The transfer is pending. It is safe to retry.");
     } catch (ExecutionException | TxOutcome.TxFailed e) {
-      throw RefusedException.unavailable("NOT_GIVEN", "the transaction failed: " + e.getMessage());
+      throw RefusedException.unavailable("NOT_GIVEN", "The transaction failed: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw RefusedException.unavailable(
-          "NOT_YET_INCLUDED", "the coordinator is stopping; retry later");
+          "NOT_YET_INCLUDED", "The coordinator is stopping. Retry later.");
     }
   }
 }

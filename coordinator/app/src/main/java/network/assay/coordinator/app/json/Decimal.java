@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 public record Decimal(String name, String text) {
   public BigInteger toBigInteger(int bits) {
     if (text.isEmpty() || text.length() > 40 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
-      throw RefusedException.malformed("MALFORMED_NUMBER", "want " + name + " in decimal digits");
+      throw RefusedException.malformed(
+          "MALFORMED_NUMBER", name + " must consist of decimal digits.");
     }
     BigInteger value = new BigInteger(text);
     if (value.bitLength() > bits) {
-      throw RefusedException.malformed("OUT_OF_RANGE", "want " + name + " in " + bits + " bits");
+      throw RefusedException.malformed("OUT_OF_RANGE", name + " must fit in " + bits + " bits.");
     }
     return value;
   }

@@ -46,18 +46,20 @@ public final class RequestBodies {
   public static byte[] bytes(HttpServletRequest request, int bytesMax) {
     long declared = request.getContentLengthLong();
     if (declared > bytesMax) {
-      throw RefusedException.tooLarge("want at most " + bytesMax + " bytes, got " + declared);
+      throw RefusedException.tooLarge(
+          "The request body has %s bytes, but the limit is %s.".formatted(declared, bytesMax));
     }
     if (request.getAttribute(BODY) == null) {
       try (InputStream in = request.getInputStream()) {
         request.setAttribute(BODY, in.readNBytes(bytesMax + 1));
       } catch (IOException e) {
-        throw RefusedException.malformed("BODY_BROKE_OFF", "the request's body ended early");
+        throw RefusedException.malformed("BODY_BROKE_OFF", "The request body ended early.");
       }
     }
     byte[] body = (byte[]) Objects.requireNonNull(request.getAttribute(BODY));
     if (body.length > bytesMax) {
-      throw RefusedException.tooLarge("want at most " + bytesMax + " bytes, got more");
+      throw RefusedException.tooLarge(
+          "The request body exceeds the limit of " + bytesMax + " bytes.");
     }
     return body;
   }
@@ -86,7 +88,8 @@ public final class RequestBodies {
       if (MAPPER.readTree(body) instanceof ObjectNode object) {
         return object;
       }
-      throw RefusedException.malformed("MALFORMED_JSON", "want one JSON object");
+      throw RefusedException.malformed(
+          "MALFORMED_JSON", "The request body must be one JSON object.");
     } catch (JacksonException e) {
       throw notJson(e);
     }
@@ -94,7 +97,7 @@ public final class RequestBodies {
 
   private static RefusedException notJson(JacksonException e) {
     return RefusedException.malformed(
-        "MALFORMED_JSON", "the body is no JSON: " + e.getOriginalMessage());
+        "MALFORMED_JSON", "The request body is not valid JSON: " + e.getOriginalMessage());
   }
 
   /** Binds a tree to a record. Errors name the field at fault. */
@@ -102,7 +105,7 @@ public final class RequestBodies {
     try {
       return MAPPER.treeToValue(tree, type);
     } catch (UnrecognizedPropertyException e) {
-      throw RefusedException.malformed("UNKNOWN_FIELD", "there is no member " + path(e));
+      throw RefusedException.malformed("UNKNOWN_FIELD", "The field " + path(e) + " is unknown.");
     } catch (JacksonException e) {
       if (e.getCause() instanceof RefusedException || e.getCause() instanceof ProtocolException) {
         throw (RuntimeException) e.getCause();

@@ -97,7 +97,7 @@ final class StrictModule extends SimpleModule {
   }
 
   private static RefusedException wrongType(String path, String expected) {
-    return RefusedException.malformed("WRONG_TYPE", "want " + path + " as " + expected);
+    return RefusedException.malformed("WRONG_TYPE", path + " must be " + expected + ".");
   }
 
   private static final class RecordReader extends DelegatingDeserializer {
@@ -156,7 +156,8 @@ final class StrictModule extends SimpleModule {
     private static RefusedException notAnObject(JsonParser in) {
       return in.streamReadContext().inArray() && !in.hasToken(JsonToken.START_ARRAY)
           ? wrongType(StrictModule.path(in), "an object")
-          : RefusedException.malformed("MISSING_FIELD", "want the object " + StrictModule.path(in));
+          : RefusedException.malformed(
+              "MISSING_FIELD", "The object " + StrictModule.path(in) + " is required.");
     }
   }
 }

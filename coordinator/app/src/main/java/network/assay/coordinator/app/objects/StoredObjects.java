@@ -64,7 +64,8 @@ public final class StoredObjects implements AutoCloseable {
     if (claim.bytes() > limits.objectBytesMax()) {
       throw RefusedException.tooLarge(
           "OBJECT_TOO_LARGE",
-          "want at most " + limits.objectBytesMax() + " bytes, got " + claim.bytes());
+          "The object has %s bytes, but the limit is %s."
+              .formatted(claim.bytes(), limits.objectBytesMax()));
     }
     boolean waits = claim.holder().equals(Claim.consumerHolder(claim.consumer()));
     database.run(tx -> {
@@ -74,7 +75,8 @@ public final class StoredObjects implements AutoCloseable {
         requireRoom(tx, claim, waits);
       } else if (known != claim.bytes()) {
         throw RefusedException.conflict(
-            "OTHER_LENGTH", "it was declared with " + known + " bytes, now " + claim.bytes());
+            "OTHER_LENGTH",
+            "The object was declared with %s bytes, not %s.".formatted(known, claim.bytes()));
       }
       Holdings.put(tx, claim, waits ? limits.keepUnordered() : Duration.ZERO);
     });
@@ -85,7 +87,7 @@ public final class StoredObjects implements AutoCloseable {
     if (own + claim.bytes() > limits.consumerBytesMax()) {
       throw RefusedException.conflict(
           "QUOTA_EXCEEDED",
-          "%s has %d of %d bytes here, %d more do not fit: what was not ordered with goes after %d s"
+          "%s uses %d of its %d bytes, so %d more do not fit. Uploads that no order uses expire after %d s."
               .formatted(
                   claim.consumer(),
                   own,
@@ -98,7 +100,7 @@ public final class StoredObjects implements AutoCloseable {
             || (waits && Holdings.unordered(tx) + claim.bytes() > limits.bytesMax() / 2);
     if (full) {
       throw RefusedException.unavailable(
-          "STORE_FULL", "there is no room for large files; try again later");
+          "STORE_FULL", "The storage for large files is full. Try again later.");
     }
   }
 
@@ -118,11 +120,10 @@ public final class StoredObjects implements AutoCloseable {
     long here = received(claim);
     if (from != here) {
       throw RefusedException.conflict(
-          "WRONG_OFFSET", "want the bytes from " + here + " on, got " + from);
+          "WRONG_OFFSET", "Resume the upload at offset %s, not %s.".formatted(here, from));
     }
     if (!writing.add(claim.stagingName())) {
-      throw RefusedException.conflict(
-          "SENT_TWICE", "another request sends this object at the moment");
+      throw RefusedException.conflict("SENT_TWICE", "Another request is uploading this object.");
     }
     try {
       return new Incoming(claim, staging.open(claim.stagingName()));
@@ -146,7 +147,7 @@ public final class StoredObjects implements AutoCloseable {
     public void write(byte[] bytes, int offset, int count) throws IOException {
       if (part.received() + count > claim.bytes()) {
         throw RefusedException.malformed(
-            "OBJECT_TOO_LONG", "want " + claim.bytes() + " bytes, got more");
+            "OBJECT_TOO_LONG", "The upload exceeds the declared " + claim.bytes() + " bytes.");
       }
       part.write(bytes, offset, count);
     }
@@ -170,7 +171,8 @@ public final class StoredObjects implements AutoCloseable {
       staging.drop(claim.stagingName());
       throw RefusedException.malformed(
           "OBJECT_ROOT_MISMATCH",
-          "want content root %s, got %s: all of it was dropped".formatted(claim.root(), root));
+          "Expected content root %s, but got %s. The upload was discarded."
+              .formatted(claim.root(), root));
     }
     store.put(root, staging.whole(claim.stagingName()));
     staging.drop(claim.stagingName());
@@ -186,7 +188,8 @@ public final class StoredObjects implements AutoCloseable {
                   || Holdings.whole(tx, Claim.orderHolder(orderHash), root).orElse(false));
       if (!here) {
         throw RefusedException.conflict(
-            "OBJECT_MISSING", "want object " + root + " sent whole by " + consumer + " before");
+            "OBJECT_MISSING",
+            "%s must finish uploading object %s before ordering.".formatted(consumer, root));
       }
     }
   }
@@ -206,7 +209,7 @@ public final class StoredObjects implements AutoCloseable {
     return database.transaction(tx -> {
       if (!Holdings.whole(tx, holder, root).orElse(false)) {
         throw RefusedException.notFound(
-            "NO_SUCH_OBJECT", "there is no object " + root + " of " + holder);
+            "NO_SUCH_OBJECT", "Object %s of %s was not found.".formatted(root, holder));
       }
       return Holdings.bytes(tx, holder, root).orElseThrow();
     });
@@ -219,7 +222,7 @@ public final class StoredObjects implements AutoCloseable {
     } catch (NoSuchFileException e) {
       throw RefusedException.unavailable(
           "OBJECT_ELSEWHERE",
-          "object " + root + " is not in this coordinator's store; another one may have it");
+          "Object " + root + " is not in this coordinator's store. Another one may have it.");
     }
   }
 

@@ -34,7 +34,7 @@ public final class Deposits {
     return of(at)
         .orElseThrow(() ->
             RefusedException.malformed(
-                "UNSUPPORTED_LANE", "this deployment has no deposit addresses"))
+                "UNSUPPORTED_LANE", "This deployment has no deposit addresses."))
         .of(orderHash, order.consumer(), refundableAt);
   }
 

@@ -147,11 +147,11 @@ public final class OrderIntake {
     if (state == JobState.NONE) {
       throw conflict(
           "NOT_FUNDED",
-          "want a payment, or the order %s funded on chain by %s before it is handed in"
+          "Include a payment, or first fund order %s on chain from %s."
               .formatted(orderHash, s.order().consumer()));
     }
     if (state != JobState.FUNDED) {
-      throw conflict("ORDER_CONSUMED", "the order " + orderHash + " is " + state + " on chain");
+      throw conflict("ORDER_CONSUMED", "The order " + orderHash + " is " + state + " on chain.");
     }
     boolean fresh =
         database.transaction(tx -> {
@@ -170,18 +170,18 @@ public final class OrderIntake {
     ReplicaGroup group = ReplicaGroup.of(s.order(), replicas, chain.deployment().marketDomain());
     if (group.draw(Bytes32.ZERO).size() < replicas.count()) {
       throw conflict(
-          "NO_OFFER", "apart from " + s.order().consumer() + " there are too few owners");
+          "NO_OFFER", "There are too few providers other than " + s.order().consumer() + ".");
     }
     if (!replicas.isListedBy(chain.self()) || nowS > replicas.listedUntilS()) {
       throw conflict(
           "OLD_LIST",
-          "want owners listed by %s until now (%d) or later, got a list until %d; request /v1/replicas again"
+          "The provider list must come from %s and be valid at %d; its expiry is %d. Request /v1/replicas again."
               .formatted(chain.self(), nowS, replicas.listedUntilS()));
     }
     Call call = chain.fund(s.order(), s.payment());
     Optional<String> why = chain.wouldRevert(call);
     if (why.isPresent()) {
-      throw conflict("OPEN_WOULD_REVERT", "the market would refuse this order: " + why.get());
+      throw conflict("OPEN_WOULD_REVERT", "The market would reject this order: " + why.get());
     }
     long nowMs = clockMs.getAsLong();
     Job job = new Job(orderHash, s.order(), s.spec(), s.payment(), 1, nowMs);
@@ -217,10 +217,10 @@ public final class OrderIntake {
             : chain.metered().filter(MeteredMarket::newJobsPaused).isPresent();
     if (paused) {
       throw RefusedException.unavailable(
-          "NEW_JOBS_PAUSED", "the market takes no new jobs at the moment");
+          "NEW_JOBS_PAUSED", "The market is not accepting new jobs. Try again later.");
     }
     if (chain.state(JobIds.of(unit, orderHash, 1)) != JobState.NONE) {
-      throw conflict("ORDER_CONSUMED", "the order " + orderHash + " was opened before");
+      throw conflict("ORDER_CONSUMED", "The order " + orderHash + " was already opened.");
     }
     PaymentRules.checkUnspent(order, orderHash, s.payment(), chain);
     if (order.lane() == PaymentMethods.PRIOR_BALANCE) {
@@ -237,7 +237,8 @@ public final class OrderIntake {
     if (balance.compareTo(least) < 0) {
       throw conflict(
           "BALANCE_TOO_SMALL",
-          "%s has %s of the token, the order is for %s".formatted(payer, balance, order.amount()));
+          "%s has a token balance of %s, but the order requires %s."
+              .formatted(payer, balance, order.amount()));
     }
     return balance.min(order.amount());
   }
@@ -281,7 +282,7 @@ public final class OrderIntake {
         boolean anotherMayDo = desk.blame(e.error(), offer.offerHash(), offer.offer().device());
         if (!anotherMayDo || excluded.size() >= OFFERS_TRIED_MAX) {
           throw conflict(
-              "OPEN_WOULD_REVERT", "the market would refuse this order: " + e.getMessage());
+              "OPEN_WOULD_REVERT", "The market would reject this order: " + e.getMessage());
         }
         excluded.add(offer.offer().device());
       }

@@ -56,7 +56,8 @@ public final class OrderRules {
     if (!specHash.equals(s.order().specHash())) {
       throw malformed(
           "SPEC_HASH_MISMATCH",
-          "the order is for the specification " + s.order().specHash() + ", got " + specHash);
+          "The order is for the specification %s, but %s was sent."
+              .formatted(s.order().specHash(), specHash));
     }
     JobSpec spec = JobSpec.parse(s.spec());
     if (s.order().grade() >= 1 && s.order().grade() <= 5) {
@@ -66,24 +67,28 @@ public final class OrderRules {
         && s.order().attemptsMax() != 1) {
       throw malformed(
           "WRONG_ATTEMPTS",
-          "only one device can read a sealed input: want attemptsMax 1, got "
-              + s.order().attemptsMax());
+          "Only one device can read a sealed input, so attemptsMax must be 1, not "
+              + s.order().attemptsMax()
+              + ".");
     }
     if (s.input().length > EvidenceBundle.INPUT_BYTES_MAX) {
       throw malformed(
           "INPUT_TOO_LARGE",
-          "want at most " + EvidenceBundle.INPUT_BYTES_MAX + " bytes, got " + s.input().length);
+          "The input has %s bytes, but the limit is %s."
+              .formatted(s.input().length, EvidenceBundle.INPUT_BYTES_MAX));
     }
     if (s.input().length != spec.inputBytes()) {
       throw malformed(
           "INPUT_LENGTH_MISMATCH",
-          "the specification is for " + spec.inputBytes() + " bytes, got " + s.input().length);
+          "The specification declares %s bytes, but the input has %s."
+              .formatted(spec.inputBytes(), s.input().length));
     }
     Bytes32 root = ContentRoot.of(s.input());
     if (!root.equals(spec.inputRoot())) {
       throw malformed(
           "INPUT_ROOT_MISMATCH",
-          "the specification is for the input " + spec.inputRoot() + ", got " + root);
+          "The specification is for the input %s, but %s was sent."
+              .formatted(spec.inputRoot(), root));
     }
     gpus(spec, s.hardware());
     return spec;
@@ -112,7 +117,7 @@ public final class OrderRules {
     if (gpus > 0 && hardware.cards() != gpus) {
       throw malformed(
           "WRONG_NUMBER_OF_GPUS",
-          "the specification is for %d GPUs, want hardware.cards %d, got %d"
+          "The specification requires %d GPUs, so hardware.cards must be %d, not %d."
               .formatted(gpus, gpus, hardware.cards()));
     }
   }
@@ -123,7 +128,7 @@ public final class OrderRules {
     if (unit != Offer.FIXED && spec.container().isEmpty()) {
       throw malformed(
           "METERED_NEEDS_CONTAINER",
-          "want a container to be paid by the second, got " + spec.workload());
+          "Only containers can be paid by the second, not " + spec.workload() + ".");
     }
   }
 
@@ -137,7 +142,7 @@ public final class OrderRules {
     if (!spec.fits(grade)) {
       throw malformed(
           "GRADE_DOES_NOT_FIT",
-          "want one of the grades %s for %s, got %s"
+          "Use one of the grades %s for %s, not %s."
               .formatted(spec.kind().grades(), spec.workload(), grade));
     }
   }
@@ -151,7 +156,9 @@ public final class OrderRules {
     if (order.lane() != PaymentMethods.PRIOR_BALANCE) {
       throw malformed(
           "UNSUPPORTED_LANE",
-          "want lane 0 (PRIOR_BALANCE) of an order that its consumer funded, got " + order.lane());
+          "An order funded by its consumer must use lane 0 (PRIOR_BALANCE), not "
+              + order.lane()
+              + ".");
     }
     servable(order);
   }
@@ -159,19 +166,23 @@ public final class OrderRules {
   private static void ours(Order order, Address self) {
     if (!order.matcher().equals(self)) {
       throw malformed(
-          "WRONG_MATCHER", "only " + self + " matches here, the order names " + order.matcher());
+          "WRONG_MATCHER",
+          "This coordinator's matcher is %s, but the order names %s."
+              .formatted(self, order.matcher()));
     }
     if (!order.offerHash().isZero()) {
-      throw malformed("OFFER_NAMED", "want offerHash 0: this coordinator chooses the offer");
+      throw malformed(
+          "OFFER_NAMED", "offerHash must be 0, because this coordinator chooses the offer.");
     }
   }
 
   private static void servable(Order order) {
     if (order.grade() < 1 || order.grade() > 5) {
-      throw malformed("UNKNOWN_GRADE", "want a grade from 1 to 5, got " + order.grade());
+      throw malformed(
+          "UNKNOWN_GRADE", "The grade must be from 1 to 5, but is " + order.grade() + ".");
     }
     if (order.resultKey().isZero()) {
-      throw malformed("NO_RESULT_KEY", "want an X25519 key that the result can be sealed to");
+      throw malformed("NO_RESULT_KEY", "A valid X25519 key is required to encrypt the result.");
     }
   }
 
@@ -185,17 +196,20 @@ public final class OrderRules {
         .contains(order.lane())) {
       throw malformed(
           "UNSUPPORTED_LANE",
-          "want lane 0 (PRIOR_BALANCE), 1 (EIP3009), 3 (EIP2612) or 4 (DEPOSIT), got "
-              + order.lane());
+          "The lane must be 0 (PRIOR_BALANCE), 1 (EIP3009), 3 (EIP2612) or 4 (DEPOSIT), not "
+              + order.lane()
+              + ".");
     }
     if (!order.callback().isZero() || order.callbackGas() != 0) {
       throw malformed(
           "UNSUPPORTED_CALLBACK",
-          "want no callback in an order paid by signature, got " + order.callback());
+          "An order paid by signature cannot have a callback, but this one names "
+              + order.callback()
+              + ".");
     }
     servable(order);
     if (order.amount().signum() == 0 || order.priceMax().signum() == 0) {
-      throw malformed("ZERO_AMOUNT", "want an amount and a priceMax above 0");
+      throw malformed("ZERO_AMOUNT", "The amount and priceMax must be above 0.");
     }
     limits(order, bounds);
   }
@@ -204,12 +218,14 @@ public final class OrderRules {
     if (order.attemptsMax() < 1 || order.attemptsMax() > bounds.attemptsMaxMax()) {
       throw malformed(
           "WRONG_ATTEMPTS",
-          "want attemptsMax from 1 to " + bounds.attemptsMaxMax() + ", got " + order.attemptsMax());
+          "attemptsMax must be from 1 to %s, but is %s."
+              .formatted(bounds.attemptsMaxMax(), order.attemptsMax()));
     }
     if (order.feeBpsMax() < bounds.feeBps()) {
       throw malformed(
           "FEE_BOUND_TOO_LOW",
-          "the market's fee is " + bounds.feeBps() + " bps, the order allows " + order.feeBpsMax());
+          "The market's fee is %s bps, but the order allows only %s."
+              .formatted(bounds.feeBps(), order.feeBpsMax()));
     }
     window("acceptWindowS", order.acceptWindowS(), bounds);
     window("runWindowS", order.runWindowS(), bounds);
@@ -220,7 +236,7 @@ public final class OrderRules {
     if (got < bounds.windowMinS() || got > bounds.windowMaxS()) {
       throw malformed(
           "WINDOW_OUT_OF_RANGE",
-          "want %s from %d to %d s, got %d"
+          "%s must be from %d to %d s, but is %d."
               .formatted(name, bounds.windowMinS(), bounds.windowMaxS(), got));
     }
   }
@@ -229,13 +245,13 @@ public final class OrderRules {
     if (order.orderDeadline() < nowS + marginS) {
       throw conflict(
           "ORDER_EXPIRED",
-          "want an orderDeadline of at least %d (chain time + %d s), got %d"
+          "orderDeadline must be at least %d (chain time + %d s), but is %d."
               .formatted(nowS + marginS, marginS, order.orderDeadline()));
     }
     if (order.orderDeadline() > nowS + bounds.orderWindowMaxS()) {
       throw malformed(
           "ORDER_DEADLINE_TOO_FAR",
-          "want an orderDeadline of at most %d, got %d"
+          "orderDeadline must be at most %d, but is %d."
               .formatted(nowS + bounds.orderWindowMaxS(), order.orderDeadline()));
     }
   }

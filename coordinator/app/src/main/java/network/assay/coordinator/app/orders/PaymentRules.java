@@ -31,7 +31,9 @@ final class PaymentRules {
     if (payment.permit().isPresent() != (order.lane() == PaymentMethods.EIP2612)) {
       throw malformed(
           "PERMIT_TERMS",
-          "want payment.permit in lane 3 (EIP2612) and in no other, got lane " + order.lane());
+          "payment.permit is required in lane 3 (EIP2612) and not allowed in others. The lane is "
+              + order.lane()
+              + ".");
     }
     if (order.lane() == PaymentMethods.DEPOSIT) {
       deposit(order, payment);
@@ -51,7 +53,7 @@ final class PaymentRules {
   static void checkUnspent(Order order, Bytes32 orderHash, Payment payment, Chain chain) {
     if (order.lane() == PaymentMethods.EIP3009
         && chain.authorizationUsed(order.consumer(), orderHash)) {
-      throw conflict("NONCE_USED", "the payment's nonce " + orderHash + " is used or cancelled");
+      throw conflict("NONCE_USED", "The payment's nonce " + orderHash + " is used or cancelled.");
     }
     if (order.lane() == PaymentMethods.EIP3009) {
       authorised(order, orderHash, payment, chain);
@@ -68,7 +70,7 @@ final class PaymentRules {
         || !payment.signed().equals(AccountSignature.NONE)) {
       throw malformed(
           "DEPOSIT_TERMS",
-          "want validAfter 0, validBefore (refundableAt) from %s on and no signature, got %s and %s"
+          "A deposit requires validAfter 0, validBefore (refundableAt) of at least %s and no signature. The times given are %s and %s."
               .formatted(order.orderDeadline(), payment.validAfter(), payment.validBefore()));
     }
   }
@@ -77,11 +79,14 @@ final class PaymentRules {
     if (payment.validAfter() >= nowS) {
       throw conflict(
           "PAYMENT_NOT_YET_VALID",
-          "valid after " + payment.validAfter() + ", chain time is " + nowS);
+          "The payment is valid only after %s, but chain time is %s."
+              .formatted(payment.validAfter(), nowS));
     }
     if (payment.validBefore() <= nowS + marginS) {
       throw conflict(
-          "PAYMENT_EXPIRED", "valid before " + payment.validBefore() + ", chain time is " + nowS);
+          "PAYMENT_EXPIRED",
+          "The payment is valid only before %s, but chain time is %s."
+              .formatted(payment.validBefore(), nowS));
     }
   }
 
@@ -111,7 +116,7 @@ final class PaymentRules {
     if (!signer.equals(Optional.of(order.consumer()))) {
       throw malformed(
           "WRONG_PAYMENT_SIGNATURE",
-          "want the signature of %s over %s; got one of %s"
+          "Expected the signature of %s over %s, but the signer is %s."
               .formatted(order.consumer(), what, signer.map(Address::hex).orElse("nobody")));
     }
   }
@@ -132,9 +137,9 @@ final class PaymentRules {
     throw conflict(
         "WRONG_PERMIT",
         nonce.isEmpty()
-            ? "the token %s takes no permit of %s: pay in another lane"
+            ? "The token %s does not accept a permit from %s. Pay in another lane."
                 .formatted(at.token(), order.consumer())
-            : "want the signature of %s over Permit(spender %s, value %s, nonce %s, deadline %d) of token %s: sign it again"
+            : "Expected the signature of %s over Permit(spender %s, value %s, nonce %s, deadline %d) of token %s. Sign it again."
                 .formatted(
                     order.consumer(),
                     at.vault(),

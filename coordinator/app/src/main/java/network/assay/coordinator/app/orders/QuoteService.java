@@ -164,7 +164,10 @@ public final class QuoteService {
     JobSpec spec = JobSpec.parse(ask.spec());
     if (ask.budget().isPresent() || spec.container().isEmpty()) {
       throw RefusedException.malformed(
-          "CANNOT_REPLICATE", "want a container at a fixed price, got " + spec.workload());
+          "CANNOT_REPLICATE",
+          "Only fixed-price containers can be replicated. The workload is "
+              + spec.workload()
+              + ".");
     }
     if (!ask.hardware().owners().equals(OwnerAsk.ANY) || !ask.hardware().avoided().isEmpty()) {
       throw RefusedException.malformed(
@@ -188,7 +191,7 @@ public final class QuoteService {
     List<OfferView> owners = desk.ofOwners(request, Replicas.OFFERS_MAX, nowS);
     if (owners.size() < count) {
       throw RefusedException.noOffer(
-          "want %d owners able to run it, found %d".formatted(count, owners.size()),
+          "The job requires %d providers, but only %d can run it.".formatted(count, owners.size()),
           desk.match(request, nowS) instanceof Placement.NoMatch none
               ? none.refusals()
               : List.of());
@@ -239,7 +242,7 @@ public final class QuoteService {
             .map(ContainerNeeds::of)
             .orElseThrow(() ->
                 RefusedException.malformed(
-                    "NOT_A_CONTAINER", "only inputs of containers are sealed"));
+                    "NOT_A_CONTAINER", "Only container inputs can be sealed."));
     Request request = request(ask, spec, needs.ofSealed().capability(), avoided);
     return switch (desk.match(request, chain.nowS())) {
       case Placement.NoMatch none ->

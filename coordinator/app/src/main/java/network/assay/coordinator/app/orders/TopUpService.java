@@ -56,7 +56,7 @@ public final class TopUpService {
     if (!job.isMetered()) {
       throw conflict(
           "FIXED_PRICE",
-          "order %s has a fixed price of %s base units, paid when it began: there is nothing to top up"
+          "Order %s was paid at a fixed price of %s base units, so there is nothing to top up."
               .formatted(job.orderHash(), job.order().amount()));
     }
   }
@@ -70,7 +70,8 @@ public final class TopUpService {
     long jobId = job.jobId();
     JobState state = database.transaction(tx -> Jobs.attempt(tx, jobId)).orElseThrow().state();
     if (state != JobState.RUNNING) {
-      throw conflict("NOT_RUNNING", "want a running job, it is " + state);
+      throw conflict(
+          "NOT_RUNNING", "Only a running job can be topped up, but this one is " + state + ".");
     }
     TopUp topUp = new TopUp(jobId, asked.funded(), asked.amount());
     requirePaid(job, topUp, asked);
@@ -104,14 +105,14 @@ public final class TopUpService {
                 asked.payment());
     Optional<String> why = chain.wouldRevert(call);
     if (why.isPresent()) {
-      throw conflict("TOP_UP_WOULD_REVERT", "the market would refuse it: " + why.get());
+      throw conflict("TOP_UP_WOULD_REVERT", "The market would reject the top-up: " + why.get());
     }
     return call;
   }
 
   private void requirePaid(Job job, TopUp topUp, Asked asked) {
     if (asked.amount().signum() == 0) {
-      throw malformed("ZERO_AMOUNT", "want an amount above 0");
+      throw malformed("ZERO_AMOUNT", "The amount must be above 0.");
     }
     Payment payment = asked.payment();
     Deployment at = chain.deployment();

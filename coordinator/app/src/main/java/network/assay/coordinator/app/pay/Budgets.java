@@ -71,7 +71,7 @@ final class Budgets {
       if (System.nanoTime() > end) {
         throw RefusedException.unavailable(
             "TRANSFER_PENDING",
-            "the transfer to " + payTo + " is not mined yet; send the same payment again");
+            "The transfer to " + payTo + " is not mined yet. Send the same payment again.");
       }
       pause();
     }
@@ -125,7 +125,7 @@ final class Budgets {
       Thread.sleep(LOOK);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw RefusedException.unavailable("STOPPING", "the coordinator is stopped; try again");
+      throw RefusedException.unavailable("STOPPING", "The coordinator is stopping. Try again.");
     }
   }
 }

@@ -172,7 +172,7 @@ public final class Facilitator {
     byte[] transfer = desk.call(WalletPayment.of(paid), desk.moved(order, orderHash)).data();
     if (!Arrays.equals(sent(orderHash).orElseThrow().call().data(), transfer)) {
       throw conflict(
-          "OTHER_PAYMENT", "the order has another payment already, and this one was not sent");
+          "OTHER_PAYMENT", "The order already has another payment, so this one was not sent.");
     }
   }
 

@@ -89,7 +89,7 @@ public final class PaidRequests {
   /** The per-request sessions of the built-in models. */
   public PaidSessions sessions() {
     return sessions.orElseThrow(
-        () -> RefusedException.notFound("NO_SESSIONS", "no sessions are sold here"));
+        () -> RefusedException.notFound("NO_SESSIONS", "This coordinator does not sell sessions."));
   }
 
   /**
@@ -180,7 +180,8 @@ public final class PaidRequests {
       if (scheme.equals(SessionPayment.SCHEME) && sessions.isPresent()) {
         return sessions.get().serve(paid, asked.work(), answer, beganNs);
       }
-      throw RefusedException.malformed("UNSUPPORTED_SCHEME", "want a scheme that was offered");
+      throw RefusedException.malformed(
+          "UNSUPPORTED_SCHEME", "Use one of the offered payment schemes.");
     } catch (Unpaid e) {
       String network = paid.accepted().network();
       return required(

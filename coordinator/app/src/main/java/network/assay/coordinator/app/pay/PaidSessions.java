@@ -51,7 +51,7 @@ public final class PaidSessions {
     if (work.passages() > TEXTS_MAX) {
       throw RefusedException.malformed(
           "TOO_MANY_TEXTS",
-          "want at most %d texts in a session's request, got %d"
+          "A session request may have at most %d texts, but this one has %d."
               .formatted(TEXTS_MAX, work.passages()));
     }
     SessionPayment paid = SessionPayment.of(payload.payload());
@@ -109,11 +109,11 @@ public final class PaidSessions {
     try {
       jobId = Long.parseUnsignedLong(id);
     } catch (NumberFormatException e) {
-      throw RefusedException.malformed("MALFORMED_NUMBER", "want a session's number");
+      throw RefusedException.malformed("MALFORMED_NUMBER", "The session id must be a number.");
     }
     return desk.find(jobId)
-        .orElseThrow(
-            () -> RefusedException.notFound("UNKNOWN_SESSION", "there is no session " + id));
+        .orElseThrow(() ->
+            RefusedException.notFound("UNKNOWN_SESSION", "Session " + id + " was not found."));
   }
 
   public record StopTransaction(Address from, Address to, String data) {}

@@ -393,8 +393,8 @@ public final class PaymentService {
     if (known.isPresent() && !known.get().payloadHash().equals(paid.hash())) {
       throw conflict(
           "OTHER_PAYMENT",
-          "the order or identifier has another payment already, and this one was not sent: repeat"
-              + " that one's header to get its answer");
+          "The order or identifier already has another payment, so this one was not sent."
+              + " Resend the first payment's header to get its response.");
     }
     return known;
   }
@@ -418,7 +418,7 @@ public final class PaymentService {
             .filter(other -> other.payloadHash().equals(payment.payloadHash()))
             .orElse(null);
     if (known == null) {
-      throw conflict("OTHER_PAYMENT", "the order or identifier has another payment already");
+      throw conflict("OTHER_PAYMENT", "The order or identifier already has another payment.");
     }
     return known;
   }

@@ -179,7 +179,7 @@ public final class PaymentSessionService {
     Bytes32 orderHash = order.digest(domain());
     if (payment.jobId() != JobIds.metered(orderHash, 1)
         || !order.specHash().equals(Sessions.specHash(model))) {
-      throw malformed("OTHER_SESSION", "the voucher, the order and the model are not of one kind");
+      throw malformed("OTHER_SESSION", "The voucher, the order and the model do not match.");
     }
     Optional<Session> known = find(payment.jobId());
     if (known.isPresent()) {
@@ -341,9 +341,10 @@ public final class PaymentSessionService {
     if (session.state() == State.OPENING) {
       return RefusedException.unavailable(
           "SESSION_OPENING",
-          "the session's escrow is not on chain now; send the same payment again");
+          "The session's escrow is not on chain now. Send the same payment again.");
     }
     return conflict(
-        "SESSION_OVER", "the session " + JobIds.text(session.jobId()) + " is " + session.state());
+        "SESSION_OVER",
+        "The session " + JobIds.text(session.jobId()) + " is " + session.state() + ".");
   }
 }

@@ -18,7 +18,7 @@ final class SessionAnswers {
       }
       if (e.getCause() instanceof TimeoutException) {
         throw RefusedException.unavailable(
-            "DEVICE_SILENT", "the device did not answer in time; the voucher may be used again");
+            "DEVICE_SILENT", "The device timed out. The voucher may be used again.");
       }
       throw e;
     }

@@ -129,7 +129,7 @@ public final class SessionCounter {
       if (done.plaintext().length > ANSWER_BYTES_MAX) {
         throw RefusedException.unavailable(
             "WRONG_RESULT",
-            "want at most %d bytes from the device, got %d"
+            "The device may send at most %d bytes, but sent %d."
                 .formatted(ANSWER_BYTES_MAX, done.plaintext().length));
       }
       work.requireResult(done.plaintext());
@@ -143,7 +143,7 @@ public final class SessionCounter {
   private static RuntimeException used(Key key) {
     return conflict(
         "VOUCHER_USED",
-        "voucher %d of session %s was already used, is too far from the newest, or has expired: see /v1/sessions/%s"
+        "Voucher %d of session %s was already used, is too far from the newest, or has expired. See /v1/sessions/%s"
             .formatted(key.ticket(), JobIds.text(key.jobId()), JobIds.text(key.jobId())));
   }
 
@@ -154,8 +154,8 @@ public final class SessionCounter {
     }
     Session row =
         desk.find(jobId)
-            .orElseThrow(
-                () -> conflict("UNKNOWN_SESSION", "open the session first: " + JobIds.text(jobId)));
+            .orElseThrow(() ->
+                conflict("UNKNOWN_SESSION", "Open session " + JobIds.text(jobId) + " first."));
     if (row.state() != State.OPEN) {
       throw PaymentSessionService.gone(row);
     }
@@ -175,7 +175,7 @@ public final class SessionCounter {
   private long ticket(Session session, SessionPayment paid, Work work) {
     BigInteger[] parts = paid.cumulative().divideAndRemainder(session.price());
     if (!work.modelHash().equals(session.model())) {
-      throw conflict("OTHER_MODEL", "the session is for the model " + session.model());
+      throw conflict("OTHER_MODEL", "The session is for the model " + session.model() + ".");
     }
     if (parts[1].signum() != 0 || parts[0].signum() == 0) {
       throw unpaid(session, "invalid_voucher_amount", "want a multiple of " + session.price());

@@ -86,8 +86,8 @@ public record Work(
       throw RefusedException.malformed(
           "WRONG_MODEL",
           kind == Workload.CHAT
-              ? "want a model that answers; this one embeds texts: POST /v1/embeddings"
-              : "want a model that embeds texts; this one answers: POST /v1/chat/completions");
+              ? "This is an embedding model. Use POST /v1/embeddings."
+              : "This is a chat model. Use POST /v1/chat/completions.");
     }
     JobSpec spec =
         new JobSpec(
@@ -114,14 +114,14 @@ public record Work(
     if (!fits) {
       throw RefusedException.malformed(
           "INPUT_ROOT_MISMATCH",
-          "the specification is for %d bytes with root %s, got %d with %s"
+          "The specification declares %d bytes with root %s, but the input has %d with %s."
               .formatted(
                   parsed.inputBytes(), parsed.inputRoot(), input.length, ContentRoot.of(input)));
     }
     OrderRules.admit(AdmissionRules.check(parsed, input));
     if (parsed.replicas().isPresent() || parsed.container().filter(c -> c.gpus() > 0).isPresent()) {
       throw RefusedException.malformed(
-          "NOT_SOLD_SO", "want one device and no GPU of its own; the SDK orders the others");
+          "NOT_SOLD_SO", "This endpoint does not sell replicated or GPU containers. Use the SDK.");
     }
     return new Work(
         "", parsed.model(), spec, input, Passages.PASSAGES_MAX, grade, Optional.of(key));

@@ -91,7 +91,7 @@ public final class Database implements AutoCloseable {
   /** The operator's server, by a {@code jdbc:postgresql:} URL; migrated to the newest schema. */
   public static Database external(String url, String user, String password) {
     if (!url.startsWith("jdbc:postgresql:")) {
-      throw new StoreException("want a databaseUrl that begins with jdbc:postgresql:");
+      throw new StoreException("databaseUrl must begin with jdbc:postgresql:");
     }
     return new Database(null, open(url, user, password));
   }
@@ -138,7 +138,7 @@ public final class Database implements AutoCloseable {
                 .single());
     if (!got.fsync().equals("on") || got.synchronousCommit().equals("off")) {
       throw new StoreException(
-          "the database may forget what it committed: want fsync on and synchronous_commit not off, got %s and %s"
+          "The database could lose commits: fsync is %s and synchronous_commit is %s. Turn both on."
               .formatted(got.fsync(), got.synchronousCommit()));
     }
   }

@@ -30,8 +30,7 @@ public class FaucetPage {
     try {
       model.addAttribute("given", faucet.give(Address.fromHex(address.strip())));
     } catch (ProtocolException e) {
-      model.addAttribute(
-          "refused", "That is no address: it begins with 0x and has 40 digits more.");
+      model.addAttribute("refused", "Enter an address: 0x followed by 40 hexadecimal digits.");
     } catch (RefusedException e) {
       model.addAttribute("refused", e.detail());
     }

@@ -29,7 +29,7 @@ public final class Money {
     String text = typed.strip().replace(',', '.');
     if (text.length() > CHARS_MAX || !text.matches("[0-9]+(\\.[0-9]{0,6})?")) {
       throw RefusedException.malformed(
-          "MALFORMED_NUMBER", "want a price such as 0.50, with at most six decimals");
+          "MALFORMED_NUMBER", "Enter a price such as 0.50, with at most six decimals.");
     }
     return new BigDecimal(text).movePointRight(DECIMALS).toBigIntegerExact();
   }

@@ -67,7 +67,8 @@ public class OrderPage {
     try {
       return Bytes32.fromHex(order).hex();
     } catch (ProtocolException e) {
-      throw RefusedException.notFound("UNKNOWN_JOB", "want an order's hash, 0x and 64 digits");
+      throw RefusedException.notFound(
+          "UNKNOWN_JOB", "An order hash must be 0x and 64 hexadecimal digits.");
     }
   }
 }

@@ -104,6 +104,6 @@ public final class WebhookTarget {
 
   private static RefusedException bad(String want, String got) {
     return RefusedException.malformed(
-        "BAD_WEBHOOK", "want " + want + " in webhook.url, got " + got);
+        "BAD_WEBHOOK", "Expected %s in webhook.url, but got %s.".formatted(want, got));
   }
 }

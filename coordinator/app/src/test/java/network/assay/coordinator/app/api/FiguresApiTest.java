@@ -156,7 +156,7 @@ class FiguresApiTest {
     for (String address : List.of(DEVICE.hex(), "<script>")) {
       String body = "address=" + java.net.URLEncoder.encode(address, UTF_8);
       assertThat(api.send(form.POST(HttpRequest.BodyPublishers.ofString(body))).body())
-          .contains(address.equals("<script>") ? "That is no address" : "has 100 test dollars")
+          .contains(address.equals("<script>") ? "Enter an address: 0x" : "has 100 test dollars")
           .doesNotContain("<script>");
     }
   }

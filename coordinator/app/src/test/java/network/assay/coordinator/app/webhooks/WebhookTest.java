@@ -183,7 +183,7 @@ class WebhookTest {
   void aHostThatMovedIntoOurNetworkIsNotTold() {
     round(false);
     assertThat(heard).isEmpty();
-    assertThat(state()).startsWith("DUE 1 want https in webhook.url, got http");
+    assertThat(state()).startsWith("DUE 1 Expected https in webhook.url, but got http.");
   }
 
   @Test

@@ -31,7 +31,8 @@ public record AuditRule(int sharePercent) {
   public AuditRule {
     if (sharePercent < 1 || sharePercent > SHARE_PERCENT_MAX) {
       throw new ConsumerException(
-          "AUDIT_SHARE", "want a share for tests of 1 to 100 percent, got " + sharePercent);
+          "AUDIT_SHARE",
+          "The audit share must be from 1 to 100 percent, but is " + sharePercent + ".");
     }
   }
 

@@ -96,7 +96,7 @@ final class Auditor {
         throw new ConsumerException(
             "NO_RESULT",
             silent
-                + " owners gave no result that could be paid; see 'job ls' and 'job logs ORDER' for the reasons");
+                + " owners delivered no acceptable result. See 'job ls' and 'job logs ORDER' for the reasons.");
       }
       passedOver.add(owner);
     }
@@ -107,10 +107,10 @@ final class Auditor {
     return isShort
         ? new ConsumerException(
             "AUDIT_SHARE_USED",
-            "the audit budget is spent, and only untested owners offer this: raise --audit-share, or use --grade replicated")
+            "The audit budget is spent, and only untested owners have offers. Raise --audit-share, or use --grade replicated.")
         : new ConsumerException(
             "NO_OWNER",
-            "no offer is left apart from those of %d owners who failed a test or did not deliver ('job owners' lists them)"
+            "The only offers left are from %d owners who failed a test or did not deliver. 'job owners' lists them."
                 .formatted(not));
   }
 
@@ -247,9 +247,9 @@ final class Auditor {
     if (results.size() > 1) {
       throw new ConsumerException(
           "AUDIT_UNDECIDED",
-          "these owners returned different files, with no majority: "
+          "These owners returned different files, with no majority: "
               + who
-              + "; none is paid. Check that the program is deterministic. 'job accept ORDER' pays the one that you choose");
+              + ". None is paid. Check that the program is deterministic, or pay one with 'job accept ORDER'.");
     }
     results.forEach(result -> told.accept(who + " is not paid: no other owner responded"));
     return Optional.empty();

@@ -54,7 +54,9 @@ final class BookFile {
           : new AuditBook();
     } catch (IOException | JacksonException e) {
       throw new ConsumerException(
-          "CANNOT_READ", file + " is no book of owners: " + e.getMessage(), e);
+          "CANNOT_READ",
+          "%s is not a valid audit history file: %s".formatted(file, e.getMessage()),
+          e);
     }
   }
 
@@ -96,7 +98,7 @@ final class BookFile {
       return Files.readAllBytes(folder.resolve(work.hex() + ".input"));
     } catch (IOException e) {
       throw new ConsumerException(
-          "CANNOT_READ", "the input of work " + work + " is not kept any more", e);
+          "CANNOT_READ", "The input of task " + work + " is no longer stored.", e);
     }
   }
 
@@ -141,6 +143,6 @@ final class BookFile {
 
   private ConsumerException cannotStore(IOException e) {
     return new ConsumerException(
-        "CANNOT_STORE", "nothing can be kept in " + folder + ": " + e.getMessage(), e);
+        "CANNOT_STORE", "Cannot write to " + folder + ": " + e.getMessage(), e);
   }
 }

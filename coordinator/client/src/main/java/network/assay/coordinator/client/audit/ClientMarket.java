@@ -54,7 +54,7 @@ final class ClientMarket implements Market {
     Optional<ConsumerClient.Quote> quote = quote(request, new OwnerWish(own.only(), none));
     if (quote.filter(q -> q.owner().isZero()).isPresent()) {
       throw new ConsumerException(
-          "NO_OWNER_NAMED", "the coordinator does not report the owners of its devices");
+          "NO_OWNER_NAMED", "The coordinator does not report the owners of its devices.");
     }
     return quote.map(q -> new Candidate(q.owner(), q.price()));
   }
@@ -108,7 +108,7 @@ final class ClientMarket implements Market {
     try {
       return Optional.of(client.delivered(order, jobId));
     } catch (ProtocolException e) {
-      told.accept("job " + jobId + " delivered what is no result: " + e.getMessage());
+      told.accept("job %s delivered an invalid result: %s".formatted(jobId, e.getMessage()));
     } catch (ConsumerException e) {
       if (!e.reason().equals("BAD_RESULT")) {
         throw e;

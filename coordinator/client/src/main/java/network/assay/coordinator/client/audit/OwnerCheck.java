@@ -34,7 +34,7 @@ public interface OwnerCheck {
         if (!provider.equals(owner)) {
           throw new ConsumerException(
               "WRONG_OWNER",
-              "the coordinator reports that device %s is owned by %s, but the chain has %s: nothing is paid"
+              "The coordinator reports that device %s is owned by %s, but the chain has %s. Nothing is paid."
                   .formatted(device, owner, provider));
         }
       }

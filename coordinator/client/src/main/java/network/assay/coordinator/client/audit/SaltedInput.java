@@ -30,7 +30,8 @@ final class SaltedInput {
     FilePackage.Input given = FilePackage.readInput(input);
     if (!given.stored().isEmpty() || given.files().containsKey(NAME)) {
       throw new ConsumerException(
-          "AUDIT_INPUT", "want input files that fit the order, and none named " + NAME);
+          "AUDIT_INPUT",
+          "Audited input files must fit in the order itself, and none may be named " + NAME + ".");
     }
     int bare = with(given, new byte[0]).length;
     int least = Math.max(BYTES_MIN, bare + SALT_BYTES);
@@ -38,7 +39,7 @@ final class SaltedInput {
     if (length < bare + SALT_BYTES || given.count() >= FilePackage.FILES_MAX) {
       throw new ConsumerException(
           "AUDIT_INPUT",
-          "want input files of at most %d bytes in all, got %d"
+          "The input files may total at most %d bytes, but have %d."
               .formatted(BYTES_MAX - SALT_BYTES, bare));
     }
     byte[] salt = new byte[length - bare];

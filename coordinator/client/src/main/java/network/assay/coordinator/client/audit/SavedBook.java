@@ -53,7 +53,9 @@ record SavedBook(
   AuditBook toBook() {
     if (version != VERSION) {
       throw new network.assay.coordinator.client.ConsumerException(
-          "CANNOT_READ", "want a book of version " + VERSION + ", got " + version);
+          "CANNOT_READ",
+          "The audit history has version %s, but version %s is required."
+              .formatted(version, VERSION));
     }
     Map<Address, Standing> standings = new TreeMap<>();
     counted.forEach((owner, s) ->

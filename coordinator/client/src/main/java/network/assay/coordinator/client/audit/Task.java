@@ -45,7 +45,7 @@ final class Task {
     if (!isPaidOnItsWord) {
       throw new ConsumerException(
           "AUDIT_NEEDS_CONTAINER",
-          "--audit is for containers at a fixed price: oracles verify other work, and per-second run times cannot be compared");
+          "--audit is for containers at a fixed price. Oracles verify other work, and per-second run times cannot be compared.");
     }
     ContainerJob job = request.container().get();
     if (job.has(ContainerFeature.SECRETS)) {

@@ -97,7 +97,7 @@ final class AttestationOptions {
   private static byte[] read(Path file, int bytesMax) {
     try {
       if (Files.size(file) > bytesMax) {
-        throw new ConsumerException("TOO_LONG", file + " is larger than " + bytesMax + " bytes");
+        throw new ConsumerException("TOO_LONG", file + " is larger than " + bytesMax + " bytes.");
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {

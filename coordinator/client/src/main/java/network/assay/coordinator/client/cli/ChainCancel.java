@@ -43,8 +43,8 @@ public final class ChainCancel {
     JobCard card =
         shown
             .card()
-            .orElseThrow(
-                () -> new ConsumerException(REFUSAL, "the job is not on chain: nothing paid"));
+            .orElseThrow(() ->
+                new ConsumerException(REFUSAL, "The job is not on chain, so nothing was paid."));
     return metered
         ? contracts.metered().stop("stop/" + JobIds.text(jobId), jobId, card)
         : contracts.market().cancel("cancel/" + JobIds.text(jobId), jobId, card);

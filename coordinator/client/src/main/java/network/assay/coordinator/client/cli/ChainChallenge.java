@@ -54,7 +54,7 @@ final class ChainChallenge {
 
   private Shown shown(AssayContracts contracts) {
     return Shown.of(commit.jobId(), contracts.market().shown(commit.jobId()))
-        .orElseThrow(() -> new ConsumerException(REFUSAL, "the job is not reported yet"));
+        .orElseThrow(() -> new ConsumerException(REFUSAL, "The job is not reported yet."));
   }
 
   private String id(String what, Entry entry) {

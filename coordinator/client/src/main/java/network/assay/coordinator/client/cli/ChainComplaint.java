@@ -58,7 +58,7 @@ final class ChainComplaint {
   private Shown shown(AssayContracts contracts) {
     return contracts
         .reported(jobId)
-        .orElseThrow(() -> new ConsumerException(REFUSAL, "the job is not reported yet"));
+        .orElseThrow(() -> new ConsumerException(REFUSAL, "The job is not reported yet."));
   }
 
   private String id(String what) {
@@ -135,7 +135,7 @@ final class ChainComplaint {
     if (nowS > until) {
       throw new ConsumerException(
           "TOO_LATE",
-          "the verdict could be challenged until chain time %d, now it is %d; nothing was sent"
+          "The challenge window closed at chain time %d, and it is now %d. Nothing was sent."
               .formatted(until, nowS));
     }
   }
@@ -148,14 +148,15 @@ final class ChainComplaint {
       long timeoutS) {
     Shown shown = shown(contracts);
     if (shown.outcome().paid().signum() == 0) {
-      throw new ConsumerException(REFUSAL, "the verdict pays nothing: you are refunded already");
+      throw new ConsumerException(
+          REFUSAL, "The verdict pays nothing, so you are already refunded.");
     }
     Bytes32 committee = contracts.committee().epochDigest(contracts.epochOf(jobId));
     new ReportedJob(jobId, committee, shown.card(), shown.outcome())
         .refusal(receipt)
         .ifPresent(why -> {
           throw new ConsumerException(
-              "BAD_RECEIPT", "the coordinator's receipt is not what is on chain: " + why);
+              "BAD_RECEIPT", "The coordinator's receipt does not match the chain: " + why);
         });
     BigInteger bond = contracts.panel().bond(jobId, shown.price());
     told.accept(bond);

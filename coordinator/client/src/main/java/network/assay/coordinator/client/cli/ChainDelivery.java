@@ -65,13 +65,13 @@ final class ChainDelivery {
       JobState state = contracts.market().job(leaf.jobId()).state();
       if (state != JobState.FINAL) {
         throw new ConsumerException(
-            REFUSAL, "the job is " + state + "; its result goes out once it is FINAL");
+            REFUSAL, "The job is " + state + ". Its result can be delivered once it is FINAL.");
       }
       CallbackCalls.Shown shown = shown(contracts);
       if (!contracts.callbacks().wouldDeliver(shown)) {
         throw new ConsumerException(
             REFUSAL,
-            "%s would not take it with %d gas; nothing was sent, and it may be tried again"
+            "The callback to %s would fail with %d gas. Nothing was sent, and you can retry."
                 .formatted(order.callback(), order.callbackGas()));
       }
       // The chain records what was delivered; a journal that remembers a failure would forbid more.

@@ -217,7 +217,7 @@ final class ClientOptions {
       Files.createDirectories(orders);
     } catch (IOException e) {
       throw new ConsumerException(
-          "CANNOT_STORE", "nothing can be kept in " + orders + ": " + e.getMessage(), e);
+          "CANNOT_STORE", "Cannot write to " + orders + ": " + e.getMessage(), e);
     }
     return new OrderStore(orders).journal(wallet().address());
   }
@@ -284,13 +284,13 @@ final class ClientOptions {
       @Nullable String password = environment.get("ASSAY_KEY_PASSWORD");
       if (password == null) {
         throw new ConsumerException(
-            "NO_PASSWORD", "the keystore needs its password in ASSAY_KEY_PASSWORD");
+            "NO_PASSWORD", "Set ASSAY_KEY_PASSWORD to the keystore's password.");
       }
       return KeySigner.of(KeystoreV3.decrypt(text, password));
     }
     if (!KEY.matcher(text).matches()) { // whatever it is may be a secret: not repeated
       throw new ConsumerException(
-          "NOT_A_KEY", "want a keystore V3, or 32 bytes in hexadecimal, as your wallet's key");
+          "NOT_A_KEY", "The wallet key must be a keystore V3 or 32 bytes in hexadecimal.");
     }
     byte[] secret = HexFormat.of().parseHex(text.substring(text.length() - 64));
     return KeySigner.of(Secp256k1.PrivateKey.of(secret));
@@ -303,7 +303,7 @@ final class ClientOptions {
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
         throw new ConsumerException(
-            "TOO_LONG", file + " is larger than " + FILE_BYTES_MAX + " bytes");
+            "TOO_LONG", file + " is larger than " + FILE_BYTES_MAX + " bytes.");
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {

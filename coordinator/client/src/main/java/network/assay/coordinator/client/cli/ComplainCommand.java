@@ -72,7 +72,7 @@ final class ComplainCommand implements Callable<Integer> {
     if (!found.says().isFraud()) {
       throw new ConsumerException(
           found.says().name(),
-          found.why() + ": that proves nothing against the device, and nothing was sent");
+          found.why() + ". This does not prove fraud by the device, so nothing was sent.");
     }
     ChainComplaint complaint =
         new ChainComplaint(jobId(mine.receipt()), endpoint.rpc(options), options);

@@ -166,7 +166,7 @@ final class ContractCommands {
     private Receipt receipt() throws IOException {
       if (file != null) {
         if (Files.size(file) > Receipt.BYTES_MAX) {
-          throw new ConsumerException("TOO_LONG", file + " is too large for a receipt");
+          throw new ConsumerException("TOO_LONG", file + " is too large for a receipt.");
         }
         return ResultService.checked(
             SavedText.decode(Files.readAllBytes(file), file.toString()).utf8());

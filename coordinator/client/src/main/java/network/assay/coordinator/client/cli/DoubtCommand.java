@@ -117,7 +117,8 @@ final class DoubtCommand implements Callable<Integer> {
 
   private int demand(ChainChallenge doubt, long[] wanted) {
     if (wanted.length < 2 || wanted.length > 3 || Arrays.stream(wanted).anyMatch(n -> n < 0)) {
-      throw new ConsumerException("BAD_ENTRY", "want --entry I,J or I,J,ROUND, each from 0");
+      throw new ConsumerException(
+          "BAD_ENTRY", "--entry must be I,J or I,J,ROUND, each counted from 0.");
     }
     long round = wanted.length == 3 ? wanted[2] : 0;
     Demand ended = doubt.demand(new Entry(round, wanted[0], wanted[1]), Duration.ofSeconds(waitS));

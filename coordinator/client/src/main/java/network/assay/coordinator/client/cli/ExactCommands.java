@@ -98,7 +98,7 @@ final class ExactCommands {
       if (wrong.isPresent()) {
         throw new ConsumerException(
             "WRONG_PRODUCT",
-            "entry (%d, %d) of %s is %d, right is %d; prove it while the verdict may be challenged: assay job doubt ORDER --rpc URL"
+            "Entry (%d, %d) of %s is %d, but should be %d. Prove it within the challenge window: assay job doubt ORDER --rpc URL"
                 .formatted(
                     wrong.get().i(), wrong.get().j(), file, wrong.get().got(), wrong.get().want()));
       }
@@ -188,7 +188,7 @@ final class ExactCommands {
       if (input.length > EvidenceBundle.INPUT_BYTES_MAX) {
         throw new ConsumerException(
             "INPUT_SIZE",
-            "samples and labels take %d bytes (4 a number, 1 a label), at most %d are taken"
+            "The samples and labels take %d bytes (4 per number, 1 per label), but the limit is %d."
                 .formatted(input.length, EvidenceBundle.INPUT_BYTES_MAX));
       }
       return errand.run(
@@ -203,11 +203,13 @@ final class ExactCommands {
       if (classes.length != data.rows()) {
         throw new ConsumerException(
             "WRONG_SHAPE",
-            "want a label for each of %d samples, got %d".formatted(data.rows(), classes.length));
+            "Each of the %d samples needs one label, but there are %d labels."
+                .formatted(data.rows(), classes.length));
       }
       long most = Arrays.stream(classes).max().orElseThrow();
       if (most > 255 || Arrays.stream(classes).min().orElseThrow() < 0) {
-        throw new ConsumerException("OUT_OF_RANGE", "want labels from 0 to 255, got " + most);
+        throw new ConsumerException(
+            "OUT_OF_RANGE", "Labels must be from 0 to 255, but one is " + most + ".");
       }
       float[][] rows = new float[data.rows()][data.columns()];
       for (int i = 0; i < rows.length; i++) {

@@ -126,7 +126,8 @@ final class HardwareOptions {
   private static MatchResult bound(String word) {
     Matcher bound = MEMORY.matcher(word);
     if (!bound.matches()) {
-      throw new ConsumerException("BAD_HARDWARE", "want GPU memory such as '>=24GB', got " + word);
+      throw new ConsumerException(
+          "BAD_HARDWARE", "Specify GPU memory such as '>=24GB', not " + word + ".");
     }
     return bound.toMatchResult();
   }

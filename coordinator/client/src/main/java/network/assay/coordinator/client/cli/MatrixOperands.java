@@ -23,14 +23,14 @@ record MatrixOperands(MatrixInput input, int rows, int columns) {
     if (a.columns() != b.rows()) {
       throw new ConsumerException(
           "WRONG_SHAPE",
-          "a %s matrix times a %s one has no product: want as many columns on the left as rows on the right"
+          "Cannot multiply a %s matrix by a %s matrix. The first needs as many columns as the second has rows."
               .formatted(a.shape(), b.shape()));
     }
     int most = Math.max(a.rows(), Math.max(a.columns(), b.columns()));
     if (most > SIZE_MAX) {
       throw new ConsumerException(
           "TOO_LARGE",
-          "want at most %d rows and columns, got %s times %s; multiply it in blocks"
+          "A matrix may have at most %d rows and columns. Multiply %s times %s in blocks."
               .formatted(SIZE_MAX, a.shape(), b.shape()));
     }
     int n = Math.ceilDiv(most, GRAIN) * GRAIN;
@@ -45,7 +45,7 @@ record MatrixOperands(MatrixInput input, int rows, int columns) {
         if (operand < -8 || operand > 7) {
           throw new ConsumerException(
               "OUT_OF_RANGE",
-              "want integers from -8 to 7, got %d in row %d, column %d of a %s matrix"
+              "Expected integers from -8 to 7, but got %d in row %d, column %d of a %s matrix."
                   .formatted(operand, i, j, from.shape()));
         }
         out[i][j] = (int) operand;

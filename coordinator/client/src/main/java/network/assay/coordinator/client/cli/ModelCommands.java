@@ -274,9 +274,9 @@ final class ModelCommands implements Runnable {
             .orElseThrow(() ->
                 new ConsumerException(
                     "UNKNOWN_PRECISION",
-                    "oracles cannot verify the precision '"
+                    "Oracles cannot verify the precision '"
                         + precision
-                        + "': use fp32, fp16 or bf16"));
+                        + "'. Use fp32, fp16 or bf16."));
     ModelCalls.Terms terms =
         new ModelCalls.Terms(
             Keccak.hashUtf8(name),
@@ -326,7 +326,7 @@ final class ModelCommands implements Runnable {
 
   private static Bytes32 sha256(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new ConsumerException("NO_SUCH_FILE", "want a file that can be read, got " + file);
+      throw new ConsumerException("NO_SUCH_FILE", file + " is not a readable file.");
     }
     return Bytes32.fromHex("0x" + FileHashes.sha256(file));
   }

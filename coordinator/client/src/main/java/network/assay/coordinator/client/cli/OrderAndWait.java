@@ -200,7 +200,7 @@ final class OrderAndWait {
               .result(id)
               .orElseThrow(() ->
                   new ConsumerException(
-                      "NO_RESULT_YET", "verified, but the coordinator has no result"));
+                      "NO_RESULT_YET", "The job is verified, but the coordinator has no result."));
       Path file = keeping.keep(result, out, "result-" + status.newest().jobId(), summary);
       summary.put("result", file.toString());
       result

@@ -279,7 +279,7 @@ final class RequestOptions {
     if (perSecond != null) {
       throw new ConsumerException(
           "METERED_NEEDS_CONTAINER",
-          "--per-second goes with --image; in a specification, set price.unit to gpu-second");
+          "--per-second requires --image. In a specification, set price.unit to gpu-second.");
     }
   }
 
@@ -287,7 +287,7 @@ final class RequestOptions {
     Bytes32 hash = KnownModels.hash(model);
     if (ModelNames.answers(hash)) {
       throw new ConsumerException(
-          "WRONG_MODEL", model + " embeds no text, it answers over HTTP: docs/X402.md");
+          "WRONG_MODEL", model + " is a chat model and cannot embed text. See docs/X402.md.");
     }
     return embeddings(
         file,
@@ -352,8 +352,9 @@ final class RequestOptions {
     if (spec.grade() == Grade.SAMPLED || spec.grade() == Grade.PROVED) {
       throw new ConsumerException(
           "GRADE_DOES_NOT_FIT",
-          "want grade accepted, replicated or attested for a container: no oracle runs it again, got "
-              + spec.grade());
+          "Oracles do not re-run containers. Use grade accepted, replicated or attested, not "
+              + spec.grade()
+              + ".");
     }
     BigInteger each = spec.priceMax();
     BigInteger whole =
@@ -378,7 +379,8 @@ final class RequestOptions {
   private Path content(String name) {
     Path file = container.inputs().get(name);
     if (file == null) {
-      throw new ConsumerException("MISSING_INPUT", "give --input " + name + "=FILE");
+      throw new ConsumerException(
+          "MISSING_INPUT", "An input is missing. Add --input " + name + "=FILE.");
     }
     return file;
   }
@@ -389,7 +391,8 @@ final class RequestOptions {
     } catch (IllegalArgumentException e) {
       throw new ConsumerException(
           "UNKNOWN_GRADE",
-          "no grade '" + grade + "': use one of " + java.util.List.of(Grade.values()),
+          "The grade '%s' is unknown. Use one of %s."
+              .formatted(grade, java.util.List.of(Grade.values())),
           e);
     }
   }
@@ -415,7 +418,8 @@ final class RequestOptions {
     } catch (NumberFormatException | ArithmeticException e) {
       throw new ConsumerException(
           "MALFORMED_AMOUNT",
-          "want an amount with at most " + TOKEN_DECIMALS + " decimals such as 0.50, got " + text,
+          "Specify an amount such as 0.50, with at most %s decimals, not %s."
+              .formatted(TOKEN_DECIMALS, text),
           e);
     }
   }

@@ -32,7 +32,7 @@ final class SealOptions {
   Optional<SealWish> toWish(boolean attested) {
     if (reader != null && !reader.equals(DEVICE) && !reader.equals(ATTESTED)) {
       throw new ConsumerException(
-          "UNKNOWN_READER", "want --seal device or --seal attested, got " + reader);
+          "UNKNOWN_READER", "--seal must be device or attested, not " + reader + ".");
     }
     boolean toDevice = DEVICE.equals(reader);
     if (!attested && reader == null) {
@@ -49,7 +49,7 @@ final class SealOptions {
     if (attested && toDevice) {
       throw new ConsumerException(
           "SEAL_TOO_WEAK",
-          "the specification wants its inputs sealed to a TEE: leave --seal device out");
+          "The specification requires inputs sealed to a TEE. Omit --seal device.");
     }
     return Optional.of(SealWish.attested(attestation.rules()));
   }

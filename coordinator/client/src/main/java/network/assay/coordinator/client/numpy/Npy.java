@@ -49,7 +49,7 @@ public final class Npy {
       long size = Files.size(file);
       if (size > BYTES_MAX) {
         throw new ConsumerException(
-            "INPUT_SIZE", "%s has %d bytes, at most %d are read".formatted(file, size, BYTES_MAX));
+            "INPUT_SIZE", "%s has %d bytes, but the limit is %d.".formatted(file, size, BYTES_MAX));
       }
       bytes = Files.readAllBytes(file);
     } catch (IOException e) {
@@ -71,20 +71,21 @@ public final class Npy {
             && bytes[6] <= 3;
     if (!known) {
       throw new ConsumerException(
-          "NOT_NPY", name + " is no .npy file; numpy.save(\"x.npy\", array) writes one");
+          "NOT_NPY", name + " is not a .npy file. Create one with numpy.save(\"x.npy\", array).");
     }
     ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     int from = bytes[6] == 1 ? 10 : 12;
     long length = bytes[6] == 1 ? in.getShort(8) & 0xffff : in.getInt(8) & 0xffffffffL;
     if (from + length > bytes.length) {
-      throw new ConsumerException("NOT_NPY", name + " ends within its header");
+      throw new ConsumerException("NOT_NPY", name + " ends within its header.");
     }
     String header = new String(bytes, from, (int) length, ISO_8859_1);
     Matcher type = TYPE.matcher(header);
     Matcher shape = SHAPE.matcher(header);
     if (!type.find() || !shape.find()) {
       throw new ConsumerException(
-          "UNKNOWN_DTYPE", name + ": want an array of integers or floats, got " + header.strip());
+          "UNKNOWN_DTYPE",
+          "%s must contain integers or floats, not %s.".formatted(name, header.strip()));
     }
     ByteBuffer data =
         in.position(from + (int) length)
@@ -98,7 +99,7 @@ public final class Npy {
     if (want != data.remaining()) {
       throw new ConsumerException(
           "NOT_NPY",
-          "%s: want %d bytes of numbers for its shape, got %d"
+          "%s needs %d bytes of data for its shape, but has %d."
               .formatted(name, want, data.remaining()));
     }
     return new Npy(name, type.group(2), sizes, BY_COLUMNS.matcher(header).find(), data);
@@ -137,7 +138,8 @@ public final class Npy {
   private int[] matrix() {
     if (shape.length != 2 || shape[0] == 0 || shape[1] == 0) {
       throw new ConsumerException(
-          "WRONG_SHAPE", name + ": want a matrix, rows × columns, got shape (" + shape() + ")");
+          "WRONG_SHAPE",
+          "%s must be a matrix (rows × columns), but has shape (%s).".formatted(name, shape()));
     }
     return shape;
   }
@@ -146,7 +148,8 @@ public final class Npy {
   public long[] integers() {
     if (shape.length != 1) {
       throw new ConsumerException(
-          "WRONG_SHAPE", name + ": want one row of numbers, got shape (" + shape() + ")");
+          "WRONG_SHAPE",
+          "%s must be one row of numbers, but has shape (%s).".formatted(name, shape()));
     }
     long[] out = new long[shape[0]];
     for (int i = 0; i < out.length; i++) {
@@ -175,7 +178,8 @@ public final class Npy {
       case "i8" -> data.getLong(8 * at);
       default ->
           throw new ConsumerException(
-              "UNKNOWN_DTYPE", name + ": want integers, got " + type + "; use array.astype(int8)");
+              "UNKNOWN_DTYPE",
+              "%s must contain integers, not %s. Use array.astype(int8).".formatted(name, type));
     };
   }
 

@@ -23,7 +23,7 @@ public record JobFile(
   /** Reads, translates and validates the file. */
   public static JobFile read(Path file) {
     if (!Files.isReadable(file) || Files.isDirectory(file)) {
-      throw new ConsumerException("NO_SUCH_FILE", "want a file that can be read, got " + file);
+      throw new ConsumerException("NO_SUCH_FILE", file + " is not a readable file.");
     }
     try {
       return of(SpecText.read(file));

@@ -135,7 +135,7 @@ public record RunnableSpec(
     if (!unkept.isEmpty()) {
       throw new ConsumerException(
           "NOT_KEPT_YET",
-          "the specification is good, but the network does not keep these fields yet: "
+          "The specification is valid, but the network does not support these fields yet: "
               + String.join(", ", unkept));
     }
   }
@@ -233,7 +233,7 @@ public record RunnableSpec(
     }
     if (!container && out.size() != 1) {
       throw new ConsumerException(
-          "INPUT_COUNT", "want one text to embed, got " + out.size() + " inputs");
+          "INPUT_COUNT", "An embedding job takes one text, but has " + out.size() + " inputs.");
     }
     return out;
   }
@@ -246,7 +246,7 @@ public record RunnableSpec(
     if (got.length() != bytes || !got.root().equals(root)) {
       throw new ConsumerException(
           "WRONG_INPUT",
-          "input %s: want %d bytes with content root %s, got %d with %s"
+          "Input %s must have %d bytes with content root %s, but has %d with %s."
               .formatted(input.path("name").asString(""), bytes, root, got.length(), got.root()));
     }
     return got;
@@ -275,7 +275,7 @@ public record RunnableSpec(
     return Quantities.bytes(text)
         .orElseThrow(() ->
             new ConsumerException(
-                "MALFORMED_SIZE", "want a size such as 256MiB or 4Gi, got " + text));
+                "MALFORMED_SIZE", "Specify a size such as 256MiB or 4Gi, not " + text + "."));
   }
 
   /** Milliseconds of {@code 90s}, {@code 5m} or {@code 1h30m}. */
@@ -284,6 +284,6 @@ public record RunnableSpec(
         * Quantities.seconds(text)
             .orElseThrow(() ->
                 new ConsumerException(
-                    "MALFORMED_TIME", "want a time such as 90s or 1h30m, got " + text));
+                    "MALFORMED_TIME", "Specify a time such as 90s or 1h30m, not " + text + "."));
   }
 }

@@ -31,8 +31,9 @@ final class SchemaMessages {
       case "additionalProperties" -> "there is no such field";
       case "required" -> "the field " + error.getProperty() + " is missing";
       case "false" -> "this field does not apply to this workload";
-      case "propertyNames" -> "want names of letters, digits and '_' that start with no digit";
-      default -> "want " + expected(keyword, error) + got(field(error), error.getInstanceNode());
+      case "propertyNames" -> "use names of letters, digits and '_' that do not start with a digit";
+      default ->
+          "expected " + expected(keyword, error) + got(field(error), error.getInstanceNode());
     };
   }
 

@@ -86,11 +86,11 @@ public final class SpecText {
   private SpecText(TokenStreamFactory factory, String text) {
     try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
       if (parser.nextToken() == null) {
-        throw new Unreadable(1, 1, "", "want a specification, got an empty text");
+        throw new Unreadable(1, 1, "", "the specification is empty");
       }
       this.tree = value(parser, "");
       if (parser.nextToken() != null) {
-        throw refused(parser, "", "want one document, got more after it");
+        throw refused(parser, "", "the file must contain only one document");
       }
     } catch (JacksonException e) {
       throw syntaxError(e, text);
@@ -141,7 +141,7 @@ public final class SpecText {
       return "this line does not continue the one before: check its indentation and quotes";
     }
     if (problem.startsWith("Unrecognized token")) { // the token may be a secret
-      return "want text in double quotes";
+      return "the text must be in double quotes";
     }
     String plain =
         problem.replaceFirst(",? \\(?(from|for|start marker at|not recognized) [`\\[aA].*", "");
@@ -177,7 +177,10 @@ public final class SpecText {
 
   private static Unreadable tooLong(String got) {
     return new Unreadable(
-        1, 1, "", "want a specification of at most " + BYTES_MAX + " bytes, got " + got);
+        1,
+        1,
+        "",
+        "the specification may have at most %s bytes, but has %s".formatted(BYTES_MAX, got));
   }
 
   private static String decode(byte[] bytes) {
@@ -209,11 +212,13 @@ public final class SpecText {
 
   private JsonNode value(JsonParser parser, String pointer) {
     if (++values > VALUES_MAX) {
-      throw refused(parser, pointer, "want at most " + VALUES_MAX + " values, got more");
+      throw refused(
+          parser, pointer, "the specification may have at most " + VALUES_MAX + " values");
     }
     if (parser instanceof YAMLParser yaml
         && (yaml.isCurrentAlias() || yaml.getObjectId() != null || yaml.getTypeId() != null)) {
-      throw refused(parser, pointer, "want plain values, got an anchor, an alias or a tag");
+      throw refused(
+          parser, pointer, "an anchor, an alias or a tag is not allowed: use plain values");
     }
     places.putIfAbsent(pointer, parser.currentTokenLocation());
     JsonToken token = parser.currentToken();
@@ -235,8 +240,8 @@ public final class SpecText {
       case VALUE_NUMBER_FLOAT -> NODES.numberNode(parser.getDecimalValue());
       case VALUE_TRUE -> NODES.booleanNode(true);
       case VALUE_FALSE -> NODES.booleanNode(false);
-      case VALUE_NULL -> throw refused(parser, pointer, "want a value, got none");
-      default -> throw refused(parser, pointer, "want a value, got " + parser.currentToken());
+      case VALUE_NULL -> throw refused(parser, pointer, "a value is required");
+      default -> throw refused(parser, pointer, "expected a value, got " + parser.currentToken());
     };
   }
 
@@ -246,7 +251,7 @@ public final class SpecText {
       String name = parser.currentName();
       String at = pointer + "/" + name.replace("~", "~0").replace("/", "~1");
       if (out.has(name)) {
-        throw refused(parser, at, "want it once, got it again");
+        throw refused(parser, at, "this field appears again: give it only once");
       }
       places.put(at, parser.currentTokenLocation());
       parser.nextToken();

@@ -90,7 +90,7 @@ public final class SpecValidator {
     sizes.forEach(field -> check(text, field, "size", Quantities::bytes, out));
     TIMES.forEach(field -> check(text, field, "time", Quantities::seconds, out));
     if (Quantities.price(spec.at("/price/max").asString()).signum() == 0) {
-      out.add(at(text, "/price/max", "want a price above 0"));
+      out.add(at(text, "/price/max", "the price must be above 0"));
     }
     JsonNode command = spec.path("command");
     if (CommandWords.of(command).isEmpty()) {
@@ -123,7 +123,7 @@ public final class SpecValidator {
     JsonNode spec = text.tree();
     JsonNode gpu = spec.path("resources").path("gpu");
     if (bytes(gpu.path("vramMin"), 0) > bytes(gpu.path("vramMax"), Long.MAX_VALUE)) {
-      out.add(at(text, "/resources/gpu/vramMin", "want at most vramMax"));
+      out.add(at(text, "/resources/gpu/vramMin", "the value must be at most vramMax"));
     }
     boolean shielded = !gpu.path("tee").asString("none").equals("none");
     if (spec.path("privacy").path("sealInputs").asBoolean(false) && !shielded) {
@@ -131,14 +131,14 @@ public final class SpecValidator {
           at(
               text,
               "/privacy/sealInputs",
-              "want resources.gpu.tee cpu or cpu-and-gpu: without a TEE the node's owner reads what is unsealed"));
+              "set resources.gpu.tee to cpu or cpu-and-gpu: without a TEE, the provider can read the inputs"));
     }
     if (spec.path("verification").path("grade").asString("").equals("attested") && !shielded) {
       out.add(
           at(
               text,
               "/verification/grade",
-              "want resources.gpu.tee cpu or cpu-and-gpu: without a TEE nothing attests"));
+              "set resources.gpu.tee to cpu or cpu-and-gpu: attestation requires a TEE"));
     }
     unique(text, "inputs", out);
     unique(text, "outputs", out);
@@ -156,11 +156,11 @@ public final class SpecValidator {
     for (JsonNode item : text.tree().path(list)) {
       String field = "/" + list + "/" + i++;
       if (!names.add(item.path("name").asString(""))) {
-        out.add(at(text, field + "/name", "want each name once"));
+        out.add(at(text, field + "/name", "each name must be unique"));
       }
       String path = item.path("path").asString("");
       if (paths.stream().anyMatch(other -> within(path, other) || within(other, path))) {
-        out.add(at(text, field + "/path", "want paths that are not nested in each other"));
+        out.add(at(text, field + "/path", "paths must not be nested in each other"));
       }
       if (!path.isEmpty()) {
         FileNames.violation(path.replaceFirst("/assay/(in|out)/", ""))
@@ -178,7 +178,7 @@ public final class SpecValidator {
     int i = 0;
     for (JsonNode item : text.tree().path(list)) {
       if (!item.has("path")) {
-        out.add(at(text, "/" + list + "/" + i, "want a path: a container finds files by it"));
+        out.add(at(text, "/" + list + "/" + i, "a path is required for a container's file"));
       }
       i++;
     }

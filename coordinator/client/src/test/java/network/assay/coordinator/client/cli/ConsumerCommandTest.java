@@ -143,7 +143,7 @@ class ConsumerCommandTest {
     int code = run("job", "get", "7", "--deployment", book, "--key", key, "--coordinator", nobody);
     assertThat(code).isEqualTo(1);
     assertThat(err.toString())
-        .contains("COORDINATOR_UNREACHABLE: no answer from " + nobody)
+        .contains("COORDINATOR_UNREACHABLE: No response from " + nobody)
         .doesNotContain("null");
   }
 

@@ -75,7 +75,7 @@ class ExactFilesTest {
     assertThat(multiply(text, narrow)).contains("NOT_NPY").contains("numpy.save");
     assertThat(say("job", "train", narrow.toString(), narrow.toString(), "--max-price=1"))
         .contains("WRONG_SHAPE")
-        .contains("want one row of numbers");
+        .contains("must be one row of numbers");
   }
 
   private String multiply(Path a, Path b) {

@@ -76,10 +76,10 @@ class NpyTest {
     refused("NOT_NPY", numpy(INTEGERS.replace("(2, 3)", "(65536, 65536)"), ""));
     refused("UNKNOWN_DTYPE", numpy(INTEGERS.replace("<i4", "<c8"), "00"));
     Npy floats = Npy.parse("a", Npy.of(new double[] {1, 2}, 1, 2));
-    assertThatThrownBy(() -> floats.integer(0, 0)).hasMessageContaining("want integers");
+    assertThatThrownBy(() -> floats.integer(0, 0)).hasMessageContaining("must contain integers");
     assertThatThrownBy(floats::integers).hasMessageContaining("shape (1×2)");
     Npy row = Npy.parse("a", Npy.of(new double[] {1, 2}, 2));
-    assertThatThrownBy(row::rows).hasMessageContaining("want a matrix");
+    assertThatThrownBy(row::rows).hasMessageContaining("must be a matrix");
   }
 
   private static void refused(String reason, byte[] file) {

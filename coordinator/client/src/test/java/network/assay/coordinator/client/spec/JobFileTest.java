@@ -99,7 +99,7 @@ class JobFileTest {
   @Test
   void aWrongWorkloadAndATabGetOneLineEach() {
     assertThat(onlyProblem(reported("workload-capitals.yaml")))
-        .isEqualTo("f:5:1: /workload: want one of container, embeddings, got CONTAINER");
+        .isEqualTo("f:5:1: /workload: expected one of container, embeddings, got CONTAINER");
     assertThat(onlyProblem(reported("tab-indent.yaml")))
         .isEqualTo("f:10:1: a tab: indent with spaces");
   }
@@ -153,7 +153,7 @@ class JobFileTest {
           name: train     | name: My Job         | lower-case letters
           name: train     | name: [a]            | lower-case letters
           RATE:           | my-rate:             | names of letters
-          1e-4            | [s3cret]             | want text
+          1e-4            | [s3cret]             | expected text
           python -c       | cat a > b            | no shell is involved
           python -c       | python "             | a quote is not closed
           {grade: accepted} | accepted           | name: value

@@ -129,7 +129,7 @@ class SpecValidatorTest {
     refused("a: &a [x, x]\nb: [*a, *a]\n", "anchor");
     refused("a: !!java.net.URL [x]\n", "tag");
     refused("version: 2\n---\nversion: 2\n", "one document");
-    refused("{\"a\": null}", "want a value, got none");
+    refused("{\"a\": null}", "a value is required");
     refused("", "empty");
     refused("{\"a\": ".repeat(40) + "1" + "}".repeat(40), "depth");
     refused("[".repeat(5_000), "");
@@ -158,7 +158,7 @@ class SpecValidatorTest {
     try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
       sparse.setLength(1L << 30);
     }
-    assertThatThrownBy(() -> SpecText.read(file)).hasMessageContaining("got 1073741824");
+    assertThatThrownBy(() -> SpecText.read(file)).hasMessageContaining("but has 1073741824");
   }
 
   @Test

@@ -45,11 +45,11 @@ public record HardwareRequest(
     long max = Decimal.orElse(vramMax, 50, Long.MAX_VALUE);
     long reputation = Decimal.orElse(reputationMin, 16, 0);
     if (reputation > OfferView.REPUTATION_MAX) {
-      throw invalid("want hardware.reputationMin up to " + OfferView.REPUTATION_MAX);
+      throw invalid("hardware.reputationMin must be at most " + OfferView.REPUTATION_MAX + ".");
     }
     if (gpus > Hardware.CARDS_MAX || min > max || models.contains("")) {
       throw invalid(
-          "want known gpuModels, at most %d GPUs, and vramMin no greater than vramMax"
+          "Specify known gpuModels, at most %d GPUs, and a vramMin no greater than vramMax."
               .formatted(Hardware.CARDS_MAX));
     }
     return new HardwareAsk(
@@ -72,7 +72,7 @@ public record HardwareRequest(
   private int capability() {
     Matcher parts = CAPABILITY.matcher(computeCapabilityMin == null ? "0.0" : computeCapabilityMin);
     if (!parts.matches()) {
-      throw invalid("want hardware.computeCapabilityMin as in \"8.9\"");
+      throw invalid("hardware.computeCapabilityMin must be a version such as \"8.9\".");
     }
     return Integer.parseInt(parts.group(1)) * 10 + Integer.parseInt(parts.group(2));
   }
@@ -82,7 +82,7 @@ public record HardwareRequest(
       case "none" -> Tee.NONE;
       case "cpu" -> Tee.CPU;
       case "cpu-and-gpu" -> Tee.CPU_AND_GPU;
-      default -> throw invalid("want hardware.tee of [none, cpu, cpu-and-gpu]");
+      default -> throw invalid("hardware.tee must be none, cpu or cpu-and-gpu.");
     };
   }
 

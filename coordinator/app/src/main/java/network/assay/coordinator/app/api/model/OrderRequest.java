@@ -43,7 +43,7 @@ public record OrderRequest(
       int count = Order.TYPE.fields().size();
       if (fields.size() > count) {
         throw RefusedException.malformed(
-            "UNKNOWN_FIELD", "want at most " + count + " members of order");
+            "UNKNOWN_FIELD", "The order must have at most " + count + " fields.");
       }
       Map<String, String> text = new HashMap<>();
       fields.forEach((name, field) -> text.put(name, field.text()));
@@ -85,7 +85,7 @@ public record OrderRequest(
       if (key.length < SECRET_BYTES_MIN || key.length > SECRET_BYTES_MAX) {
         throw RefusedException.malformed(
             "BAD_WEBHOOK",
-            "want webhook.secret of %d to %d bytes in Base64, got %d"
+            "webhook.secret must be %d to %d bytes in Base64, but has %d."
                 .formatted(SECRET_BYTES_MIN, SECRET_BYTES_MAX, key.length));
       }
       return key;
@@ -100,7 +100,8 @@ public record OrderRequest(
           case "job" -> Offer.FIXED;
           case "gpu-second" -> Offer.RATE;
           default ->
-              throw RefusedException.malformed("UNKNOWN_UNIT", "want unit job or gpu-second");
+              throw RefusedException.malformed(
+                  "UNKNOWN_UNIT", "The unit must be job or gpu-second.");
         };
     HardwareAsk ask = HardwareRequest.toAsk(hardware);
     if (payment != null) {
@@ -110,14 +111,14 @@ public record OrderRequest(
     if (market == Offer.FIXED && order.value().lane() == PaymentMethods.PRIOR_BALANCE) {
       return Submission.funded(text, input, order.value(), ask);
     }
-    throw RefusedException.malformed("MISSING_FIELD", "want the object payment");
+    throw RefusedException.malformed("MISSING_FIELD", "The object payment is required.");
   }
 
   public static byte[] base64(String text, String field) {
     try {
       return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw RefusedException.malformed("MALFORMED_BASE64", "want standard Base64 in " + field);
+      throw RefusedException.malformed("MALFORMED_BASE64", field + " must be standard Base64.");
     }
   }
 }

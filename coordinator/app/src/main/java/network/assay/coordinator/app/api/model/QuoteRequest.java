@@ -42,7 +42,7 @@ public record QuoteRequest(
           : Grade.valueOf(text.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
       throw RefusedException.malformed(
-          "UNKNOWN_GRADE", "want a grade of " + List.of(Grade.values()));
+          "UNKNOWN_GRADE", "The grade must be one of " + List.of(Grade.values()) + ".");
     }
   }
 }

@@ -70,7 +70,7 @@ public record ChatCompletion(
       return ChatAnswer.parse(plaintext);
     } catch (ProtocolException e) {
       throw RefusedException.unavailable(
-          "WRONG_RESULT", "the device sent no answer: " + e.getMessage());
+          "WRONG_RESULT", "The device sent no answer: " + e.getMessage());
     }
   }
 

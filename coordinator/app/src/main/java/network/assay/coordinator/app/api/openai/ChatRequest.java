@@ -76,7 +76,7 @@ public record ChatRequest(
             case "assistant" -> Conversation.Role.ASSISTANT;
             default ->
                 throw RefusedException.malformed(
-                    "WRONG_ROLE", "want the role system, developer, user or assistant");
+                    "WRONG_ROLE", "The role must be system, developer, user or assistant.");
           };
       if (content.isString()) {
         return new Conversation.Message(parsed, content.stringValue());
@@ -84,7 +84,8 @@ public record ChatRequest(
       if (!content.isArray()
           || content.isEmpty()
           || !content.valueStream().allMatch(JsonNode::isObject)) {
-        throw RefusedException.malformed("WRONG_TYPE", "want content as a string or as text parts");
+        throw RefusedException.malformed(
+            "WRONG_TYPE", "The content must be a string or a list of text parts.");
       }
       return new Conversation.Message(
           parsed, content.valueStream().map(ContentPart::read).collect(Collectors.joining("\n")));
@@ -155,7 +156,7 @@ public record ChatRequest(
     if (value != null && !(value instanceof Number number && number.doubleValue() == expected)) {
       throw RefusedException.malformed(
           "NOT_VERIFIABLE",
-          "want %s %d or none: this model always picks the likeliest token"
+          "Set %s to %d or omit it. This model always picks the most likely token."
               .formatted(name, expected));
     }
   }

@@ -50,7 +50,7 @@ public record EmbeddingsRequest(
         || !input.valueStream().allMatch(JsonNode::isString)) {
       throw RefusedException.malformed(
           "WRONG_TYPE",
-          "want input as a string or 1 to %d strings".formatted(Passages.PASSAGES_MAX));
+          "The input must be a string or 1 to %d strings.".formatted(Passages.PASSAGES_MAX));
     }
     return input.valueStream().map(JsonNode::stringValue).toList();
   }
@@ -60,7 +60,8 @@ public record EmbeddingsRequest(
       case "float" -> false;
       case "base64" -> true;
       default ->
-          throw RefusedException.malformed("WRONG_FORMAT", "want encoding_format float or base64");
+          throw RefusedException.malformed(
+              "WRONG_FORMAT", "encoding_format must be float or base64.");
     };
   }
 }
