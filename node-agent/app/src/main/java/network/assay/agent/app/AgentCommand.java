@@ -200,7 +200,7 @@ public final class AgentCommand {
                               revenue.path("credit").asString("?"),
                               revenue.path("claimable").asString("?"),
                               revenue.path("pending").asString("?"))
-                      : "unknown: the chain did not answer"));
+                      : "unknown: the chain did not respond"));
       for (JsonNode card : status.path("cards")) {
         out.append(
             "%-9s %s %s: %s%n"

@@ -106,7 +106,7 @@ final class AgentContainers {
       throw new ConfigProblem("containers: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ConfigProblem("containers: interrupted while opening the sandbox", e);
+      throw new ConfigProblem("containers: Opening the sandbox was interrupted.", e);
     }
   }
 

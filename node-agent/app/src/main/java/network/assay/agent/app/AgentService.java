@@ -320,7 +320,9 @@ final class AgentService implements AgentControl, AutoCloseable {
         ? HealthReading.up(unfinished + " unfinished jobs")
         : HealthReading.degraded(
             "no offer is active: "
-                + (offerTrouble.isEmpty() ? "none was taken yet" : offerTrouble));
+                + (offerTrouble.isEmpty()
+                    ? "the coordinator has not accepted one yet"
+                    : offerTrouble));
   }
 
   @Override

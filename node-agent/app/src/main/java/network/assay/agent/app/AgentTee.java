@@ -103,7 +103,8 @@ public final class AgentTee {
         case "simulator" -> simulated(choice, chainId, clock, beside);
         default ->
             throw new ConfigProblem(
-                "tee: want the kind configfs-tsm, nitro or simulator, got " + choice.kind());
+                "tee: The kind must be configfs-tsm, nitro or simulator, but is %s."
+                    .formatted(choice.kind()));
       };
     } catch (PortException | IllegalArgumentException e) {
       throw new ConfigProblem("tee: " + e.getMessage(), e);
@@ -114,7 +115,8 @@ public final class AgentTee {
     List<Companion> all = new ArrayList<>();
     if (choice.gpus()) {
       if (!(cards instanceof DeviceReports reports)) {
-        throw new ConfigProblem("tee.gpus: want GPUs that attest, got " + cards.describe());
+        throw new ConfigProblem(
+            "tee.gpus: The GPUs must support attestation. Found: " + cards.describe());
       }
       all.add(Companion.gpus(reports));
     }
@@ -148,8 +150,7 @@ public final class AgentTee {
     Path file =
         choice
             .simulatorSecretFile()
-            .orElseThrow(
-                () -> new ConfigProblem("tee: want simulatorSecretFile for a simulator, got none"));
+            .orElseThrow(() -> new ConfigProblem("tee: A simulator needs simulatorSecretFile."));
     SimulatedTdx simulated =
         SimulatedTdx.start(
             small(file, SECRET_BYTES_MAX, "a simulator's secret"),
@@ -172,11 +173,11 @@ public final class AgentTee {
   private static byte[] small(Path file, int bytesMax, String what) {
     try {
       if (Files.size(file) > bytesMax) {
-        throw new ConfigProblem("tee: want " + what + " in " + file + ", got a longer file");
+        throw new ConfigProblem("tee: The file " + file + " is too large for " + what + ".");
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new ConfigProblem("tee: want a readable file " + file + ", got " + e, e);
+      throw new ConfigProblem("tee: Cannot read " + file + ": " + e, e);
     }
   }
 
@@ -193,16 +194,12 @@ public final class AgentTee {
         }
       }
     } catch (CollateralException e) {
-      throw new PortException("the collateral in " + path + ": " + e.getMessage(), e);
+      throw new PortException("Cannot load the collateral in " + path + ": " + e.getMessage(), e);
     }
     if (latest.size() > EvidencePackage.COLLATERAL_MAX) {
       throw new PortException(
-          "want the collateral of this machine alone in "
-              + path
-              + ", at most "
-              + EvidencePackage.COLLATERAL_MAX
-              + " items, got "
-              + latest.size());
+          "%s has %s collateral items, but the limit is %s. Keep only this machine's."
+              .formatted(path, latest.size(), EvidencePackage.COLLATERAL_MAX));
     }
     return latest.values().stream().map(AgentTee::forVerifier).toList();
   }

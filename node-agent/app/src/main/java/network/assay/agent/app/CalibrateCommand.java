@@ -98,12 +98,9 @@ final class CalibrateCommand implements Callable<Integer> {
   public Integer call() {
     if (!OperandGenerator.isSize(n) || runs < 1 || runs > RUNS_MAX || seconds < 0) {
       throw new ConfigProblem(
-          "want --n a multiple of 64 up to 65536, --runs 1 to 10000 and --seconds from 0, got "
-              + n
-              + ", "
-              + runs
-              + " and "
-              + seconds);
+          ("--n must be a multiple of 64 up to 65536, --runs from 1 to 10000 and --seconds at"
+                  + " least 0, but they are %s, %s and %s.")
+              .formatted(n, runs, seconds));
     }
     try (MatrixEngine opened = Engines.open(engine, card)) {
       requireTuned(opened);

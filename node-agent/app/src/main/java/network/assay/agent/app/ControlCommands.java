@@ -99,7 +99,8 @@ final class ControlCommands {
 
     private static void requireDone(int status) throws IOException {
       if (status != 204) {
-        throw new IOException("want 204 from the agent, got " + status);
+        throw new IOException(
+            "The agent responded with HTTP status " + status + " instead of 204.");
       }
     }
 
@@ -112,7 +113,7 @@ final class ControlCommands {
         return http.send(request);
       } catch (IOException e) {
         throw new IOException(
-            "no agent answers on loopback port " + port() + ": " + e.getMessage(), e);
+            "No agent responds on loopback port " + port() + ": " + e.getMessage(), e);
       }
     }
   }

@@ -29,7 +29,7 @@ final class DrainSwitch {
         boolean _ = Files.deleteIfExists(file);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException(file + " cannot be changed", e);
+      throw new UncheckedIOException("Cannot change " + file + ".", e);
     }
   }
 }

@@ -41,7 +41,7 @@ public record Idleness(String because, List<String> waitsFor) {
     long liable = jobs.stream().filter(job -> job.phase().equals(Phase.LIABLE.name())).count();
     long working = jobs.size() - reported - liable;
     if (reported > 0) {
-      waits.add(reported + " reported job(s): pay comes when their challenge windows are over");
+      waits.add(reported + " reported job(s): they are paid when their challenge windows end");
     }
     if (liable > 0) {
       waits.add(liable + " refunded job(s): their stake is released after the liability window");
@@ -59,10 +59,10 @@ public record Idleness(String because, List<String> waitsFor) {
       return new Idleness("it is drained: assay agent drain --undo takes jobs again", waits);
     }
     if (offerUntilS == 0) {
-      String why = offerTrouble.isEmpty() ? "the first is being made" : offerTrouble;
-      return new Idleness("no offer of it is active: " + why, waits);
+      String why = offerTrouble.isEmpty() ? "the first offer is being published" : offerTrouble;
+      return new Idleness("no offer is active: " + why, waits);
     }
     waits.add("an order that fits its offer; the offer is valid until " + offerUntilS);
-    return new Idleness("no order was joined with its offer", waits);
+    return new Idleness("no order has matched its offer", waits);
   }
 }

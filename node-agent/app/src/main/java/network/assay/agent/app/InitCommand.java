@@ -71,7 +71,7 @@ final class InitCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Path file = folder.resolve("agent.json");
     if (network == null && Files.exists(file)) {
-      throw new ConfigProblem("want a folder without an agent.json, got " + file);
+      throw new ConfigProblem(file + " already exists. Choose a folder without an agent.json.");
     }
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
     Address device = key("device.key");

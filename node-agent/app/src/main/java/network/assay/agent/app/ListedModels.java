@@ -41,7 +41,7 @@ final class ListedModels {
         case CheckResult.Inconclusive open -> LOG.warn("{}: want {}", open.check(), open.missing());
         case CheckResult.Rejected bad ->
             throw new ConfigProblem(
-                "%s: got %s, want %s; take it out of \"models\", or update this agent"
+                "%s: got %s, want %s. Remove it from \"models\", or update this agent."
                     .formatted(bad.check(), bad.got(), bad.want()));
       }
     }

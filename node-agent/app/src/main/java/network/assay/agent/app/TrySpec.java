@@ -83,7 +83,7 @@ record TrySpec(
         return Files.newInputStream(one.file());
       }
     }
-    throw new IOException("want an input at " + wanted.path() + ", got none");
+    throw new IOException("The input " + wanted.path() + " is missing.");
   }
 
   /** An outcome for programs; what is unknown is absent. */

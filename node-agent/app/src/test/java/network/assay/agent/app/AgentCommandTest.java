@@ -61,7 +61,7 @@ class AgentCommandTest {
     Path file = initialised();
     assertThat(assay("agent", "init", "--folder", file.getParent().toString())).isEqualTo(1);
     assertThat(err.toString())
-        .contains("want a folder without an agent.json")
+        .contains("Choose a folder without an agent.json")
         .doesNotContain("\tat ");
   }
 
@@ -202,7 +202,7 @@ class AgentCommandTest {
   void statusOfNoAgentIsSaidInASentence() {
     assertThat(assay("agent", "status", "--port", "1")).isEqualTo(1);
     assertThat(err.toString())
-        .startsWith("assay agent: no agent answers on loopback port 1")
+        .startsWith("assay agent: No agent responds on loopback port 1")
         .doesNotContain("null");
   }
 

@@ -166,7 +166,7 @@ class ControlCommandsTest {
   void statusSaysWhyItIsIdleAndWhatItEarned() {
     assertThat(assay("status")).isZero();
     assertThat(out.toString())
-        .contains("no order was joined with its offer")
+        .contains("no order has matched its offer")
         .contains("waits for")
         .contains("credit 7, claimable 1, in challenge windows 2");
   }

@@ -275,6 +275,6 @@ class GpuEvidenceTest {
         .hasMessageContaining("tee.gpus");
     assertThatThrownBy(() -> tee(driver.open()))
         .isInstanceOf(ConfigProblem.class)
-        .hasMessageContaining("confidential computing switched on");
+        .hasMessageContaining("confidential computing enabled");
   }
 }

@@ -23,7 +23,7 @@ class IdlenessTest {
   @Test
   void reportedJobsAreWaitedForAndAreNoWork() {
     Idleness idle = Idleness.of("", false, List.of(job("REPORTED"), job("REPORTED")), 1_000, "");
-    assertThat(idle.because()).isEqualTo("no order was joined with its offer");
+    assertThat(idle.because()).isEqualTo("no order has matched its offer");
     assertThat(idle.waitsFor()).hasSize(2);
     assertThat(idle.waitsFor().getFirst()).startsWith("2 reported job(s)");
   }
@@ -46,7 +46,7 @@ class IdlenessTest {
   @Test
   void anOfferThatCouldNotBePublishedIsTheReason() {
     assertThat(Idleness.of("", false, List.of(), 0, "coordinator: refused").because())
-        .isEqualTo("no offer of it is active: coordinator: refused");
+        .isEqualTo("no offer is active: coordinator: refused");
   }
 
   @Test

@@ -49,7 +49,7 @@ public interface WorkloadRuntime {
    * @throws WorkRefusedException where this model does not answer here
    */
   default ChatAnswer answer(Bytes32 model, Conversation asked) throws WorkRefusedException {
-    throw new WorkRefusedException("want a model that answers, got " + model);
+    throw new WorkRefusedException(model + " is not a chat model.");
   }
 
   /** Takes finished units. */

@@ -34,7 +34,8 @@ final class NvidiaSmi implements Cards.Vendor {
   private static Said card(String line) {
     List<String> said = List.of(line.split(", ", -1));
     if (said.size() != 9 || !said.getFirst().startsWith("GPU-")) {
-      throw new IllegalArgumentException("want nine fields from a GPU's uuid on, got other text");
+      throw new IllegalArgumentException(
+          "The output does not have nine fields that start with a GPU's UUID.");
     }
     long capability = Readings.u32(said.get(3), 10);
     Gpu.Card card =

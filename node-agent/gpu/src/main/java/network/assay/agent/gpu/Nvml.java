@@ -202,7 +202,8 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     }
     if (cards.size() > DeviceReports.DEVICES_MAX) {
       throw new PortException(
-          "want at most " + DeviceReports.DEVICES_MAX + " GPUs to attest, got " + cards.size());
+          "At most %s GPUs can be attested, but this machine has %s."
+              .formatted(DeviceReports.DEVICES_MAX, cards.size()));
     }
     List<Report> all = new ArrayList<>();
     for (Card card : cards) {

@@ -86,7 +86,7 @@ final class NvmlReports {
             + ": "
             + NvmlReturn.describe(code)
             + (code == NvmlReturn.NOT_SUPPORTED
-                ? "; want a Hopper or newer with confidential computing switched on"
+                ? "; use a Hopper or newer GPU with confidential computing enabled"
                 : ""));
   }
 
@@ -96,7 +96,8 @@ final class NvmlReports {
       throws PortException {
     long size = Integer.toUnsignedLong(from.get(ValueLayout.JAVA_INT, at(layout, sizeName)));
     if (size == 0 || size > max) {
-      throw new PortException("want " + name + " of 1 to " + max + " bytes, got " + size);
+      throw new PortException(
+          "The size of %s must be from 1 to %s bytes, but is %s.".formatted(name, max, size));
     }
     return from.asSlice(at(layout, name), size).toArray(JAVA_BYTE);
   }

@@ -23,7 +23,7 @@ final class NvmlReturn {
       case DRIVER_NOT_LOADED -> "the NVIDIA driver is not loaded (NVML 9)";
       case FUNCTION_NOT_FOUND -> "the driver's library is older than this query (NVML 13)";
       case GPU_IS_LOST -> "the GPU fell off the bus (NVML 15)";
-      default -> "NVML answered with code " + code;
+      default -> "NVML returned code " + code;
     };
   }
 }

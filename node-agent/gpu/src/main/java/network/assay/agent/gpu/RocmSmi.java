@@ -40,7 +40,7 @@ final class RocmSmi implements Cards.Vendor {
     try {
       all = JsonMapper.shared().readTree(printed.substring(Math.max(0, printed.indexOf('{'))));
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("want JSON, got other text", e);
+      throw new IllegalArgumentException("The output is not JSON.", e);
     }
     String driver = of(all.path("system"), "Driver version");
     List<Said> cards = new ArrayList<>();

@@ -80,7 +80,8 @@ class CardsTest {
           throw new IOException("no such file");
         });
     assertThat(missing.describe()).contains("nvidia-smi is not on this machine");
-    assertThat(nvidia(command -> "garbage").describe()).startsWith("no GPU: nvidia-smi: want");
+    assertThat(nvidia(command -> "garbage").describe())
+        .startsWith("no GPU: nvidia-smi: The output does not have nine fields");
     assertThat(CardTool.open(new RocmSmi(), command -> "").describe()).startsWith("no GPU: rocm");
     assertThat(Cards.open().describe()).isNotEmpty();
   }

@@ -153,7 +153,7 @@ class NvmlTest {
     assertThatThrownBy(() -> reports(gpu, NONCE))
         .isInstanceOf(PortException.class)
         .hasMessageContaining("GPU-0000-1 provides no attestation report")
-        .hasMessageContaining("confidential computing switched on");
+        .hasMessageContaining("confidential computing enabled");
   }
 
   @Test
@@ -161,7 +161,7 @@ class NvmlTest {
     driver.chains = card -> new byte[] {1};
     driver.card = (card, nonce) -> new byte[0x2001];
     Gpu gpu = Nvml.open(driver);
-    assertThatThrownBy(() -> reports(gpu, NONCE)).hasMessageContaining("got 8193");
+    assertThatThrownBy(() -> reports(gpu, NONCE)).hasMessageContaining("but is 8193");
     driver.card = (card, nonce) -> new byte[] {1};
     for (int said : new int[] {0, 0x1401, Integer.MAX_VALUE}) {
       driver.chainSizeSaid = said;

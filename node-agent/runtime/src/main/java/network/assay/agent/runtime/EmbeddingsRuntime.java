@@ -88,12 +88,8 @@ public final class EmbeddingsRuntime implements WorkloadRuntime, AutoCloseable {
     Ready ready = models.get(spec.model());
     if (ready == null || !supports(spec)) {
       throw new WorkRefusedException(
-          "want one of the models "
-              + models.keySet()
-              + " in its precision, got "
-              + spec.model()
-              + " in "
-              + spec.precision());
+          "This agent runs the models %s, but not %s in %s."
+              .formatted(models.keySet(), spec.model(), spec.precision()));
     }
     return ready;
   }

@@ -53,7 +53,7 @@ public final class ModelsRuntime implements WorkloadRuntime, AutoCloseable {
     ChatModel talker = talkers.get(model);
     if (talker == null) {
       throw new WorkRefusedException(
-          "want one of the models " + talkers.keySet() + " that answer, got " + model);
+          "This agent runs the chat models " + talkers.keySet() + ", but not " + model + ".");
     }
     try {
       return talker.answer(asked);

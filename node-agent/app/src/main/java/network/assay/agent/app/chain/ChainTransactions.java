@@ -52,7 +52,7 @@ public final class ChainTransactions {
       } catch (IntentConflict e) {
         // An earlier life is still sending something else for this purpose: what it wanted then is
         // done or fails by itself.
-        throw new PortException(purpose + ": an earlier transaction is still under way", e);
+        throw new PortException(purpose + ": an earlier transaction is still pending", e);
       }
     }
     throw new PortException(purpose + " failed " + TRIES_MAX + " times");

@@ -82,7 +82,7 @@ public final class ContractsChain implements Chain {
 
   private MeteredChain metered() throws PortException {
     return metered.orElseThrow(
-        () -> new PortException("chain: this deployment has no market of metered jobs"));
+        () -> new PortException("This deployment has no market for metered jobs."));
   }
 
   @Override

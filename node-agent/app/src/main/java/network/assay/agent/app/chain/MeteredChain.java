@@ -128,7 +128,8 @@ final class MeteredChain {
     long closesAtS = read(() -> market.job(jobId)).closesAt();
     if (nowS <= closesAtS) {
       throw new PortException(
-          "stopped; the rest goes back when it is closed, after chain time " + closesAtS);
+          "The job is stopped. The rest is refunded when it closes, after chain time %s."
+              .formatted(closesAtS));
     }
     transactions.send("close/" + JobIds.text(jobId), id -> market.close(id, jobId, card));
   }

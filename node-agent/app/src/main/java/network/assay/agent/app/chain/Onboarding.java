@@ -60,25 +60,18 @@ public final class Onboarding {
     }
     if (!known.provider().equals(provider)) {
       throw new PortException(
-          "device "
-              + device
-              + " belongs to another provider: got "
-              + known.provider()
-              + ", want "
-              + provider);
+          ("Device %s belongs to another provider, %s. Use that key instead of %s, or create"
+                  + " a new device key.")
+              .formatted(device, known.provider(), provider));
     }
     if (!known.active()) {
       throw new PortException(
-          "device " + device + " was deactivated for ever; make a new device key");
+          "Device " + device + " was deactivated permanently. Create a new device key.");
     }
     if (!known.deviceClass().equals(deviceClass)) {
       throw new PortException(
-          "device "
-              + device
-              + " is registered in class "
-              + known.deviceClass()
-              + "; want the configured class "
-              + deviceClass);
+          "Device %s is registered in class %s, but the configured class is %s."
+              .formatted(device, known.deviceClass(), deviceClass));
     }
   }
 
@@ -127,14 +120,8 @@ public final class Onboarding {
     BigInteger tokens = ContractsChain.read(() -> contracts.money().tokenBalance(provider));
     if (tokens.compareTo(amount) < 0) {
       throw new PortException(
-          "provider "
-              + provider
-              + " has too few tokens to stake: got "
-              + tokens
-              + ", want "
-              + amount
-              + " base units of "
-              + contracts.deployment().token());
+          "Provider %s has too few tokens to stake: it has %s and needs %s base units of %s."
+              .formatted(provider, tokens, amount, contracts.deployment().token()));
     }
     Address vault = contracts.deployment().vault();
     if (ContractsChain.read(() -> contracts.money().allowance(provider, vault)).compareTo(amount)

@@ -181,7 +181,7 @@ public final class ChallengeLoop implements AutoCloseable {
         say(of, said.finding() + "; the coordinator knows");
         return;
       } catch (PortException e) {
-        say(of, said.finding() + "; not taken by the coordinator: " + e.getMessage());
+        say(of, said.finding() + "; not accepted by the coordinator: " + e.getMessage());
         if (!pause()) {
           return;
         }

@@ -49,7 +49,7 @@ public final class AgentLoop implements AutoCloseable {
   private final TaskGroup tasks = new TaskGroup("agent");
   private final JobBook book;
   private volatile Reading reading = new Reading(0, 0, 0);
-  private volatile String chainTrouble = "the chain was not read yet";
+  private volatile String chainTrouble = "the chain has not been read yet";
   private volatile String coordinatorTrouble = "";
 
   /**

@@ -37,7 +37,8 @@ final class ChatWork implements JobWork {
     return SEALED_BYTES_MAX <= most
         ? Optional.empty()
         : Optional.of(
-            "RESULT_TOO_LARGE: got up to " + SEALED_BYTES_MAX + " bytes, want at most " + most);
+            "RESULT_TOO_LARGE: The result may have %s bytes, but the limit is %s."
+                .formatted(SEALED_BYTES_MAX, most));
   }
 
   @Override

@@ -85,7 +85,7 @@ final class ContainerWork implements JobWork {
   @Override
   public Optional<String> unusable(byte[] input) {
     if (containers.isEmpty()) {
-      return Optional.of("NO_SANDBOX: this agent runs no containers any more");
+      return Optional.of("NO_SANDBOX: This agent no longer runs containers.");
     }
     long bytesMax = containers.get().most().diskBytes();
     long bytes =
@@ -94,7 +94,8 @@ final class ContainerWork implements JobWork {
             .sum();
     if (bytes > bytesMax) {
       return Optional.of(
-          "UNSUPPORTED: want large inputs of at most " + bytesMax + " bytes, got " + bytes);
+          "UNSUPPORTED: The large inputs have %s bytes, but the limit is %s."
+              .formatted(bytes, bytesMax));
     }
     return containers.get().refusal(ticket.spec()).map(why -> "UNSUPPORTED: " + why);
   }
@@ -104,7 +105,7 @@ final class ContainerWork implements JobWork {
   public void run(LiveLog log) throws WorkRefusedException, PortException, InterruptedException {
     Containers here =
         containers.orElseThrow(
-            () -> new WorkRefusedException("this agent runs no containers any more"));
+            () -> new WorkRefusedException("This agent no longer runs containers."));
     Sandbox sandbox = here.sandbox();
     long jobId = ticket.jobId();
     if (isAttested() ? witnessed != null : journal.unitCount(jobId) == 1) {
@@ -117,7 +118,7 @@ final class ContainerWork implements JobWork {
         && here.cards().cards().stream().filter(lent.cards()::contains).count()
             != lent.cards().size()) {
       throw new WorkRefusedException(
-          "GPU_NOT_ATTESTED: The job holds a card that is not in the pool.");
+          "GPU_NOT_ATTESTED: The job holds a GPU that is not in the pool.");
     }
     // A consumer could read a replica's answer in its log, and make the replicas disagree.
     boolean sendsLog = !isReplicated() || here.payment().trustConsumers();
@@ -174,7 +175,7 @@ final class ContainerWork implements JobWork {
     sandboxFailures = failures;
     if (failures >= SANDBOX_TRIES_MAX) {
       // An engine's complaint may quote the container, too.
-      String last = ticket.spec().hidesFailures() ? "" : ", at last: " + e.getMessage();
+      String last = ticket.spec().hidesFailures() ? "" : "; last error: " + e.getMessage();
       throw new WorkRefusedException("SANDBOX_FAILED: " + failures + " times" + last, e);
     }
     return new PortException("sandbox: " + e.getMessage(), e);
@@ -188,7 +189,7 @@ final class ContainerWork implements JobWork {
     }
     PublicPorts range =
         here.ports()
-            .orElseThrow(() -> new WorkRefusedException("this agent serves no ports any more"));
+            .orElseThrow(() -> new WorkRefusedException("This agent no longer serves ports."));
     SortedMap<Integer, Integer> served = allocator.ports(ticket.jobId(), job.serve(), range);
     coordinator.progress(ticket.jobId(), "EXECUTING", ready(here, served));
     return served;
@@ -213,7 +214,7 @@ final class ContainerWork implements JobWork {
     }
     byte[] content = files.files().get(input.path());
     if (content == null) {
-      throw new IOException("want an input at " + input.path() + ", got none");
+      throw new IOException("The input " + input.path() + " is missing.");
     }
     return new ByteArrayInputStream(content);
   }
@@ -241,10 +242,8 @@ final class ContainerWork implements JobWork {
       throws WorkRefusedException, IOException {
     if (outcome.outputs().size() > ContainerEvidence.FILES_MAX) {
       throw new WorkRefusedException(
-          "RESULT_TOO_LARGE: got "
-              + outcome.outputs().size()
-              + " files, want at most "
-              + ContainerEvidence.FILES_MAX);
+          "RESULT_TOO_LARGE: The result has %s files, but the limit is %s."
+              .formatted(outcome.outputs().size(), ContainerEvidence.FILES_MAX));
     }
     ContainerEvidence evidence = RunEvidence.of(ticket, outcome, lent.cards());
     if (evidence.encode().length > ContainerEvidence.BYTES_MAX) {
@@ -255,17 +254,15 @@ final class ContainerWork implements JobWork {
     long sealed = FilePackage.resultBytes(evidence, sealedBytesMax) + ResultSealing.OVERHEAD_BYTES;
     if (sealed > sealedBytesMax) {
       throw new WorkRefusedException(
-          "RESULT_TOO_LARGE: got " + sealed + " bytes, want at most " + sealedBytesMax);
+          "RESULT_TOO_LARGE: The result has %s bytes, but the limit is %s."
+              .formatted(sealed, sealedBytesMax));
     }
     if ((isReplicated() || isAttested())
         && evidence.files().stream()
             .anyMatch(file -> FilePackage.isStored(evidence, file, sealedBytesMax))) {
       throw new WorkRefusedException(
-          "RESULT_TOO_LARGE: want all files of "
-              + (isAttested() ? "attested" : "replicated")
-              + " work in "
-              + sealedBytesMax
-              + " bytes");
+          "RESULT_TOO_LARGE: All files of %s work must fit in %s bytes."
+              .formatted(isAttested() ? "attested" : "replicated", sealedBytesMax));
     }
     SortedMap<String, StoredFile> stored = large.references(evidence, sandbox, run);
     SortedMap<String, byte[]> files = new TreeMap<>();

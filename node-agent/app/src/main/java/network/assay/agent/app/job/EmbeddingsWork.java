@@ -41,10 +41,8 @@ final class EmbeddingsWork implements JobWork {
     return plan.sealedBytes() <= ticket.spec().resultBytesMax()
         ? Optional.empty()
         : Optional.of(
-            "RESULT_TOO_LARGE: got "
-                + plan.sealedBytes()
-                + " bytes, want at most "
-                + ticket.spec().resultBytesMax());
+            "RESULT_TOO_LARGE: The result needs %s bytes, but the limit is %s."
+                .formatted(plan.sealedBytes(), ticket.spec().resultBytesMax()));
   }
 
   @Override

@@ -213,11 +213,8 @@ final class Evidence {
     Acceptance want = Acceptance.of(commit);
     if (!Acceptance.Signed.isFor(want, bytes, ticket.order().consumer(), signer.market())) {
       throw new PortException(
-          "coordinator: want the acceptance of result "
-              + want.resultHash()
-              + " signed by "
-              + ticket.order().consumer()
-              + ", got something else");
+          "The coordinator sent an invalid acceptance. It must be for result %s and signed by %s."
+              .formatted(want.resultHash(), ticket.order().consumer()));
     }
     byte[] _ = journal.putOnce(ticket.jobId(), Artifact.ACCEPTANCE, bytes);
   }

@@ -135,7 +135,8 @@ public final class JobBook {
     }
     if (drivers.size() >= jobsMax) {
       return Optional.of(
-          "TOO_MANY_JOBS: got " + drivers.size() + " unfinished, want fewer than " + jobsMax);
+          "TOO_MANY_JOBS: The agent has %s unfinished jobs, and its limit is %s."
+              .formatted(drivers.size(), jobsMax));
     }
     Admission.Result examined = Admission.examine(assignment, self, ports::supports);
     if (!(examined instanceof Admission.Admitted admitted)) {
@@ -194,7 +195,7 @@ public final class JobBook {
         || ports.journal().find(assignment.jobId()).isPresent()
         || drivers.size() >= jobsMax
         || promises.size() >= PROMISES_MAX) {
-      return Optional.of("known already, or too many jobs");
+      return Optional.of("The job is already known, or the agent has too many jobs.");
     }
     Admission.Result examined = Admission.examine(assignment, self, ports::supports);
     if (!(examined instanceof Admission.Admitted admitted)) {
@@ -202,14 +203,13 @@ public final class JobBook {
     }
     Ticket ticket = admitted.ticket();
     if (ticket.attempt() != 1) {
-      return Optional.of("NOT_THE_FIRST_ATTEMPT: got " + ticket.attempt() + ", want 1");
+      return Optional.of(
+          "NOT_THE_FIRST_ATTEMPT: The ticket is for attempt " + ticket.attempt() + ", not 1.");
     }
     if (now.get().chainTimeS() > ticket.order().orderDeadline()) {
       return Optional.of(
-          "ORDER_EXPIRED: got "
-              + now.get().chainTimeS()
-              + ", want "
-              + ticket.order().orderDeadline());
+          "ORDER_EXPIRED: The chain time is %s, and the order's deadline was %s."
+              .formatted(now.get().chainTimeS(), ticket.order().orderDeadline()));
     }
     Optional<String> declined = reasonToDecline(ticket);
     if (declined.isPresent()) {

@@ -205,14 +205,14 @@ final class JobEffects {
   Optional<String> wrongInput(byte[] input) {
     int want = ticket.spec().inputBytes();
     if (input.length != want) {
-      return Optional.of("WRONG_INPUT_LENGTH: got " + input.length + ", want " + want);
+      return Optional.of(
+          "WRONG_INPUT_LENGTH: The input has %s bytes instead of %s."
+              .formatted(input.length, want));
     }
     if (!ContentRoot.of(input).equals(ticket.spec().inputRoot())) {
       return Optional.of(
-          "WRONG_INPUT: got content root "
-              + ContentRoot.of(input)
-              + ", want "
-              + ticket.spec().inputRoot());
+          "WRONG_INPUT: The input has content root %s instead of %s."
+              .formatted(ContentRoot.of(input), ticket.spec().inputRoot()));
     }
     try {
       Optional<String> unusable = work.unusable(input);

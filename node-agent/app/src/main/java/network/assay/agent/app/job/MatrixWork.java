@@ -60,7 +60,7 @@ final class MatrixWork implements JobWork {
 
   private Multiplier multiplier() throws WorkRefusedException {
     return multiplier.orElseThrow(
-        () -> new WorkRefusedException("this agent multiplies no matrices any more"));
+        () -> new WorkRefusedException("This agent no longer runs matrix jobs."));
   }
 
   @Override
@@ -69,13 +69,17 @@ final class MatrixWork implements JobWork {
     long needS = input.products() / multiplier().productsPerS();
     long haveS = ticket.order().runWindowS() / PART_OF_WINDOW;
     if (needS > haveS) {
-      return Optional.of("RUN_WINDOW_TOO_SHORT: got " + haveS + " s for the work, want " + needS);
+      return Optional.of(
+          "RUN_WINDOW_TOO_SHORT: The window leaves %s s, but the work needs %s s."
+              .formatted(haveS, needS));
     }
     long sealed = MatrixResult.bytes(input) + ResultSealing.OVERHEAD_BYTES;
     int most = ticket.spec().resultBytesMax();
     return sealed <= most
         ? Optional.empty()
-        : Optional.of("RESULT_TOO_LARGE: got " + sealed + " bytes, want at most " + most);
+        : Optional.of(
+            "RESULT_TOO_LARGE: The result needs %s bytes, but the limit is %s."
+                .formatted(sealed, most));
   }
 
   private MatrixInput input() {

@@ -54,12 +54,9 @@ public record OfferTerms(
   public OfferTerms {
     if (deviceClass.isZero() || price.signum() <= 0 || volumeMax.compareTo(price) < 0) {
       throw new IllegalArgumentException(
-          "want a device class, a price above 0 and a volume of at least one job, got "
-              + deviceClass
-              + ", "
-              + price
-              + " and "
-              + volumeMax);
+          ("An offer needs a device class, a price above 0 and a volume of at least one job,"
+                  + " but has %s, %s and %s.")
+              .formatted(deviceClass, price, volumeMax));
     }
     if (durationMinS < 1
         || durationMaxS < durationMinS
@@ -67,28 +64,24 @@ public record OfferTerms(
         || concurrentMax > 64
         || ttlS < 10) {
       throw new IllegalArgumentException(
-          "want 1 ≤ durationMinS ≤ durationMaxS, 1 ≤ concurrentMax ≤ 64 and ttlS ≥ 10, got "
-              + durationMinS
-              + ", "
-              + durationMaxS
-              + ", "
-              + concurrentMax
-              + " and "
-              + ttlS);
+          ("An offer needs 1 ≤ durationMinS ≤ durationMaxS, 1 ≤ concurrentMax ≤ 64 and ttlS ≥"
+                  + " 10, but has %s, %s, %s and %s.")
+              .formatted(durationMinS, durationMaxS, concurrentMax, ttlS));
     }
     if (pricePerSecond.isPresent()
         && (pricePerSecond.get().signum() <= 0 || (grades & Grade.ACCEPTED.bit()) == 0)) {
       throw new IllegalArgumentException(
-          "want a pricePerSecond above 0, and `containers`, which alone are sold by the second; got "
-              + pricePerSecond.get());
+          "'pricePerSecond' is %s. It must be above 0, and 'containers' must be set."
+              .formatted(pricePerSecond.get()));
     }
     if (pricePerRequest.filter(each -> each.signum() <= 0).isPresent()) {
       throw new IllegalArgumentException(
-          "want a pricePerRequest above 0, got " + pricePerRequest.get());
+          "'pricePerRequest' must be above 0, but is " + pricePerRequest.get() + ".");
     }
     if (regions == 0 || grades == 0 || (grades & 1) != 0) {
       throw new IllegalArgumentException(
-          "want at least one region and grade, got bit sets " + regions + " and " + grades);
+          "An offer needs at least one region and grade, but has the bit sets %s and %s."
+              .formatted(regions, grades));
     }
   }
 }

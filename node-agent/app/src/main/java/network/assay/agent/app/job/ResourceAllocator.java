@@ -107,8 +107,7 @@ final class ResourceAllocator {
               .apply(taken)
               .orElseThrow(() ->
                   new PortException(
-                      "want more free %s than there are: other jobs have %d"
-                          .formatted(kind, taken.size())));
+                      "Too few %s are free: other jobs use %d.".formatted(kind, taken.size())));
       return lines(journal.putOnce(jobId, kind, String.join("\n", chosen).getBytes(UTF_8)));
     }
   }

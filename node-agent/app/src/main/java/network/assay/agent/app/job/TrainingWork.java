@@ -42,13 +42,17 @@ final class TrainingWork implements JobWork {
     long needS = plan.work() / WORK_PER_S;
     long haveS = ticket.order().runWindowS() / PART_OF_WINDOW;
     if (needS > haveS) {
-      return Optional.of("RUN_WINDOW_TOO_SHORT: got " + haveS + " s for the work, want " + needS);
+      return Optional.of(
+          "RUN_WINDOW_TOO_SHORT: The window leaves %s s, but the work needs %s s."
+              .formatted(haveS, needS));
     }
     int sealed = Checkpoint.bytes(plan) + ResultSealing.OVERHEAD_BYTES;
     int most = ticket.spec().resultBytesMax();
     return sealed <= most
         ? Optional.empty()
-        : Optional.of("RESULT_TOO_LARGE: got " + sealed + " bytes, want at most " + most);
+        : Optional.of(
+            "RESULT_TOO_LARGE: The result needs %s bytes, but the limit is %s."
+                .formatted(sealed, most));
   }
 
   @Override

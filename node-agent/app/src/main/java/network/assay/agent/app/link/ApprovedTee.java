@@ -43,7 +43,7 @@ public final class ApprovedTee implements Tee, AutoCloseable {
   private static final int REASON_CHARS_MAX = 600;
   private static final EvidenceProbeResponse TOO_OLD =
       EvidenceProbeResponse.newBuilder()
-          .setReason("The oracle's version cannot judge attested containers.")
+          .setReason("The oracle's version cannot verify attested containers.")
           .build();
 
   /** Opens the channel to a committee member. */

@@ -249,7 +249,8 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
       for (DataChunk chunk = call.read(); chunk != null; chunk = call.read()) {
         chunk.getData().writeTo(out);
         if (out.size() > bytesMax) {
-          throw new PortException("coordinator: want an input of " + bytesMax + " bytes, got more");
+          throw new PortException(
+              "The coordinator sent more than the input's " + bytesMax + " bytes.");
         }
       }
       return out.toByteArray();

@@ -133,12 +133,13 @@ final class GrpcObjects {
         close();
         pause();
       }
-      throw new IOException("object " + root + " does not arrive: " + last.getMessage(), last);
+      throw new IOException("Cannot download object " + root + ": " + last.getMessage(), last);
     }
 
     private void take(ByteString data) throws IOException {
       if (received + data.size() > bytes) {
-        throw new IOException("want " + bytes + " bytes of object " + root + ", got more");
+        throw new IOException(
+            "The coordinator sent more than the " + bytes + " bytes of object " + root + ".");
       }
       received += data.size();
       chunk = data;
@@ -167,7 +168,8 @@ final class GrpcObjects {
         tries = received > before ? 0 : tries + 1;
         before = received;
         if (tries >= TRIES_MAX) {
-          throw new PortException("coordinator: object " + root + " stays at " + received);
+          throw new PortException(
+              "The upload of object " + root + " stalled at " + received + " bytes.");
         }
         send(query(jobId, root, bytes, received), source);
       } catch (StatusException e) {
@@ -192,7 +194,7 @@ final class GrpcObjects {
       while (left > 0) {
         byte[] data = in.readNBytes((int) Math.min(CHUNK_BYTES, left));
         if (data.length == 0) {
-          throw new IOException("it is shorter than it was");
+          throw new IOException("The file shrank during the upload.");
         }
         ObjectPart.Builder part = ObjectPart.newBuilder().setData(ByteString.copyFrom(data));
         if (!call.write((first ? part.setQuery(query) : part).build())) {

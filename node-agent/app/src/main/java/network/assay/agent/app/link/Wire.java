@@ -38,7 +38,8 @@ public final class Wire {
       return new Signed<>(
           words(struct, type, reader), Signature.of(struct.getSignature().toByteArray()));
     } catch (ProtocolException e) {
-      throw new PortException(peer + " answered with no " + type.name() + ": " + e.getMessage(), e);
+      throw new PortException(
+          "%s responded with an invalid %s: %s".formatted(peer, type.name(), e.getMessage()), e);
     }
   }
 

@@ -157,7 +157,7 @@ class AgentNodeTest {
         AgentConfig config = config(market, net, servers);
         assertThatThrownBy(() -> AgentNode.start(config))
             .isInstanceOf(ServiceStartException.class)
-            .hasMessageContaining("has too few tokens to stake: got 0, want " + STAKE);
+            .hasMessageContaining("has too few tokens to stake: it has 0 and needs " + STAKE);
         market.giveTokens(providerKey.address(), STAKE);
         market.giveTokens(consumerKey.address(), PRICE);
         runOneJob(market, net, config);
@@ -273,7 +273,7 @@ class AgentNodeTest {
           .contains("assay_agent_jobs_closed_total{outcome=\"settled\"} 1.0")
           .contains("assay_agent_health{component=\"rpc\"} 2.0");
       assertThat(node.status().revenue().orElseThrow().credit()).isEqualTo(PRICE);
-      assertThat(node.status().idle().because()).isEqualTo("no order was joined with its offer");
+      assertThat(node.status().idle().because()).isEqualTo("no order has matched its offer");
       assertThat(node.status().recent())
           .singleElement()
           .satisfies(line -> assertThat(line.note()).isEqualTo("SETTLED"));

@@ -189,7 +189,7 @@ class ApprovedTeeTest {
 
     ask(oracle(PINNED, true), oracle(PINNED, true), oracle(PINNED), withoutTheCall);
     awaitObstacle("No obstacle.");
-    awaitObstacle(containers, "cannot judge attested containers");
+    awaitObstacle(containers, "cannot verify attested containers");
     assertThat(tee.describe()).contains("Attested container work is not offered.");
     desk.renew(FakeNet.START_S);
 

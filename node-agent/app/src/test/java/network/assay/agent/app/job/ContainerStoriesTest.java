@@ -201,7 +201,7 @@ class ContainerStoriesTest {
       assertThatThrownBy(() -> loans.cards(second.jobId(), 2, CARDS))
           .as(JobIds.text(second.jobId()))
           .isInstanceOf(PortException.class)
-          .hasMessageContaining("want more free CARDS");
+          .hasMessageContaining("Too few CARDS are free");
       assertThat(loans.cards(second.jobId(), 1, CARDS))
           .extracting(CardPool.Card::uuid)
           .containsExactly("GPU-c");

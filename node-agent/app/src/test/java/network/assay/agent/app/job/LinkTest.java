@@ -171,7 +171,7 @@ class LinkTest {
     try (GrpcCoordinator coordinator = coordinator(certificates.get(4).pin())) {
       assertThatThrownBy(() -> coordinator.input(1, 9_999))
           .isInstanceOf(PortException.class)
-          .hasMessageContaining("want an input of 9999 bytes, got more");
+          .hasMessageContaining("sent more than the input's 9999 bytes");
     }
   }
 

@@ -149,7 +149,7 @@ class ObjectLinkTest {
   @Test
   void noMoreArrivesThanWasSaid() throws Exception {
     try (InputStream in = coordinator.object(1, ROOT, TOTAL - 1)) {
-      assertThatThrownBy(in::readAllBytes).hasMessageContaining("got more");
+      assertThatThrownBy(in::readAllBytes).hasMessageContaining("sent more than");
     }
   }
 

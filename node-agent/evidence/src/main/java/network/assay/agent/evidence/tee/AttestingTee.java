@@ -97,14 +97,13 @@ public final class AttestingTee implements Tee {
       byte[] bytes = whole.encode();
       if (bytes.length >= EvidenceBundle.ATTESTATION_BYTES_MAX) {
         throw new PortException(
-            "want evidence and collateral of fewer than "
-                + EvidenceBundle.ATTESTATION_BYTES_MAX
-                + " bytes, got "
-                + bytes.length);
+            "Evidence and collateral must have fewer than %s bytes, but have %s."
+                .formatted(EvidenceBundle.ATTESTATION_BYTES_MAX, bytes.length));
       }
       return new Attestation(source.family().code(), bytes);
     } catch (ProtocolException e) {
-      throw new PortException("the evidence of this machine fits no bundle: " + e.getMessage(), e);
+      throw new PortException(
+          "This machine's evidence does not fit in a bundle: " + e.getMessage(), e);
     }
   }
 

@@ -52,17 +52,13 @@ public final class BootLog implements Companion {
     try {
       area = files.read(file, AREA_BYTES_MAX);
     } catch (IOException e) {
-      throw new PortException("want an event log in " + file + ", got " + e, e);
+      throw new PortException("Cannot read the event log " + file + ": " + e, e);
     }
     byte[] log = log(area);
     if (log.length > LOG_BYTES_MAX) {
       throw new PortException(
-          "want an event log of at most "
-              + LOG_BYTES_MAX
-              + " bytes, got "
-              + log.length
-              + " in "
-              + file);
+          "The event log %s has %s bytes, but the limit is %s."
+              .formatted(file, log.length, LOG_BYTES_MAX));
     }
     return log;
   }
@@ -73,7 +69,7 @@ public final class BootLog implements Companion {
       return Arrays.copyOf(area, EventLog.read(area).usedBytes());
     } catch (AttestException e) {
       throw new PortException(
-          "want an event log in " + file + ", got " + e.got() + ", want " + e.want(), e);
+          "The event log %s is invalid: got %s, want %s".formatted(file, e.got(), e.want()), e);
     }
   }
 

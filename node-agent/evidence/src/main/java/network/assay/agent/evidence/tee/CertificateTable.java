@@ -47,19 +47,15 @@ final class CertificateTable {
       }
       if (length > CERTIFICATE_BYTES_MAX || offset + length > table.length) {
         throw new PortException(
-            "want certificates inside the host's table of "
-                + table.length
-                + " bytes, got one of "
-                + length
-                + " at "
-                + offset);
+            "The host's table of %s bytes cannot hold a certificate of %s bytes at offset %s."
+                .formatted(table.length, length, offset));
       }
       if (length > 0 && WANTED.contains(HexFormat.of().formatHex(guid))) {
         found.add(Arrays.copyOfRange(table, (int) offset, (int) (offset + length)));
       }
     }
     if (table.length > 0) {
-      throw new PortException("want a table of certificates that ends, got one that does not");
+      throw new PortException("The host's certificate table has no terminator.");
     }
     return found;
   }

@@ -35,7 +35,7 @@ public interface Companion {
         all.add(new Evidence(Family.NVIDIA_GPU, card.report(), List.of(card.chain())));
       }
       if (all.isEmpty()) {
-        throw new PortException("want reports of this machine's GPUs, got a machine without any");
+        throw new PortException("This machine has no GPU to attest.");
       }
       return all;
     }

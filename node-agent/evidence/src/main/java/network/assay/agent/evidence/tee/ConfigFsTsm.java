@@ -55,8 +55,9 @@ public final class ConfigFsTsm implements ReportSource {
   static ConfigFsTsm open(Path root, TsmFiles files) throws PortException {
     if (!files.exists(root)) {
       throw new PortException(
-          "want a TDX or SEV-SNP guest whose kernel (6.7 or newer) has configfs-tsm mounted, got no "
-              + root);
+          ("%s is missing. Use a TDX or SEV-SNP guest with kernel 6.7 or newer and"
+                  + " configfs-tsm mounted.")
+              .formatted(root));
     }
     Path entry = root.resolve(name());
     try {
@@ -68,7 +69,7 @@ public final class ConfigFsTsm implements ReportSource {
         files.remove(entry);
       }
     } catch (IOException e) {
-      throw new PortException("configfs-tsm does not answer: " + e.getMessage(), e);
+      throw new PortException("configfs-tsm does not respond: " + e.getMessage(), e);
     }
   }
 
@@ -77,7 +78,8 @@ public final class ConfigFsTsm implements ReportSource {
       case "tdx_guest" -> Family.TDX;
       case "sev_guest" -> Family.SNP;
       default ->
-          throw new PortException("want the provider tdx_guest or sev_guest, got " + provider);
+          throw new PortException(
+              "The TSM provider must be tdx_guest or sev_guest, but is " + provider + ".");
     };
   }
 
@@ -135,20 +137,21 @@ public final class ConfigFsTsm implements ReportSource {
         if (after == before + 1 && now.equals(provider)) {
           return evidence(out, aux);
         }
-        last = "generation " + after + " of " + now + ", want " + (before + 1) + " of " + provider;
+        last =
+            "generation %s of %s instead of %s of %s".formatted(after, now, before + 1, provider);
       } catch (IOException busy) {
         // EWOULDBLOCK: somebody wrote in between.
         last = String.valueOf(busy.getMessage());
       }
     }
     throw new PortException(
-        "want the requested report within " + TRIES_MAX + " tries, got another writer's: " + last);
+        "Another writer replaced the report in all " + TRIES_MAX + " attempts: " + last);
   }
 
   private Evidence evidence(byte[] out, byte[] aux) throws PortException {
     if (out.length == 0) {
       throw new PortException(
-          "want a report, got an empty one without an error: the host's quoting service is not there");
+          "The report is empty. Check that the host's quoting service is running.");
     }
     List<byte[]> attachments = family == Family.SNP ? CertificateTable.read(aux) : List.of();
     try {
@@ -168,7 +171,7 @@ public final class ConfigFsTsm implements ReportSource {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new PortException("want a generation in digits, got " + text, e);
+      throw new PortException("The report's generation is not a number: " + text, e);
     }
   }
 

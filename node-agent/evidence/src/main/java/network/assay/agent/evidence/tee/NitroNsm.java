@@ -47,7 +47,8 @@ public final class NitroNsm implements ReportSource {
    */
   public static NitroNsm open() throws PortException {
     if (!Files.exists(DEVICE)) {
-      throw new PortException("want an AWS Nitro enclave, got a machine without " + DEVICE);
+      throw new PortException(
+          "This machine is not an AWS Nitro enclave: " + DEVICE + " is missing.");
     }
     return new NitroNsm(NitroNsm::askDevice);
   }
@@ -143,7 +144,7 @@ public final class NitroNsm implements ReportSource {
     }
     String said = new String(answer, 0, Math.min(answer.length, 60), US_ASCII);
     throw new PortException(
-        "want an attestation document of the Nitro module, got "
+        "The Nitro module returned no attestation document: "
             + said.replaceAll("[^\\x20-\\x7e]", "."));
   }
 

@@ -27,7 +27,7 @@ final class TpmCommands {
       ByteBuffer in = parameters(answer, "a public area");
       return sized(in, 1024, "public area");
     } catch (BufferUnderflowException e) {
-      throw new PortException("want a public area, got an answer that ends early", e);
+      throw new PortException("The TPM's public area is truncated.", e);
     }
   }
 
@@ -59,13 +59,15 @@ final class TpmCommands {
       int bytes = in.get();
       if (selections != 1 || bank != SHA256 || bytes != 3) {
         throw new PortException(
-            "want registers of SHA-256, got " + selections + " selections of bank " + bank);
+            "The TPM returned %s selections of bank %s instead of the SHA-256 registers."
+                .formatted(selections, bank));
       }
       int came = (in.get() & 0xff) | ((in.get() & 0xff) << 8) | ((in.get() & 0xff) << 16);
       int digests = in.getInt();
       if (came == 0 || (came & ~asked) != 0 || digests != Integer.bitCount(came)) {
         throw new PortException(
-            "want the requested registers, got " + digests + " for bits " + came);
+            "The TPM returned %s digests for bits %s instead of the requested registers."
+                .formatted(digests, came));
       }
       for (int i = 0; i < 24; i++) {
         if ((came >> i & 1) != 0) {
@@ -74,7 +76,7 @@ final class TpmCommands {
       }
       return came;
     } catch (BufferUnderflowException e) {
-      throw new PortException("want registers, got an answer that ends early", e);
+      throw new PortException("The TPM's list of registers is truncated.", e);
     }
   }
 
@@ -88,11 +90,12 @@ final class TpmCommands {
     int length = in.getInt();
     int code = in.getInt();
     if (code != 0) {
-      throw new PortException("want " + what + ", got TPM error 0x" + Integer.toHexString(code));
+      throw new PortException(
+          "Reading " + what + " failed with TPM error 0x" + Integer.toHexString(code) + ".");
     }
     if (tag != NO_SESSIONS || length != answer.length) {
       throw new PortException(
-          "want a whole answer without a session, got tag " + tag + " and " + length + " bytes");
+          "The TPM's response is malformed: it has tag " + tag + " and " + length + " bytes.");
     }
     return in;
   }
@@ -100,7 +103,8 @@ final class TpmCommands {
   private static byte[] sized(ByteBuffer in, int max, String what) throws PortException {
     int size = Short.toUnsignedInt(in.getShort());
     if (size == 0 || size > max || size > in.remaining()) {
-      throw new PortException("want a " + what + " within the answer, got " + size + " bytes");
+      throw new PortException(
+          "The TPM's response is too short for a " + what + " of " + size + " bytes.");
     }
     byte[] bytes = new byte[size];
     in.get(bytes);

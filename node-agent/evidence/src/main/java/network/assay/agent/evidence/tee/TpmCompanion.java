@@ -34,14 +34,13 @@ public final class TpmCompanion implements Companion {
   TpmCompanion(
       TpmQuote.Chip chip, int key, int pcrs, List<byte[]> certificates, Optional<BootLog> log) {
     if (pcrs == 0 || (pcrs >>> 24) != 0) {
-      throw new IllegalArgumentException("want PCRs of 0 to 23, at least one, got bits " + pcrs);
+      throw new IllegalArgumentException(
+          "Select at least one PCR from 0 to 23. The given bit set is " + pcrs + ".");
     }
     if (certificates.size() > CERTIFICATES_MAX) {
       throw new IllegalArgumentException(
-          "want at most "
-              + CERTIFICATES_MAX
-              + " files of AK certificates, got "
-              + certificates.size());
+          "At most %s files of AK certificates are allowed, but %s were given."
+              .formatted(CERTIFICATES_MAX, certificates.size()));
     }
     this.chip = chip;
     this.key = key;
@@ -75,17 +74,17 @@ public final class TpmCompanion implements Companion {
       if (same(before, registers())) {
         return List.of(new Evidence(Family.TPM, message(area, quote, before), certificates));
       }
-      last = "registers that moved";
+      last = "the registers changed";
     }
     throw new PortException(
-        "want a quote of unchanged registers within " + TRIES_MAX + " tries, got " + last);
+        "The TPM gave no consistent quote in " + TRIES_MAX + " attempts: " + last);
   }
 
   private byte[] ask(byte[] command) throws PortException {
     try {
       return chip.ask(command);
     } catch (IOException e) {
-      throw new PortException("the TPM does not answer: " + e.getMessage(), e);
+      throw new PortException("The TPM does not respond: " + e.getMessage(), e);
     }
   }
 

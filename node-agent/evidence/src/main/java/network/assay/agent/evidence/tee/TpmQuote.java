@@ -61,7 +61,7 @@ public final class TpmQuote {
   /** The machine's TPM. */
   static Chip device() throws PortException {
     if (!Files.exists(DEVICE)) {
-      throw new PortException("want a TPM 2.0, got a machine without " + DEVICE);
+      throw new PortException("This machine has no TPM 2.0: " + DEVICE + " is missing.");
     }
     return TpmQuote::askDevice;
   }
@@ -121,25 +121,29 @@ public final class TpmQuote {
   static Quote parse(byte[] answer) throws PortException {
     ByteBuffer in = ByteBuffer.wrap(answer);
     if (answer.length < 16) {
-      throw new PortException("want a TPM's answer, got " + answer.length + " bytes");
+      throw new PortException(
+          "The TPM's response has an invalid length of " + answer.length + " bytes.");
     }
     int tag = Short.toUnsignedInt(in.getShort());
     int length = in.getInt();
     int code = in.getInt();
     if (code != 0) {
-      throw new PortException("want a quote, got TPM error 0x" + Integer.toHexString(code));
+      throw new PortException(
+          "The quote failed with TPM error 0x" + Integer.toHexString(code) + ".");
     }
     if (tag != SESSIONS || length != answer.length) {
       throw new PortException(
-          "want a whole answer with a session, got tag " + tag + " and " + length + " bytes");
+          "The TPM's response is malformed: it has tag " + tag + " and " + length + " bytes.");
     }
     int parameters = in.getInt();
     if (parameters < 4 || parameters > in.remaining()) {
-      throw new PortException("want parameters within the answer, got " + parameters + " bytes");
+      throw new PortException(
+          "The TPM's response is too short for parameters of " + parameters + " bytes.");
     }
     int size = Short.toUnsignedInt(in.getShort());
     if (size == 0 || size > parameters - 2) {
-      throw new PortException("want an attested structure within the answer, got " + size);
+      throw new PortException(
+          "The TPM's attested structure has an invalid size of " + size + " bytes.");
     }
     byte[] attested = new byte[size];
     in.get(attested);

@@ -121,7 +121,7 @@ class ConfigFsTsmTest {
     kernel.silent = true;
     assertThatThrownBy(() -> tsm.report(new byte[64]))
         .isInstanceOf(PortException.class)
-        .hasMessageContaining("got an empty one without an error");
+        .hasMessageContaining("The report is empty");
     assertThat(entries()).isZero();
   }
 
@@ -147,10 +147,10 @@ class ConfigFsTsmTest {
     assertThatThrownBy(() -> tsm.report(new byte[64])).hasMessageContaining("sev_guest");
     kernel.provider = "arm_cca_guest\n";
     assertThatThrownBy(() -> ConfigFsTsm.open(folder, kernel))
-        .hasMessageContaining("got arm_cca_guest");
+        .hasMessageContaining("but is arm_cca_guest");
     assertThatThrownBy(() -> ConfigFsTsm.open(folder.resolve("absent"), kernel))
         .isInstanceOf(PortException.class)
-        .hasMessageContaining("configfs-tsm mounted, got no");
+        .hasMessageContaining("is missing. Use a TDX or SEV-SNP guest");
   }
 
   @Test
@@ -172,7 +172,7 @@ class ConfigFsTsmTest {
     kernel.aux = table(-1, 3, "63da758de6644564adc5f4b93be8accd");
     assertThatThrownBy(() -> tsm.report(new byte[64])).hasMessageContaining("host's table");
     kernel.aux = new byte[] {1, 2, 3};
-    assertThatThrownBy(() -> tsm.report(new byte[64])).hasMessageContaining("that ends");
+    assertThatThrownBy(() -> tsm.report(new byte[64])).hasMessageContaining("has no terminator");
   }
 
   /** One entry, the end, eight bytes of nothing, and three bytes of a certificate at 56. */

@@ -80,11 +80,11 @@ class HardwareAnswersTest {
   void aMachineWithoutTheHardwareSaysSoInOneSentence() {
     // This machine is neither; one that is would fail here, and tell us more than this test.
     if (!java.nio.file.Files.exists(NitroNsm.DEVICE)) {
-      assertThatThrownBy(NitroNsm::open).hasMessageContaining("without /dev/nsm");
+      assertThatThrownBy(NitroNsm::open).hasMessageContaining("/dev/nsm is missing");
     }
     if (!java.nio.file.Files.exists(TpmQuote.DEVICE)) {
       assertThatThrownBy(() -> TpmQuote.open(TpmQuote.AZURE_AK))
-          .hasMessageContaining("without /dev/tpmrm0");
+          .hasMessageContaining("/dev/tpmrm0 is missing");
     }
     if (!java.nio.file.Files.exists(ConfigFsTsm.ROOT)) {
       assertThatThrownBy(ConfigFsTsm::open).hasMessageContaining("configfs-tsm");

@@ -192,7 +192,7 @@ class TpmCompanionTest {
     tpm.movesBefore = 1_000;
     assertThatThrownBy(() -> attested(log))
         .isInstanceOf(PortException.class)
-        .hasMessageContaining("unchanged registers");
+        .hasMessageContaining("no consistent quote");
   }
 
   @Test
@@ -203,13 +203,13 @@ class TpmCompanionTest {
     Path none = Files.write(folder.resolve("none"), new byte[100]);
     assertThatThrownBy(() -> BootLog.of(none).read())
         .isInstanceOf(PortException.class)
-        .hasMessageContaining("want an event log");
+        .hasMessageContaining("The event log " + none + " is invalid");
     LogForge big = new LogForge(false);
     for (int i = 0; i < 9; i++) {
       big.event(1, EV_ACTION, new byte[16_000]);
     }
     Path large = Files.write(folder.resolve("large"), big.bytes());
-    assertThatThrownBy(() -> BootLog.of(large).read()).hasMessageContaining("at most 131072");
+    assertThatThrownBy(() -> BootLog.of(large).read()).hasMessageContaining("the limit is 131072");
     assertThatThrownBy(() -> BootLog.of(folder.resolve("absent")).read())
         .isInstanceOf(PortException.class);
   }

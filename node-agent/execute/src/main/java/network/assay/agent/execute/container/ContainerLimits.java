@@ -37,7 +37,7 @@ public record ContainerLimits(
   private static void require(String name, long got, long min, long max) {
     if (got < min || got > max) {
       throw new IllegalArgumentException(
-          "want " + name + " from " + min + " to " + max + ", got " + got);
+          "%s must be from %s to %s, but is %s.".formatted(name, min, max, got));
     }
   }
 

@@ -63,19 +63,18 @@ public record ContainerSpec(
     env.forEach((name, value) -> {
       if (!ContainerRules.isEnvName(name)) {
         throw new IllegalArgumentException(
-            "want an environment variable's name of letters, digits and '_', got \""
-                + Texts.cut(name)
-                + "\"");
+            ("An environment variable's name must consist of letters, digits and"
+                    + " '_', but is \"%s\".")
+                .formatted(Texts.cut(name)));
       }
       Texts.requireNoNul("an environment variable", value, TEXT_MAX);
     });
     if (imageName.isPresent() && !ImageReference.isName(imageName.get())) {
       throw new IllegalArgumentException(
-          "want an image's name such as docker.io/library/busybox, got \""
-              + Texts.cut(imageName.get())
-              + "\"");
+          "\"%s\" is not an image name such as docker.io/library/busybox."
+              .formatted(Texts.cut(imageName.get())));
     }
-    devices.forEach(name -> matches("a CDI device", CDI_NAME, name));
+    devices.forEach(ContainerSpec::requireCdiName);
     Texts.requireNoNul("a working directory", workingDirectory, TEXT_MAX);
     apart(inputs.stream().map(InputFile::path).toList(), "inputs");
     apart(outputs.stream().map(OutputRule::path).toList(), "outputs");
@@ -255,14 +254,15 @@ public record ContainerSpec(
 
   private static void atMost(String what, int got, int max) {
     if (got > max) {
-      throw new IllegalArgumentException("want at most " + max + " " + what + ", got " + got);
+      throw new IllegalArgumentException(
+          "A container may have at most %s %s, but has %s.".formatted(max, what, got));
     }
   }
 
-  private static void matches(String what, Pattern shape, String got) {
-    if (got.length() > TEXT_MAX || !shape.matcher(got).matches()) {
+  private static void requireCdiName(String got) {
+    if (got.length() > TEXT_MAX || !CDI_NAME.matcher(got).matches()) {
       throw new IllegalArgumentException(
-          "want " + what + " like " + shape.pattern() + ", got \"" + Texts.cut(got) + "\"");
+          "\"" + Texts.cut(got) + "\" is not a CDI device name such as nvidia.com/gpu=0.");
     }
   }
 
@@ -273,8 +273,7 @@ public record ContainerSpec(
         paths.stream()
             .anyMatch(path -> seen.stream().anyMatch(other -> path.startsWith(other + "/")));
     if (nested || seen.size() != paths.size()) {
-      throw new IllegalArgumentException(
-          "want " + what + " apart from each other, got one twice or one within another");
+      throw new IllegalArgumentException("The " + what + " must not repeat or contain each other.");
     }
   }
 }

@@ -66,21 +66,25 @@ public record Containers(
   /** Why a job of this specification is not taken here; empty where it is. */
   public Optional<String> refusal(JobSpec spec) {
     if (spec.container().isEmpty()) {
-      return Optional.of("want a container, got workload " + spec.workload());
+      return Optional.of("The workload " + spec.workload() + " is not a container.");
     }
     ContainerJob job = spec.container().get();
     if (job.isSealed() && !keys.holds(job.sealedTo())) {
       return Optional.of(
-          "the input is sealed to a key that this agent does not hold (any more): order again");
+          "The input is sealed to a key that this agent does not hold. Order again.");
     }
     try {
       Optional<List<CardPool.Card>> some = cards.choose(job.gpus(), Set.of());
       if (some.isEmpty()) {
-        return Optional.of("want at most " + cards.cards().size() + " GPUs, got " + job.gpus());
+        return Optional.of(
+            "The job requests %s GPUs, but this device has %s."
+                .formatted(job.gpus(), cards.cards().size()));
       }
       int free = ports.map(PublicPorts::size).orElse(0);
       if (job.serve().size() > free) {
-        return Optional.of("want at most " + free + " served ports, got " + job.serve().size());
+        return Optional.of(
+            "The job requests %s served ports, but this device has %s."
+                .formatted(job.serve().size(), free));
       }
       ContainerSpec container =
           of(ASKED, job).withDevices(some.get().stream().map(CardPool.Card::device).toList());
@@ -101,7 +105,8 @@ public record Containers(
             && asked.logBytesMax() <= most.logBytesMax();
     return within
         ? Optional.empty()
-        : Optional.of("want limits of at most " + most + ", got " + asked);
+        : Optional.of(
+            "The job requests " + asked + ", but this device allows at most " + most + ".");
   }
 
   /**

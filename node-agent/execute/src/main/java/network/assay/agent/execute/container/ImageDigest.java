@@ -13,7 +13,8 @@ public record ImageDigest(String text) {
   public ImageDigest {
     if (!SHAPE.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "want an image as sha256: and 64 hexadecimal digits, got \"" + Texts.cut(text) + "\"");
+          "An image digest must be sha256: and 64 hexadecimal digits, but is \"%s\"."
+              .formatted(Texts.cut(text)));
     }
   }
 

@@ -17,12 +17,12 @@ public sealed interface NetworkRule {
       targets = List.copyOf(targets);
       if (targets.isEmpty() || targets.size() > TARGETS_MAX) {
         throw new IllegalArgumentException(
-            "want 1 to " + TARGETS_MAX + " targets of egress, got " + targets.size());
+            "Egress needs 1 to " + TARGETS_MAX + " targets, but has " + targets.size() + ".");
       }
       for (String target : targets) {
         if (!ContainerRules.isEgressTarget(target)) {
           throw new IllegalArgumentException(
-              "want a target of egress as host:port, got \"" + Texts.cut(target) + "\"");
+              "An egress target must be host:port, but is \"" + Texts.cut(target) + "\".");
         }
       }
     }

@@ -20,12 +20,8 @@ public record OutputRule(String path, int filesMax, long bytesMax) {
     }
     if (filesMax < 1 || filesMax > FILES_MAX || bytesMax < 0) {
       throw new IllegalArgumentException(
-          "want an output of 1 to "
-              + FILES_MAX
-              + " files and 0 bytes or more, got "
-              + filesMax
-              + " and "
-              + bytesMax);
+          "An output must allow 1 to %s files and 0 bytes or more, but allows %s and %s."
+              .formatted(FILES_MAX, filesMax, bytesMax));
     }
   }
 }

@@ -25,7 +25,8 @@ public record PublicPorts(String host, int first, int last) {
         || last > 65_535
         || last - first >= RANGE_MAX) {
       throw new IllegalArgumentException(
-          "want a host and at most %d ports from 1024 to 65535, got \"%s\" and %d to %d"
+          ("Serving needs a host and at most %d ports from 1024 to 65535, but has"
+                  + " \"%s\" and %d to %d.")
               .formatted(RANGE_MAX, Texts.cut(host), first, last));
     }
   }

@@ -20,20 +20,15 @@ final class Texts {
     Optional<String> rule = FileNames.violation(path);
     if (rule.isPresent()) {
       throw new IllegalArgumentException(
-          "want " + what + " as " + rule.get() + ", got " + FileNames.quoted(path));
+          "%s is not valid as %s. Use %s.".formatted(FileNames.quoted(path), what, rule.get()));
     }
   }
 
   static void requireNoNul(String what, String text, int lengthMax) {
     if (text.indexOf('\0') >= 0 || text.length() > lengthMax) {
       throw new IllegalArgumentException(
-          "want "
-              + what
-              + " of at most "
-              + lengthMax
-              + " characters without NUL, got \""
-              + cut(text)
-              + "\"");
+          "\"%s\" is not valid as %s. Use at most %s characters without NUL."
+              .formatted(cut(text), what, lengthMax));
     }
   }
 }

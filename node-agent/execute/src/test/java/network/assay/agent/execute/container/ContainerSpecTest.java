@@ -40,22 +40,23 @@ class ContainerSpecTest {
         "a\\b"
       })
   void aPathThatNoJobMayUseIsRefused(String path) {
-    assertThatThrownBy(() -> new OutputRule(path, 1, 1)).hasMessageContaining("want an output");
+    assertThatThrownBy(() -> new OutputRule(path, 1, 1))
+        .hasMessageContaining("is not valid as an output");
     assertThatThrownBy(() -> new InputFile(path, 1, Bytes32.ZERO))
-        .hasMessageContaining("want an input");
+        .hasMessageContaining("is not valid as an input");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"latest", "sha256:AA", "sha512:", "busybox@sha256:"})
   void anImageIsNamedByItsDigestAlone(String text) {
     assertThatThrownBy(() -> new ImageDigest(text))
-        .hasMessageContaining("want an image as sha256:");
+        .hasMessageContaining("An image digest must be sha256:");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"--privileged", "busybox", "a/b@sha256:x", "a/b c", "a/b\n", "../b"})
   void anImageNameIsNoOption(String name) {
-    assertThatThrownBy(() -> named(spec(), name)).hasMessageContaining("image's name");
+    assertThatThrownBy(() -> named(spec(), name)).hasMessageContaining("is not an image name");
   }
 
   @ParameterizedTest
@@ -78,9 +79,9 @@ class ContainerSpecTest {
     OutputRule whole = new OutputRule("frames", 10, 10);
     OutputRule part = new OutputRule("frames/a", 1, 10);
     assertThatThrownBy(() -> spec().withFiles(List.of(), List.of(whole, part)))
-        .hasMessageContaining("want outputs apart");
+        .hasMessageContaining("outputs must not repeat or contain each other");
     assertThatThrownBy(() -> spec().withFiles(List.of(), List.of(whole, whole)))
-        .hasMessageContaining("want outputs apart");
+        .hasMessageContaining("outputs must not repeat or contain each other");
   }
 
   @Test

@@ -101,9 +101,9 @@ public abstract class CpuEngine implements MatrixEngine {
     long bytes = MemoryFill.bytes(width);
     if (bytes > Math.min(memoryBytes() / 2, Integer.MAX_VALUE - 8)) {
       throw new EngineException(
-          "want a fill of at most half of this process's heap and 2 GiB, got "
-              + bytes
-              + " bytes: give it more heap, or use a GPU");
+          ("A memory fill of %s bytes exceeds 2 GiB or half of the heap. Increase the"
+                  + " heap, or use a GPU.")
+              .formatted(bytes));
     }
     return new Heap(seed, width, new byte[(int) bytes]);
   }

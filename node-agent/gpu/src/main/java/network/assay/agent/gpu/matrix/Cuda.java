@@ -79,10 +79,8 @@ final class Cuda implements Accelerator {
       int capability = attribute(out, CAPABILITY_MAJOR) * 10 + attribute(out, CAPABILITY_MINOR);
       if (capability < CAPABILITY_MIN) {
         throw new EngineException(
-            name
-                + " has compute capability "
-                + capability
-                + ", tensor kernels want 80: use OpenCL");
+            "%s has compute capability %s, but tensor kernels need 80. Use OpenCL."
+                .formatted(name, capability));
       }
       byte[] ptx = compiler.compile(Accelerator.source("common.h", "gemm.cu"), capability);
       check("cuDevicePrimaryCtxRetain", out, device);

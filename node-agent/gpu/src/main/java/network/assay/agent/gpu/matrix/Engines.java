@@ -38,7 +38,9 @@ public final class Engines {
       case "cuda" -> new DeviceEngine(cuda(card, Cuda.Path.INT8));
       case "cuda-bf16" -> new DeviceEngine(cuda(card, Cuda.Path.BF16));
       case "auto" -> best(card);
-      default -> throw new EngineException("want an engine of " + NAMES + ", got " + name);
+      default ->
+          throw new EngineException(
+              "The engine must be one of " + NAMES + ", but is " + name + ".");
     };
   }
 
@@ -96,12 +98,9 @@ public final class Engines {
     List<OpenCl.Device> devices = OpenCl.devices();
     if (card < 0 || card >= devices.size()) {
       throw new EngineException(
-          "want OpenCL device "
-              + card
-              + ", this machine has "
-              + devices.size()
-              + ": install the GPU's driver, or PoCL for the CPU (Debian:"
-              + " pocl-opencl-icd and ocl-icd-libopencl1)");
+          ("There is no OpenCL device %s; this machine has %s. Install the GPU's driver, or"
+                  + " PoCL for the CPU (Debian: pocl-opencl-icd and ocl-icd-libopencl1).")
+              .formatted(card, devices.size()));
     }
     return new DeviceEngine(new OpenCl(devices.get(card)));
   }
@@ -135,12 +134,14 @@ public final class Engines {
   private static Cuda cuda(int card, Cuda.Path path) {
     Optional<NativeLibrary> driver = NativeLibrary.open(CUDA_DRIVER);
     if (driver.isEmpty()) {
-      throw new EngineException("no NVIDIA driver here (libcuda.so.1): install it, or use opencl");
+      throw new EngineException(
+          "The NVIDIA driver (libcuda.so.1) was not found. Install it, or use opencl.");
     }
     Optional<PtxCompiler> compiler = PtxCompiler.find();
     if (compiler.isEmpty()) {
       throw new EngineException(
-          "no CUDA compiler here (libnvrtc.so or nvcc): install the CUDA toolkit, or use opencl");
+          "No CUDA compiler (libnvrtc.so or nvcc) was found. Install the CUDA"
+              + " toolkit, or use opencl.");
     }
     return new Cuda(driver.get(), compiler.get(), card, path);
   }

@@ -50,7 +50,7 @@ record Nvcc(Path program) implements PtxCompiler {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
-        throw new EngineException(program + " is not done after " + PATIENCE_S + " s");
+        throw new EngineException(program + " timed out after " + PATIENCE_S + " s.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

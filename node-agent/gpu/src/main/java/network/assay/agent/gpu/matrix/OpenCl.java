@@ -139,12 +139,9 @@ final class OpenCl implements Accelerator {
     boolean memory = code == -4 || code == -5 || code == -6 || code == -61;
     throw new EngineException(
         memory
-            ? "the OpenCL device has no room for this at once ("
-                + function
-                + " answered "
-                + code
-                + "): free its memory, or want less"
-            : "OpenCL: " + function + " answered " + code);
+            ? "The OpenCL device is out of memory (%s returned %s). Free some, or request less."
+                .formatted(function, code)
+            : "OpenCL: " + function + " returned " + code);
   }
 
   @Override

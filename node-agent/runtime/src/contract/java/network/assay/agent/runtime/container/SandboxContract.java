@@ -122,7 +122,7 @@ abstract class SandboxContract {
         shell(small(), "cat /assay/in/data/text /assay/in/data/text >$ASSAY_OUT/both; echo done")
             .withFiles(List.of(input), List.of(new OutputRule("both", 1, 1000)));
     ContainerOutcome outcome = sandbox.run(spec, in -> new ByteArrayInputStream(content));
-    assertThat(outcome.detail()).isEqualTo("it ended with exit code 0");
+    assertThat(outcome.detail()).isEqualTo("the container ended with exit code 0");
     assertThat(outcome.succeeded()).isTrue();
     byte[] twice = "what the consumer sent\nwhat the consumer sent\n".getBytes(UTF_8);
     OutputFile want = new OutputFile("both", twice.length, ContentRoot.of(twice));
@@ -331,7 +331,7 @@ abstract class SandboxContract {
         shell(small(), "true").withNetwork(new NetworkRule.Egress(List.of("example.org:443")));
     ContainerOutcome outcome = sandbox.run(spec, Sandbox.InputSource.none());
     assertThat(outcome.reason()).isEqualTo(EndReason.UNSUPPORTED);
-    assertThat(outcome.detail()).contains("want network none");
+    assertThat(outcome.detail()).contains("allows only network none");
   }
 
   @Test
@@ -392,18 +392,19 @@ abstract class SandboxContract {
     assertRefused("ln -s /etc/shadow /assay/out/r", "a symbolic link");
     assertRefused("mkdir /assay/out/r; ln -s / /assay/out/r/x", "a symbolic link");
     assertRefused("mkfifo /assay/out/r", "neither file nor folder");
-    assertRefused("true", "got nothing there");
-    assertRefused("dd if=/dev/zero of=/assay/out/r bs=1k count=200", "want at most 100000 bytes");
+    assertRefused("true", "The declared output r is missing");
+    assertRefused(
+        "dd if=/dev/zero of=/assay/out/r bs=1k count=200", "exceeds its limit of 100000 bytes");
     assertRefused(
         "dd if=/dev/zero of=/assay/out/r bs=1 count=1 seek=9000000000",
-        "want at most 100000 bytes");
+        "exceeds its limit of 100000 bytes");
     assertRefused(
         "mkdir /assay/out/r; for i in 1 2 3 4 5 6; do echo >/assay/out/r/$i; done",
-        "want at most 5 files");
+        "exceeds its limit of 5 files");
     assertRefused(
         "mkdir /assay/out/r; for i in $(seq 1 300); do echo >/assay/out/r/$i; done",
-        "want at most 5 files");
-    assertRefused("mkdir /assay/out/r; echo > \"/assay/out/r/a b\"", "want plain names");
+        "exceeds its limit of 5 files");
+    assertRefused("mkdir /assay/out/r; echo > \"/assay/out/r/a b\"", "Use plain names");
   }
 
   private void assertRefused(String script, String why) throws Exception {

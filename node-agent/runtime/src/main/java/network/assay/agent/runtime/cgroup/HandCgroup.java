@@ -51,14 +51,16 @@ public final class HandCgroup {
             List.of(Files.readString(root.resolve("cgroup.controllers")).strip().split(" ", -1));
         return got.containsAll(NEEDED)
             ? Optional.empty()
-            : Optional.of("want the control groups " + NEEDED + ", got " + got);
+            : Optional.of(
+                "the cgroup controllers %s are required, but only %s are available"
+                    .formatted(NEEDED, got));
       } catch (IOException e) {
         return Optional.of("the control groups cannot be read: " + e.getMessage());
       }
     }
     return NEEDED.stream().allMatch(name -> Files.isWritable(root.resolve(name)))
         ? Optional.empty()
-        : Optional.of("want the control groups " + NEEDED + " below " + root + ", got fewer");
+        : Optional.of("some of the cgroup controllers " + NEEDED + " are missing below " + root);
   }
 
   public static Optional<String> unfit() {

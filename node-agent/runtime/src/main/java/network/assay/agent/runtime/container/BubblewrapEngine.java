@@ -69,7 +69,7 @@ final class BubblewrapEngine implements Engine {
     Optional<byte[]> filter = Seccomp.filter(System.getProperty("os.arch"));
     if (filter.isEmpty()) {
       return new BubblewrapEngine(
-          home, Optional.of("want an x86-64 or ARM64 machine, got another"), "bubblewrap");
+          home, Optional.of("bubblewrap needs an x86-64 or ARM64 machine"), "bubblewrap");
     }
     if (!"root".equals(System.getProperty("user.name"))) {
       return new BubblewrapEngine(
@@ -91,8 +91,8 @@ final class BubblewrapEngine implements Engine {
       try {
         if (!Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_EXECUTE)) {
           return Optional.of(
-              "want a folder that others may pass (chmod o+x), for bubblewrap runs as nobody, got "
-                  + folder);
+              "bubblewrap runs as the user nobody, which cannot enter %s: run chmod o+x on it"
+                  .formatted(folder));
         }
       } catch (IOException e) {
         return Optional.of("folder " + folder + " cannot be read: " + e.getMessage());
@@ -146,7 +146,7 @@ final class BubblewrapEngine implements Engine {
   public Optional<String> refusal(ContainerSpec spec) {
     return spec.devices().isEmpty()
         ? Optional.empty()
-        : Optional.of("want no devices: bubblewrap brings none in; install podman");
+        : Optional.of("bubblewrap cannot pass devices to a container: install podman");
   }
 
   @Override
@@ -286,7 +286,7 @@ final class BubblewrapEngine implements Engine {
       boolean begun = StateFiles.read(statusFile(folder)).orElse("").contains("child-pid");
       if (!begun && (ended || System.nanoTime() > endNs)) {
         throw new SandboxException(
-            "bubblewrap could not make the container: " + Logs.tail(folder.log()));
+            "bubblewrap could not create the container: " + Logs.tail(folder.log()));
       }
       Thread.sleep(5);
     }

@@ -104,7 +104,8 @@ public final class Cdi {
         Path inside = root.resolve(node.inside().substring(1));
         if (!sameDevice(inside, node.outside())) {
           return Optional.of(
-              device + " should bring " + node.inside() + ", which is not inside the container");
+              "%s should provide %s, which is not inside the container"
+                  .formatted(device, node.inside()));
         }
       }
     }

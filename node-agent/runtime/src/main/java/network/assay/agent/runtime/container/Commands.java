@@ -61,8 +61,7 @@ final class Commands {
     Collector err = new Collector(process.getErrorStream());
     try {
       if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new SandboxException(
-            "want an answer within " + patience + " from " + shown(command) + ", got none");
+        throw new SandboxException(shown(command) + " timed out after " + patience + ".");
       }
       return new Answer(process.exitValue(), out.text(), err.text());
     } finally {

@@ -89,13 +89,13 @@ public final class ContainerRuns implements Sandbox {
   public ContainerOutcome run(ContainerSpec spec, InputSource inputs)
       throws SandboxException, InterruptedException {
     if (!busy.add(spec.run())) {
-      throw new SandboxException("run " + spec.run() + " is under way already");
+      throw new SandboxException("Run " + spec.run() + " is already in progress.");
     }
     try {
       return run(spec, inputs, folder(spec.run()));
     } catch (IOException e) {
       throw new SandboxException(
-          "the files of run " + spec.run() + " cannot be kept: " + e.getMessage(), e);
+          "Cannot store the files of run " + spec.run() + ": " + e.getMessage(), e);
     } finally {
       busy.remove(spec.run());
       groups.remove(spec.run());
@@ -109,7 +109,7 @@ public final class ContainerRuns implements Sandbox {
     Optional<Begun> begun = Begun.read(folder);
     if (begun.isPresent() && !begun.get().mark().equals(mark)) {
       throw new SandboxException(
-          "run " + spec.run() + " was begun with another specification: forget it first");
+          "Run " + spec.run() + " was started with another specification. Remove it first.");
     }
     Optional<ContainerOutcome> known = Outcomes.read(folder.outcome());
     if (known.isPresent()) {
@@ -149,7 +149,7 @@ public final class ContainerRuns implements Sandbox {
         throw new InterruptedException(String.valueOf(e.getMessage()));
       }
       if (progress.isCancelled()) {
-        return notRun(folder, EndReason.KILLED, "it was stopped before its image was ready");
+        return notRun(folder, EndReason.KILLED, "The job was stopped before its image was ready.");
       }
       throw new SandboxException("the image cannot be staged: " + e.getMessage(), e);
     }
@@ -355,14 +355,14 @@ public final class ContainerRuns implements Sandbox {
   public void forget(RunId run) throws SandboxException {
     try {
       if (busy.contains(run)) {
-        throw new SandboxException("run " + run + " is under way: stop it first");
+        throw new SandboxException("Run " + run + " is in progress. Stop it first.");
       }
       discard(folder(run));
     } catch (IOException e) {
-      throw new SandboxException("run " + run + " cannot be forgotten: " + e.getMessage(), e);
+      throw new SandboxException("Cannot remove run " + run + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new SandboxException("interrupted while forgetting run " + run, e);
+      throw new SandboxException("Removing run " + run + " was interrupted.", e);
     }
   }
 
@@ -389,7 +389,8 @@ public final class ContainerRuns implements Sandbox {
       }
       return unwanted;
     } catch (IOException e) {
-      throw new SandboxException("what an earlier life left cannot be read: " + e.getMessage(), e);
+      throw new SandboxException(
+          "Cannot read the runs from before the restart: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SandboxException("interrupted while cleaning up", e);

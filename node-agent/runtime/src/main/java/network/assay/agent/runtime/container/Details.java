@@ -31,21 +31,21 @@ final class Details {
 
   static String of(EndReason reason, int exitCode, ContainerLimits limits) {
     return switch (reason) {
-      case EXITED -> "it ended with exit code " + exitCode;
+      case EXITED -> "the container ended with exit code " + exitCode;
       case OUT_OF_MEMORY ->
-          "it needed more than " + limits.memoryBytes() + " bytes of memory: the kernel killed it";
-      case TIMED_OUT -> "it ran longer than " + limits.timeMs() + " ms and was killed";
-      case TOO_MANY_PROCESSES -> "it wanted more than " + limits.pidsMax() + " processes";
+          "the container needed more than %s bytes of memory and was killed"
+              .formatted(limits.memoryBytes());
+      case TIMED_OUT -> "the container ran longer than " + limits.timeMs() + " ms and was killed";
+      case TOO_MANY_PROCESSES ->
+          "the container needed more than " + limits.pidsMax() + " processes";
       case DISK_FULL ->
-          "it wanted more than "
-              + limits.diskBytes()
-              + " bytes or "
-              + limits.filesMax()
-              + " files of disk";
+          "the container needed more than %s bytes or %s files of disk"
+              .formatted(limits.diskBytes(), limits.filesMax());
       case LOG_FLOOD ->
-          "it wrote more than " + limits.logBytesMax() + " bytes to its log and was killed";
-      case ENDED -> "its paid time was over";
-      case KILLED -> "it was stopped from outside";
+          "the container wrote more than %s bytes to its log and was killed"
+              .formatted(limits.logBytesMax());
+      case ENDED -> "the container's paid time ran out";
+      case KILLED -> "the container was stopped from outside";
       case DEVICE_MISSING -> "a requested device is missing in the container";
       case IMAGE_MISMATCH,
           IMAGE_MISSING,

@@ -76,12 +76,12 @@ final class DockerEngine implements Engine {
   public Optional<String> refusal(ContainerSpec spec) {
     if (spec.network() instanceof NetworkRule.Egress) {
       return Optional.of(
-          "want network none: Docker starts a container before its way out is there; use podman");
+          "The Docker engine allows only network none. For network access, use podman.");
     }
     try {
       for (String device : spec.devices()) {
         if (cdi.nodes(device).isEmpty()) {
-          return Optional.of("want one of the CDI devices " + cdi.names() + ", got " + device);
+          return Optional.of(device + " is not one of the CDI devices " + cdi.names() + ".");
         }
       }
     } catch (IOException e) {
@@ -140,7 +140,7 @@ final class DockerEngine implements Engine {
         Optional.ofNullable(loaded.getRootFS()).map(RootFS::getLayers).orElse(List.of());
     if (!got.equals(want)) {
       throw ImageRefusedException.mismatch(
-          "want an image of the layers " + want + " after loading, got " + got);
+          "The loaded image has the layers " + got + " instead of " + want + ".");
     }
   }
 
@@ -284,7 +284,7 @@ final class DockerEngine implements Engine {
     } catch (NotFoundException e) {
       return new State.Absent();
     } catch (DockerException e) {
-      throw failed("asking for a container", e);
+      throw failed("inspecting a container", e);
     }
   }
 

@@ -64,7 +64,7 @@ record DockerSetup(DockerClient client, Optional<String> unfit, String describe)
     if (!"unix".equals(host.getScheme())) {
       return new DockerSetup(
           client,
-          Optional.of("want Docker on this machine, at a unix socket, got " + host),
+          Optional.of("Docker must listen on a local unix socket, not at " + host),
           "docker");
     }
     try {
@@ -73,7 +73,7 @@ record DockerSetup(DockerClient client, Optional<String> unfit, String describe)
     } catch (RuntimeException e) {
       return new DockerSetup(
           client,
-          Optional.of("Docker does not answer at " + host + ": " + e.getMessage()),
+          Optional.of("Docker does not respond at " + host + ": " + e.getMessage()),
           "docker");
     }
   }
@@ -82,18 +82,19 @@ record DockerSetup(DockerClient client, Optional<String> unfit, String describe)
     String security =
         String.join(",", Optional.ofNullable(info.getSecurityOptions()).orElse(List.of()));
     if (!"root".equals(System.getProperty("user.name"))) {
-      return Optional.of("want an agent that runs as root, which keeps containers in their disk");
+      return Optional.of("the agent must run as root to enforce disk limits");
     }
     if (security.contains("rootless") || security.contains("userns")) {
       return Optional.of(
-          "want a Docker engine with root and without userns-remap: containers run as nobody anyway");
+          "Docker must run as root and without userns-remap; containers still run as"
+              + " the user nobody");
     }
     if (!security.contains("seccomp")) {
-      return Optional.of("want a Docker engine with seccomp, got one without");
+      return Optional.of("Docker must have seccomp enabled");
     }
     return Boolean.TRUE.equals(info.getMemoryLimit())
         ? Optional.empty()
-        : Optional.of("want a Docker engine that limits memory, got one that cannot");
+        : Optional.of("Docker must support memory limits");
   }
 
   static List<String> environment(ContainerSpec spec) {

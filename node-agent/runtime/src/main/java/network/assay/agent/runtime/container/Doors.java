@@ -37,8 +37,7 @@ final class Doors implements AutoCloseable {
 
   Optional<String> refusal() {
     return rule instanceof NetworkRule.Egress && policy.isEmpty()
-        ? Optional.of(
-            "want network none: this operator lets no container out (containers.egress in agent.json)")
+        ? Optional.of("This provider allows only network none (containers.egress in agent.json).")
         : Optional.empty();
   }
 

@@ -138,7 +138,7 @@ final class ImageSource {
   private Registry registry(ContainerSpec spec, StagingProgress progress) throws ImageException {
     if (spec.imageName().isEmpty()) {
       throw ImageException.missing(
-          "want image %s in one of %s or a name to pull it by, got neither"
+          "Image %s is not in %s, and the job gives no name to pull it by."
               .formatted(spec.image(), home.imageFolders()));
     }
     return new Registry(
@@ -149,7 +149,7 @@ final class ImageSource {
   private void open(Path layout, String source, ImageManifest manifest) throws IOException {
     if (manifest.downloadBytes() > home.imageBytesMax()) {
       throw ImageException.invalid(
-          "want an image within the bound of this machine, %s bytes, got one of %s"
+          "This machine accepts images of at most %s bytes, but this one has %s."
               .formatted(home.imageBytesMax(), manifest.downloadBytes()));
     }
     Files.createDirectories(staged);

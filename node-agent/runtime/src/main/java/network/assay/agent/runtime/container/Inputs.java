@@ -58,7 +58,8 @@ final class Inputs {
         hasher.write(buffer, 0, read);
         if (hasher.length() > input.bytes()) {
           return Optional.of(
-              "want " + input.bytes() + " bytes of input " + input.path() + ", got more");
+              "Input %s is longer than the declared %s bytes."
+                  .formatted(input.path(), input.bytes()));
         }
         out.write(buffer, 0, read);
       }
@@ -67,7 +68,7 @@ final class Inputs {
     var root = hasher.root();
     if (length != input.bytes() || !root.equals(input.root())) {
       return Optional.of(
-          "want input %s of %d bytes with content root %s, got %d bytes with %s"
+          "Input %s must have %d bytes with content root %s, but has %d bytes with %s."
               .formatted(input.path(), input.bytes(), input.root(), length, root));
     }
     return Optional.empty();

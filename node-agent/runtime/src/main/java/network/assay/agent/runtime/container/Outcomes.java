@@ -74,7 +74,7 @@ final class Outcomes {
     try {
       return Optional.of(outcome(MAPPER.readValue(text.get(), Saved.class)));
     } catch (JacksonException e) {
-      throw new IOException("want an outcome in " + file + ", got something else", e);
+      throw new IOException(file + " does not contain a valid outcome.", e);
     }
   }
 

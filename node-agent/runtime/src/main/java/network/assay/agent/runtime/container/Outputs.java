@@ -114,7 +114,7 @@ final class Outputs {
       descend(root, rule.path().split("/", -1), 0, new Budget(rule));
     }
     if (taken.size() == before && !features.contains(ContainerFeature.OPTIONAL_OUTPUTS)) {
-      throw new RefusedException("want the declared output " + rule.path() + ", got nothing there");
+      throw new RefusedException("The declared output " + rule.path() + " is missing.");
     }
   }
 
@@ -130,7 +130,8 @@ final class Outputs {
     }
     if (!attributes(folder, name, budget.rule.path()).isDirectory()) {
       throw new RefusedException(
-          "want a folder on the way to " + budget.rule.path() + ", got something else at " + name);
+          "Output %s cannot be read, because %s is not a folder."
+              .formatted(budget.rule.path(), name));
     }
     try (SecureDirectoryStream<Path> next = open(folder, name, budget.rule.path())) {
       descend(next, names, at + 1, budget);
@@ -174,7 +175,7 @@ final class Outputs {
   private static void refuseLink(SecureDirectoryStream<Path> folder, Path name, String shown)
       throws IOException, RefusedException {
     if (attributes(folder, name, shown).isSymbolicLink()) {
-      throw new RefusedException("want " + shown + " to stay what it was, got a symbolic link");
+      throw new RefusedException("Output " + shown + " was replaced by a symbolic link.");
     }
   }
 
@@ -186,7 +187,7 @@ final class Outputs {
           .getFileAttributeView(name, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
           .readAttributes();
     } catch (NoSuchFileException e) {
-      throw new RefusedException("want the declared output " + shown + ", got nothing there");
+      throw new RefusedException("The declared output " + shown + " is missing.");
     }
   }
 
@@ -202,7 +203,8 @@ final class Outputs {
     } else {
       String got = attributes.isSymbolicLink() ? "a symbolic link" : "neither file nor folder";
       throw new RefusedException(
-          "want regular files in output " + budget.rule.path() + ", got " + got + " at " + shown);
+          "Output %s may contain only regular files, but %s is %s."
+              .formatted(budget.rule.path(), shown, got));
     }
   }
 
@@ -233,18 +235,15 @@ final class Outputs {
     }
     if (rule.isPresent()) {
       throw new RefusedException(
-          "want " + rule.get() + " in the outputs, got " + FileNames.quoted(path));
+          "The output path " + FileNames.quoted(path) + " is invalid. Use " + rule.get() + ".");
     }
     return path;
   }
 
   private static RefusedException tooMany(Budget budget) {
     return new RefusedException(
-        "want at most "
-            + budget.rule.filesMax()
-            + " files in output "
-            + budget.rule.path()
-            + ", got more");
+        "Output %s exceeds its limit of %s files."
+            .formatted(budget.rule.path(), budget.rule.filesMax()));
   }
 
   private void file(
@@ -257,12 +256,8 @@ final class Outputs {
     }
     if (budget.bytes < 0) {
       throw new RefusedException(
-          "want at most "
-              + budget.rule.bytesMax()
-              + " bytes in output "
-              + budget.rule.path()
-              + ", got more at "
-              + shown);
+          "Output %s exceeds its limit of %s bytes at %s."
+              .formatted(budget.rule.path(), budget.rule.bytesMax(), shown));
     }
     ContentHasher hasher = new ContentHasher();
     try (SeekableByteChannel from = openFile(folder, name, shown);
@@ -271,7 +266,7 @@ final class Outputs {
       byte[] buffer = new byte[64 * 1024];
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         if (hasher.length() + read > size) {
-          throw new RefusedException("want " + shown + " to stay as it is, got a longer one");
+          throw new RefusedException("Output " + shown + " grew while it was being read.");
         }
         hasher.write(buffer, 0, read);
         to.write(buffer, 0, read);

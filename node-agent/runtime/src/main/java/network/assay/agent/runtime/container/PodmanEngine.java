@@ -77,7 +77,7 @@ final class PodmanEngine implements Engine {
     try {
       for (String device : spec.devices()) {
         if (cdi.nodes(device).isEmpty()) {
-          return Optional.of("want one of the CDI devices " + cdi.names() + ", got " + device);
+          return Optional.of(device + " is not one of the CDI devices " + cdi.names() + ".");
         }
       }
     } catch (IOException e) {
@@ -145,7 +145,8 @@ final class PodmanEngine implements Engine {
     String _ = must("pull", Commands.run(setup.environment(), timeout, words));
     String id = image.config().hex();
     if (!inspect(id)) {
-      throw ImageRefusedException.mismatch("want image id " + id + " after loading, got another");
+      throw ImageRefusedException.mismatch(
+          "The loaded image does not have the expected id " + id + ".");
     }
     cache.add(digest, id, image.unpackedBytes(), handle -> podman("rmi", handle).ok());
     mapUsers(id, new RunId("map-" + digest.hex().substring(0, 16)), timeout);

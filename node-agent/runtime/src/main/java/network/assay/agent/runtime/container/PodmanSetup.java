@@ -74,14 +74,14 @@ final class PodmanSetup {
     }
     if (!Files.isReadable(SECCOMP)) {
       return Optional.of(
-          "want the default system call filter in "
-              + SECCOMP
-              + ": install the package golang-github-containers-common");
+          ("the default seccomp profile %s is missing: install the package"
+                  + " golang-github-containers-common")
+              .formatted(SECCOMP));
     }
     if (!"root".equals(System.getProperty("user.name"))) {
       return Optional.of(
-          "podman without root cannot keep a container within its disk, and on many machines"
-              + " within no limit at all: run the agent as root");
+          "podman without root cannot enforce disk limits, and often no limits at all: run"
+              + " the agent as root");
     }
     return Optional.empty();
   }
@@ -106,13 +106,14 @@ final class PodmanSetup {
       return Optional.of("podman runs without root, and its limits do not hold: run it as root");
     }
     if (!security.path("seccompEnabled").asBoolean(false)) {
-      return Optional.of("want podman with seccomp, got one without");
+      return Optional.of("podman must have seccomp enabled");
     }
     Set<String> got = new HashSet<>();
     host.path("cgroupControllers").forEach(name -> got.add(name.asString("")));
     if (!got.containsAll(CONTROLLERS)) {
       return Optional.of(
-          "want the control groups " + new TreeSet<>(CONTROLLERS) + ", got " + new TreeSet<>(got));
+          "the cgroup controllers %s are required, but only %s are available"
+              .formatted(new TreeSet<>(CONTROLLERS), new TreeSet<>(got)));
     }
     return Optional.empty();
   }

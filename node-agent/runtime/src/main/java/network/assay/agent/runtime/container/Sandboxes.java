@@ -80,7 +80,8 @@ public final class Sandboxes {
       }
       default ->
           throw new IllegalArgumentException(
-              "want podman, bubblewrap, docker, kubernetes or auto, got " + name);
+              "The engine must be podman, bubblewrap, docker, kubernetes or auto, but is %s."
+                  .formatted(name));
     };
   }
 
@@ -94,7 +95,7 @@ public final class Sandboxes {
             Duration.ofMinutes(1),
             setup.command(List.of("rmi", "--all", "--force")));
     if (!answer.ok()) {
-      throw new SandboxException("podman does not drop its images: " + answer.complaint());
+      throw new SandboxException("podman failed to remove its images: " + answer.complaint());
     }
   }
 

@@ -111,8 +111,7 @@ public record OciImage(
         progress.check();
         length += read;
         if (length > bytesMax) {
-          throw ImageException.invalid(
-              "want an image that unpacks within the bound of this machine, got a larger one");
+          throw ImageException.invalid("The unpacked image exceeds this machine's size limit.");
         }
         sha.update(buffer, 0, read);
       }
@@ -141,7 +140,8 @@ public record OciImage(
     }
     String got = "sha256:" + Digests.ofFile(file);
     if (!got.equals(layer.digest())) {
-      throw ImageException.invalid("want " + layer.digest() + ", got " + got);
+      throw ImageException.invalid(
+          "Layer " + layer.digest() + " has the wrong digest " + got + ".");
     }
   }
 }

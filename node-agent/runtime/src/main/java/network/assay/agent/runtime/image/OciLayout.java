@@ -65,7 +65,7 @@ public final class OciLayout {
     byte[] bytes = bounded(OciImage.blob(layout, digest));
     String got = ImageManifest.digestOf(bytes);
     if (!got.equals(digest)) {
-      throw ImageException.invalid("want " + digest + ", got " + got);
+      throw ImageException.invalid("Document " + digest + " has the wrong digest " + got + ".");
     }
     return bytes;
   }

@@ -85,8 +85,7 @@ public final class RootFs {
     for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
       entries++;
       if (entries > ENTRIES_MAX) {
-        throw ImageRefusedException.mismatch(
-            "want at most " + ENTRIES_MAX + " files in a layer, got more");
+        throw ImageRefusedException.mismatch("A layer has more than " + ENTRIES_MAX + " files.");
       }
       entry(tar, entry);
     }
@@ -134,7 +133,8 @@ public final class RootFs {
     } else if (entry.isLink()) {
       Path target = within(entry.getLinkName());
       if (!Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)) {
-        throw ImageRefusedException.mismatch("want links to files that the layers have, got none");
+        throw ImageRefusedException.mismatch(
+            "A layer has a link to a file that is not in the image.");
       }
       Path _ = Files.createLink(place, target);
     } else if (entry.isFile()) {
@@ -227,7 +227,7 @@ public final class RootFs {
       }
       hops++;
       if (hops > HOPS_MAX) {
-        throw ImageRefusedException.mismatch("want layers without circles of links, got one");
+        throw ImageRefusedException.mismatch("A layer has a loop of symbolic links.");
       }
       String target = Utf8Paths.text(Files.readSymbolicLink(next));
       at = target.startsWith("/") ? root : at;

@@ -29,10 +29,8 @@ public record EgressPolicy(
     inside = Set.copyOf(inside);
     if (connectionsMax < 1 || connectionsMax > 10_000 || bytesMax < 1) {
       throw new IllegalArgumentException(
-          "want 1 to 10000 connections and 1 byte or more of egress, got "
-              + connectionsMax
-              + " and "
-              + bytesMax);
+          "Egress must allow 1 to 10000 connections and at least 1 byte, but allows %s and %s."
+              .formatted(connectionsMax, bytesMax));
     }
   }
 

@@ -25,7 +25,7 @@ record ProxyRequest(String host, int port, boolean tunnel, String head) {
     while (ended < 2) {
       int next = in.read();
       if (next < 0 || bytes.size() >= HEAD_BYTES_MAX) {
-        throw new IOException("want a request's head of at most " + HEAD_BYTES_MAX + " bytes");
+        throw new IOException("The request's headers exceed " + HEAD_BYTES_MAX + " bytes.");
       }
       bytes.write(next);
       ended = next == '\n' ? ended + 1 : next == '\r' ? ended : 0;
@@ -37,12 +37,12 @@ record ProxyRequest(String host, int port, boolean tunnel, String head) {
     String[] lines = text.split("\r?\n", -1);
     String[] words = lines[0].split(" ", -1);
     if (words.length != 3 || !words[2].startsWith("HTTP/1.")) {
-      throw new IOException("want a request of HTTP/1 to a proxy");
+      throw new IOException("The request is not an HTTP/1 proxy request.");
     }
     try {
       return words[0].equals("CONNECT") ? tunnel(words[1]) : forward(words, lines);
     } catch (IllegalArgumentException e) {
-      throw new IOException("want CONNECT host:port or an http:// address", e);
+      throw new IOException("Use CONNECT host:port or an http:// address.", e);
     }
   }
 

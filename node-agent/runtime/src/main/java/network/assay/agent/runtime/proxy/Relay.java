@@ -103,7 +103,7 @@ final class Relay implements AutoCloseable {
       OutputStream out = to.getOutputStream();
       for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
         if (bytesLeft.addAndGet(-read) < 0) {
-          throw new IOException("no more bytes may pass");
+          throw new IOException("The traffic limit is reached.");
         }
         out.write(chunk, 0, read);
       }

@@ -105,7 +105,7 @@ class CgroupsTest {
 
   @Test
   void aMachineWithoutTheControllersIsUnfit() throws Exception {
-    assertThat(HandCgroup.unfit(root)).get().asString().contains("want the control groups");
+    assertThat(HandCgroup.unfit(root)).get().asString().contains("the cgroup controllers");
     Files.writeString(root.resolve("cgroup.controllers"), "cpuset io\n");
     assertThat(HandCgroup.unfit(root)).get().asString().contains("[cpuset, io]");
   }

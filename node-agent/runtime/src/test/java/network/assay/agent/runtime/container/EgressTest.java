@@ -133,7 +133,7 @@ class EgressTest {
                   "host", ""));
       assertThat(outcome.exitCode()).hasValue(7);
       assertThat(outcome.detail())
-          .startsWith("it ended with exit code 7; 4 connections were refused: ")
+          .startsWith("the container ended with exit code 7; 4 connections were refused: ")
           .contains("back.test:" + closedPort, "127.0.0.2:80");
       isUsedUp(
           sandbox,

@@ -91,7 +91,7 @@ class ImagesTest {
     ImageDigest nowhere = new ImageDigest("sha256:" + "0".repeat(64));
     assertThatThrownBy(() -> shelf(MIB).fetch(spec(nowhere)))
         .isInstanceOf(ImageRefusedException.class)
-        .hasMessageContaining("or a name to pull it by, got neither");
+        .hasMessageContaining("and the job gives no name to pull it by");
   }
 
   @Test
@@ -106,7 +106,7 @@ class ImagesTest {
     }
     assertThatThrownBy(() -> shelf(MIB).fetch(spec(digest)))
         .isInstanceOf(ImageRefusedException.class)
-        .hasMessageContaining("want sha256:");
+        .hasMessageContaining("has the wrong digest sha256:");
   }
 
   private static byte[] read(Path path) {
@@ -123,7 +123,7 @@ class ImagesTest {
     ImageDigest digest = TestImage.layout(folder.resolve("images/bomb"), new byte[(int) (8 * MIB)]);
     assertThatThrownBy(() -> shelf(MIB).fetch(spec(digest)))
         .isInstanceOf(ImageRefusedException.class)
-        .hasMessageContaining("within the bound of this machine");
+        .hasMessageContaining("exceeds this machine's size limit");
     assertThat(folder.resolve("state/staged/" + digest.hex())).doesNotExist();
   }
 

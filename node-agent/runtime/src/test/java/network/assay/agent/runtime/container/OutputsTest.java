@@ -75,7 +75,7 @@ class OutputsTest {
   @Test
   void anEmptyFolderCountsAsAMissingOutput() throws Exception {
     Files.createDirectory(out.resolve("empty"));
-    assertRefused("empty", "got nothing there");
+    assertRefused("empty", "The declared output empty is missing");
     for (String path : List.of("empty", "absent", "absent/below", ".")) {
       assertThat(Outputs.collect(out, rule(path), Set.of(OPTIONAL_OUTPUTS), into)).isEmpty();
     }
@@ -95,7 +95,7 @@ class OutputsTest {
     assertRefused("file", "a symbolic link");
     Files.createSymbolicLink(out.resolve("folder"), secrets);
     assertRefused("folder", "a symbolic link");
-    assertRefused("folder/file", "a folder on the way");
+    assertRefused("folder/file", "is not a folder");
     Files.createDirectory(out.resolve("real"));
     Files.createSymbolicLink(out.resolve("real/x"), secrets.resolve("file"));
     assertRefused("real", "a symbolic link");
@@ -125,7 +125,7 @@ class OutputsTest {
           swapping((SecureDirectoryStream<Path>) stream, out.resolve(victim), target);
       assertThatThrownBy(() -> Outputs.collect(root, rule(path), Set.of(), into))
           .isInstanceOf(Outputs.RefusedException.class)
-          .hasMessageContaining("to stay what it was");
+          .hasMessageContaining("was replaced by a symbolic link");
     }
     assertThat(out.resolve(victim)).as("the swap happened").isSymbolicLink();
     assertNothingLeaked();

@@ -133,6 +133,6 @@ class EgressDoorTest {
             return 'a';
           }
         };
-    assertThatThrownBy(() -> ProxyRequest.read(endless)).hasMessageContaining("at most 32768");
+    assertThatThrownBy(() -> ProxyRequest.read(endless)).hasMessageContaining("exceed 32768");
   }
 }

@@ -46,7 +46,7 @@ public final class TdxSimulator {
   public TdxSimulator(byte[] secret) {
     if (secret.length < 16) {
       throw new IllegalArgumentException(
-          "want a simulator's secret of at least 16 bytes, got " + secret.length);
+          "A simulator's secret needs at least 16 bytes, but has " + secret.length + ".");
     }
     this.pck = new SimulatorKey(secret, "pck");
     this.tcb = new SimulatorKey(secret, "tcb-signing");
