@@ -168,7 +168,7 @@ class BondCommandTest {
     String minDollars = min.divide(DOLLAR).toString();
     assertThat(bond(config, "").json().get("registered").asBoolean()).isFalse();
     Ran poor = bond(config, "operator.key", "stake", minDollars);
-    assertThat(poor.err()).contains("are wanted: send it " + minDollars + " dollars");
+    assertThat(poor.err()).contains(". Send it " + minDollars + " dollars");
     assertThat(poor.code()).isEqualTo(1);
 
     dollars(OPERATOR.address(), min.divide(DOLLAR).longValueExact() + 7);
@@ -183,10 +183,10 @@ class BondCommandTest {
     assertThat(again.json()).isEqualTo(staked.json());
 
     assertThat(bond(config, "another.key", "unbond", "0").err())
-        .contains("is under the operator " + OPERATOR.address());
+        .contains("is registered to operator " + OPERATOR.address());
     assertThat(bond(config, "operator.key", "unbond", "0").json().get("active").asString())
         .isEqualTo("0");
-    assertThat(bond(config, "operator.key", "withdraw").err()).contains("may leave in ");
+    assertThat(bond(config, "operator.key", "withdraw").err()).contains("can be withdrawn in ");
     assertThat(bond(config, "operator.key", "rebond").json().get("active").asString())
         .isEqualTo(units(min));
     // What came back stays until no appeal can ask for the time before.
@@ -237,7 +237,7 @@ class BondCommandTest {
     dollars(OPERATOR.address(), 10);
     assertThat(bond(next, "operator.key", "stake", "10").code()).isZero();
     assertThat(oracle(next, "operator.key", List.of("exit", "--yes")).err())
-        .contains("without this key the committee has no quorum");
+        .contains("Without this key the committee has no quorum");
   }
 
   /** The account sent transactions since; a node over the old file would have forgotten votes. */
@@ -260,17 +260,17 @@ class BondCommandTest {
     Path config = node("refused", key("never registered"));
     assertThat(bond(config, "", "stake", "5").err()).contains("Give --operator-key FILE");
     assertThat(bond(config, "operator.key", "stake", "five").err())
-        .contains("want an amount in dollars");
+        .contains("The amount must be in dollars");
     assertThat(bond(config, "operator.key", "stake", "-5").err())
-        .contains("want an amount in dollars");
+        .contains("The amount must be in dollars");
     assertThat(bond(config, "operator.key", "stake", "1e999999999").err())
-        .contains("want an amount in dollars");
+        .contains("The amount must be in dollars");
     assertThat(bond(config, "operator.key", "stake", "0.000001").err())
-        .contains("an oracle's key needs at least");
-    assertThat(bond(config, "operator.key", "resign").err()).contains("no stake is behind the key");
+        .contains("An oracle needs a stake of at least");
+    assertThat(bond(config, "operator.key", "resign").err()).contains("has no stake. Add some");
     KeyFiles.save(folder.resolve("same.key"), key("never registered"), Optional.empty());
     Ran same = bond(config, "same.key", "stake", "5");
-    assertThat(same.err()).contains("must be another than the oracle's own");
+    assertThat(same.err()).contains("must differ from the oracle's key");
     assertThat(same.code()).isEqualTo(3);
   }
 }

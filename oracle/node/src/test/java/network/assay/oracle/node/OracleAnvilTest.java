@@ -237,7 +237,7 @@ class OracleAnvilTest {
         .contains("is REPORTED", "verdict OK", "ROWS")
         .endsWith("exit 0");
     assertThat(run("oracle", "explain", "nine", "--config", config))
-        .contains("want a job id")
+        .contains("Give a job id")
         .endsWith("exit 1");
     try (HttpClient http = HttpClient.newHttpClient()) {
       String base = "http://127.0.0.1:" + nodes.get(0).healthPort();
@@ -331,7 +331,7 @@ class OracleAnvilTest {
         assertThat(refused.statusCode()).as(hidden).isEqualTo(404);
         assertThat(refused.body()).contains("\"reason\" : \"NO_SUCH_PAGE\"");
       }
-      assertThat(get(http, base + "/v1/jobs/one").body()).contains("want a job id in decimal");
+      assertThat(get(http, base + "/v1/jobs/one").body()).contains("Give a job id in decimal");
       HttpResponse<String> last = answer;
       for (int i = 0; i < 500 && last.statusCode() != 429; i++) {
         last = get(http, base + "/v1/committees/1");
@@ -458,7 +458,7 @@ class OracleAnvilTest {
         .contains("job     " + id + ": OK, pays 1 dollars", "report  in block ")
         .endsWith("exit 0");
     assertThat(run("oracle", "explain", "1/999999", "--config", config))
-        .contains("no height 999999 of epoch 1 here")
+        .contains("no report at height 999999 of epoch 1")
         .endsWith("exit 1");
   }
 
@@ -538,8 +538,8 @@ class OracleAnvilTest {
   private void whatIsMissingIsNamed(Path file, String good) throws Exception {
     assertThat(run("oracle", "check", "--config", file.toString()))
         .contains("GOOD  seat: member 0 of 4", "GOOD  TLS pin: as on chain")
-        .contains("LOOK  stake: 0 dollars of 10 dollars — assay oracle bond stake")
-        .contains("LOOK  endpoints agree: there is only one", "does not answer at 127.0.0.1:")
+        .contains("LOOK  stake: 0 dollars of 10 dollars — top it up with assay oracle bond stake")
+        .contains("LOOK  endpoints agree: there is only one", "does not respond at 127.0.0.1:")
         .contains("GOOD  contracts: ", "GOOD  peers: all 3 have an address")
         .doesNotContain("STOP")
         .endsWith("exit 0");
@@ -549,7 +549,8 @@ class OracleAnvilTest {
     Files.move(own, home(0).resolve("kept.pem"));
     assertThat(run("oracle", "init", "--folder", home(0).toString())).endsWith("exit 0");
     assertThat(run("oracle", "up", "--config", file.toString()))
-        .contains("STOP  TLS pin: this node presents 0x", "not started, see above")
+        .contains(
+            "STOP  TLS pin: this node presents 0x", "not started because of the problems above")
         .endsWith("exit 3");
     Files.move(home(0).resolve("kept.pem"), own, StandardCopyOption.REPLACE_EXISTING);
     Files.writeString(file, good);
@@ -557,7 +558,7 @@ class OracleAnvilTest {
     Files.writeString(
         file, good.replaceFirst("\"rpcUrls\":\\[", "\"rpcUrls\":[\"http://127.0.0.1:1\","));
     assertThat(run("oracle", "check", "--config", file.toString(), "--json"))
-        .contains("\"endpoint http://127.0.0.1:1\"", "does not answer")
+        .contains("\"endpoint http://127.0.0.1:1\"", "does not respond")
         .endsWith("exit 0");
     Files.writeString(file, good.replace(signer.url().toString(), "http://127.0.0.1:1"));
     assertThat(run("oracle", "check", "--config", file.toString()))
@@ -566,7 +567,7 @@ class OracleAnvilTest {
     Files.writeString(
         file, good.replaceFirst("\"rpcUrls\":\\[[^]]*]", "\"rpcUrls\":[\"http://127.0.0.1:1\"]"));
     assertThat(run("oracle", "check", "--config", file.toString()))
-        .contains("STOP  chain: no endpoint answers")
+        .contains("STOP  chain: no endpoint responds")
         .endsWith("exit 1");
   }
 
@@ -709,7 +710,7 @@ class OracleAnvilTest {
         .endsWith("exit 3");
     Files.writeString(file, good.replaceFirst("\\{", "{\"retentionS\":60,"));
     assertThat(run("oracle", "up", "--config", file.toString()))
-        .contains("STOP  retentionS: 60 s, and verdicts can be questioned for 600 s")
+        .contains("STOP  retentionS: 60 s, but verdicts can be challenged for 600 s")
         .endsWith("exit 3");
     Files.writeString(file, good.replace("127.0.0.1:0\"", "0.0.0.0:0\""));
     assertThat(run("oracle", "up", "--config", file.toString()))

@@ -226,7 +226,7 @@ class PairedOraclesTest {
         settledWithoutFirstOracle = true;
 
         first.process().signal("CONT");
-        assertThat(first.process().awaitEnd()).contains("the other node of this oracle takes over");
+        assertThat(first.process().awaitEnd()).contains("The other node of this oracle takes over");
         KilledOraclesTest.settle(jobs, agent, jobs.running(3, models), List.of(1, 2, PAIR));
       }
       for (Node node : List.of(nodes.get(1), nodes.get(2), second)) {

@@ -165,7 +165,8 @@ class PanelCommandTest {
           "the node sees it",
           () -> node.status().getReasonsList().toString().contains("vote on job " + job));
       assertThat(juror("status"))
-          .contains("DEGRADED", "silence costs stake", "WAIT FOR YOUR VOTE: job " + job + " until ")
+          .contains(
+              "DEGRADED", "not voting costs stake", "WAIT FOR YOUR VOTE: job " + job + " until ")
           .endsWith("exit 1");
       URI metrics = URI.create("http://127.0.0.1:" + node.healthPort() + "/metrics");
       assertThat(
@@ -184,7 +185,7 @@ class PanelCommandTest {
         .contains("give --evidence FILE", "the verdict is FRAUD", "assay oracle panel vote")
         .endsWith("exit 1");
     assertThat(says("judge", honest, "--evidence", evidence(honest, 1)))
-        .contains("want 3")
+        .contains("but 3 are required")
         .endsWith("exit 1");
     TestJob forged = doubted(3, 0.01f, VerdictCode.OK);
     assertThat(says("judge", honest, "--evidence", evidence(forged, 3)))

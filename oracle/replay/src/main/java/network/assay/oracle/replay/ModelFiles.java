@@ -62,7 +62,8 @@ final class ModelFiles {
     String got = Hashes.sha256Hex(bytes);
     if (!got.equals(wantSha256)) {
       throw new IllegalStateException(
-          "want " + resource + " with SHA-256 " + wantSha256 + ", got " + got);
+          "The model file %s must have SHA-256 %s, but has %s."
+              .formatted(resource, wantSha256, got));
     }
     return bytes;
   }
@@ -71,16 +72,13 @@ final class ModelFiles {
     try (InputStream in = open(resource)) {
       if (in == null) {
         throw new IllegalStateException(
-            "want the model file "
-                + resource
-                + " on the class path or in the folder $"
-                + FOLDER
-                + ", got nothing there");
+            "The model file %s is neither on the class path nor in the folder $%s."
+                .formatted(resource, FOLDER));
       }
       byte[] bytes = in.readNBytes(bytesMax);
       if (in.read() >= 0) {
         throw new IllegalStateException(
-            "want " + resource + " with at most " + bytesMax + " bytes, got more");
+            "The model file " + resource + " exceeds " + bytesMax + " bytes.");
       }
       return bytes;
     } catch (IOException e) {

@@ -39,8 +39,8 @@ class ModelRegistryTest {
             good.tokenizerResource());
     assertThatThrownBy(() -> EmbeddingModel.load(swapped))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("with SHA-256 00000000")
-        .hasMessageContaining("got " + ModelRegistry.MINI_LM_INT8.weightsSha256());
+        .hasMessageContaining("must have SHA-256 00000000")
+        .hasMessageContaining("but has " + ModelRegistry.MINI_LM_INT8.weightsSha256());
     assertThat(SharedModels.handles(swapped)).isZero();
   }
 
@@ -50,7 +50,7 @@ class ModelRegistryTest {
         new ModelId(
             "absent", "fp32", "00".repeat(32), "00".repeat(32), "/absent.onnx", "/absent.json");
     assertThatThrownBy(() -> EmbeddingModel.load(absent))
-        .hasMessageContaining("/absent.json on the class path");
+        .hasMessageContaining("/absent.json is neither on the class path");
   }
 
   @Test

@@ -52,7 +52,7 @@ final class EvidenceQuestions {
     }
     if (needs.isEmpty()) {
       into.add(notes -> {
-        notes.add(file.getFileName() + " needs nothing beside it");
+        notes.add(file.getFileName() + " needs no collateral");
         return List.of();
       });
     }
@@ -93,7 +93,7 @@ final class EvidenceQuestions {
         need.product().map(List::of).orElse(List.of(SnpProduct.MILAN, SnpProduct.GENOA));
     if (need.vlek()) {
       into.add(notes -> {
-        notes.add("not fetched: the VLEK, which only the provider that it was lent to can fetch");
+        notes.add("not fetched: the VLEK, which only the cloud provider can fetch");
         return List.of();
       });
     } else {

@@ -48,7 +48,7 @@ public final class ConformanceCommand implements Callable<Integer> {
     } catch (AttestException e) {
       return unusable(String.valueOf(e.getMessage()));
     } catch (IOException e) {
-      return unusable("UNREADABLE: got " + e + ", want a folder with manifest.csv");
+      return unusable("UNREADABLE: Cannot read the folder or its manifest.csv: " + e);
     }
     long failed = verdicts.stream().filter(verdict -> !verdict.pass()).count();
     if (json) {

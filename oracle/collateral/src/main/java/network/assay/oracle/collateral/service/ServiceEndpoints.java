@@ -33,7 +33,7 @@ public record ServiceEndpoints(
           || uri.getHost() == null
           || uri.getUserInfo() != null) {
         throw new IllegalArgumentException(
-            "want an http or https address without a password in it, got " + uri);
+            "A service's URL must use http or https and contain no password.");
       }
     }
   }

@@ -161,7 +161,7 @@ public final class ServiceHttp implements AutoCloseable {
       return exchange.get(EXCHANGE_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       exchange.cancel(true);
-      throw new IOException("no whole answer within " + EXCHANGE_MAX.toSeconds() + " s", e);
+      throw new IOException("the response timed out after " + EXCHANGE_MAX.toSeconds() + " s", e);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       if (cause instanceof CollateralException refused) {

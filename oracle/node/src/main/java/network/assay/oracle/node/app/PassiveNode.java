@@ -49,7 +49,7 @@ final class PassiveNode {
   }
 
   private static ConfigurableApplicationContext serve(OracleConfig config, String active) {
-    String reason = "passive: " + active + " does the duty, and this node takes over from it";
+    String reason = "passive: " + active + " is active, and this node is on standby";
     LOG.info("{}", reason);
     return OracleNode.application(config, PassiveNode.class)
         .singleton(new Status("PASSIVE", List.of(reason), reason))
@@ -62,7 +62,7 @@ final class PassiveNode {
       return connectAndWait(config, pair);
     } catch (StoreException e) {
       throw new OracleProblem(
-          e.getMessage() + "; start this node again when the database answers", e);
+          e.getMessage() + "; restart this node when the database is available", e);
     }
   }
 
@@ -82,7 +82,7 @@ final class PassiveNode {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       store.close();
-      throw new ConfigProblem("interrupted while the other node did the duty", e);
+      throw new ConfigProblem("The node was interrupted while on standby.", e);
     } catch (RuntimeException e) {
       store.close();
       throw e;

@@ -102,9 +102,9 @@ public final class BondService {
       await(sender, fresh(sender, next.get(), count, now.nowS()), timeout);
     }
     throw new OracleProblem(
-        "the stake is not as wished after "
-            + STEPS_MAX
-            + " transactions: is another command at it?");
+        ("The stake has not reached its target after %s transactions. Check whether another"
+                + " command is changing it.")
+            .formatted(STEPS_MAX));
   }
 
   /** What the chain refused before it may take now: that is another transaction. */
@@ -158,15 +158,11 @@ public final class BondService {
       var _ = outcome.requireIncluded();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new OracleProblem("interrupted; the same command goes on from here", e);
+      throw new OracleProblem("The command was interrupted. Run it again to resume.", e);
     } catch (TimeoutException e) {
       throw new OracleProblem(
-          intent.id()
-              + " is not mined after "
-              + timeout.toSeconds()
-              + " s ("
-              + sender.health().reason()
-              + "); the same command goes on from here",
+          "%s was not mined within %s s (%s). Run the command again to resume."
+              .formatted(intent.id(), timeout.toSeconds(), sender.health().reason()),
           e);
     } catch (ExecutionException | TxOutcome.TxFailed e) {
       throw new OracleProblem(String.valueOf(e.getMessage()), e);

@@ -24,10 +24,8 @@ public sealed interface BondTarget {
       }
       if (total.compareTo(now.params().bondMin()) < 0) {
         throw new OracleProblem(
-            "an oracle's key needs at least "
-                + Dollars.text(now.params().bondMin())
-                + " behind it, got "
-                + Dollars.text(total));
+            "An oracle needs a stake of at least %s, but %s was requested."
+                .formatted(Dollars.text(now.params().bondMin()), Dollars.text(total)));
       }
       return Optional.of(pay(now, missing));
     }
@@ -37,16 +35,13 @@ public sealed interface BondTarget {
       if (deposit.signum() > 0) {
         if (now.tokens().compareTo(deposit) < 0) {
           throw new OracleProblem(
-              "the operator "
-                  + now.operator()
-                  + " has "
-                  + Dollars.text(now.tokens())
-                  + " in the wallet and "
-                  + Dollars.text(now.credit())
-                  + " in the vault; "
-                  + Dollars.text(missing)
-                  + " are wanted: send it "
-                  + Dollars.text(deposit.subtract(now.tokens())));
+              "Operator %s has %s in the wallet and %s in the vault, but needs %s. Send it %s."
+                  .formatted(
+                      now.operator(),
+                      Dollars.text(now.tokens()),
+                      Dollars.text(now.credit()),
+                      Dollars.text(missing),
+                      Dollars.text(deposit.subtract(now.tokens()))));
         }
         return now.allowance().compareTo(deposit) < 0
             ? new BondStep.Approve(deposit)
@@ -67,15 +62,15 @@ public sealed interface BondTarget {
       }
       if (now.bond().availableAt() != 0) {
         throw new OracleProblem(
-            Dollars.text(now.bond().unbonding())
-                + " are unbonding already, and one request at a time is allowed: withdraw it first"
-                + " (assay oracle bond withdraw), or take it back (assay oracle bond rebond)");
+            ("%s is already unbonding. First withdraw it (assay oracle bond withdraw) or"
+                    + " cancel the request (assay oracle bond rebond).")
+                .formatted(Dollars.text(now.bond().unbonding())));
       }
       if (now.seated() && keep.compareTo(now.params().bondMin()) < 0) {
         throw new OracleProblem(
-            "the key sits in the current committee and keeps at least "
-                + Dollars.text(now.params().bondMin())
-                + ": wait for the next committee, or leave for ever (assay oracle bond resign)");
+            ("A member of the current committee must keep at least %s staked. Wait for the"
+                    + " next committee, or leave permanently (assay oracle bond resign).")
+                .formatted(Dollars.text(now.params().bondMin())));
       }
       return Optional.of(new BondStep.RequestUnbonding(rest));
     }
@@ -101,10 +96,9 @@ public sealed interface BondTarget {
         long leftS = now.bond().availableAt() - now.nowS();
         if (leftS > 0) {
           throw new OracleProblem(
-              Dollars.text(now.bond().unbonding())
-                  + " may leave in "
-                  + text(Duration.ofSeconds(leftS))
-                  + ", and answer until then");
+              "%s can be withdrawn in %s, and is slashable until then."
+                  .formatted(
+                      Dollars.text(now.bond().unbonding()), text(Duration.ofSeconds(leftS))));
         }
         return Optional.of(new BondStep.Withdraw());
       }
@@ -157,7 +151,7 @@ public sealed interface BondTarget {
   private static void requireRegistered(BondState now) {
     if (!now.isRegistered()) {
       throw new OracleProblem(
-          "no stake is behind the key " + now.key() + " (assay oracle bond stake brings some)");
+          "Oracle key " + now.key() + " has no stake. Add some with assay oracle bond stake.");
     }
     requireOurs(now);
   }
@@ -165,18 +159,15 @@ public sealed interface BondTarget {
   private static void requireOurs(BondState now) {
     if (now.bond().punished()) {
       throw new OracleProblem(
-          "the key "
-              + now.key()
-              + " contradicted itself and is out for ever: make another (assay oracle init)");
+          ("Oracle key %s is permanently banned for equivocation. Create a new key with"
+                  + " assay oracle init.")
+              .formatted(now.key()));
     }
     if (now.isRegistered() && !now.bond().operator().equals(now.operator())) {
       throw new OracleProblem(
-          "the key "
-              + now.key()
-              + " is under the operator "
-              + now.bond().operator()
-              + ", got the operator key of "
-              + now.operator());
+          ("Oracle key %s is registered to operator %s, but the given key belongs to %s. Use"
+                  + " the registered operator's key.")
+              .formatted(now.key(), now.bond().operator(), now.operator()));
     }
   }
 }

@@ -26,10 +26,8 @@ public final class Dollars {
       return amount.movePointRight(DECIMALS).toBigIntegerExact();
     } catch (NumberFormatException | ArithmeticException e) {
       throw new OracleProblem(
-          "want an amount in dollars with at most "
-              + DECIMALS
-              + " decimals such as 5000, got "
-              + text.substring(0, Math.min(text.length(), TEXT_MAX)),
+          "The amount must be in dollars with at most %s decimals, such as 5000, but is %s."
+              .formatted(DECIMALS, text.substring(0, Math.min(text.length(), TEXT_MAX))),
           e);
     }
   }

@@ -69,7 +69,8 @@ public final class CanaryJudge {
     long epoch = contracts.market().job(job.jobId()).epoch();
     if (epoch == 0) {
       throw new OracleProblem(
-          "no committee ever had job " + JobIds.text(job.jobId()) + ": is it of this network?");
+          "No committee was assigned job %s. Check that it belongs to this network."
+              .formatted(JobIds.text(job.jobId())));
     }
     Committee committee = contracts.committee().committee(epoch);
     List<Seen> seen = Observers.read(parse(evidence.observations()), job.jobId(), signing);

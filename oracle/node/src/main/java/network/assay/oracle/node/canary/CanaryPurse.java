@@ -51,7 +51,7 @@ public final class CanaryPurse {
         JOBS * BPS.longValue() + params.lockBps() + Math.max(params.lockBps(), params.slashBps());
     BigInteger price = budget.subtract(ROUNDED).multiply(BPS).divide(BigInteger.valueOf(parts));
     if (price.signum() <= 0) {
-      throw new OracleProblem("the budget is too small for a job, got " + Dollars.text(budget));
+      throw new OracleProblem("The budget of " + Dollars.text(budget) + " is too small for a job.");
     }
     return price;
   }
@@ -97,12 +97,8 @@ public final class CanaryPurse {
     Address vault = contracts.deployment().vault();
     if (money.tokenBalance(wallet).compareTo(amount) < 0) {
       throw new OracleProblem(
-          "the wallet "
-              + wallet
-              + " has "
-              + Dollars.text(money.tokenBalance(wallet))
-              + ", want "
-              + Dollars.text(amount));
+          "The wallet %s has %s, but needs %s."
+              .formatted(wallet, Dollars.text(money.tokenBalance(wallet)), Dollars.text(amount)));
     }
     if (money.allowance(wallet, vault).compareTo(amount) < 0) {
       send(money.approve(id(), vault, amount));

@@ -77,7 +77,7 @@ public final class CanaryRun {
     Committee committee = contracts.committee().committee(contracts.committee().currentEpoch());
     Domains domains = Domains.of(contracts.deployment());
     try (Courier courier = new Courier(committee, domains.ofCommittee(), oracles)) {
-      progress.accept("deposits the funds");
+      progress.accept("depositing the funds");
       purse.prepare(parties, DEVICE_CLASS, nowS() + windowS);
       for (ModelId weights : inAnyOrder()) {
         CanaryJob job =
@@ -93,7 +93,7 @@ public final class CanaryRun {
                 models.model(weights.modelHash()).orElseThrow(),
                 random);
         purse.open(job, parties.consumer());
-        progress.accept("brings the evidence of job " + JobIds.text(job.id()));
+        progress.accept("uploading the evidence of job " + JobIds.text(job.id()));
         courier.deliver(job);
         awaitReport(job.id(), windowS, () -> courier.openRemaining(job));
         found.accept(judged(job, committee, courier.views(job.id())));
@@ -116,11 +116,9 @@ public final class CanaryRun {
     while (!isReported(contracts.market().job(jobId).state())) {
       if (Instant.now().isAfter(until)) {
         throw new OracleProblem(
-            "the committee reported nothing of job "
-                + JobIds.text(jobId)
-                + " within "
-                + patienceS
-                + " s: more than f of its oracles are away, or disagree");
+            ("The committee did not report job %s within %s s. More than f of its oracles are"
+                    + " offline or disagree.")
+                .formatted(JobIds.text(jobId), patienceS));
       }
       try {
         Thread.sleep(PAUSE);
@@ -140,13 +138,9 @@ public final class CanaryRun {
     long decided = views.values().stream().filter(view -> view.getSeq() > 0).count();
     if (decided <= committee.f()) {
       throw new OracleProblem(
-          "only "
-              + decided
-              + " oracles reported their records of job "
-              + JobIds.text(job.id())
-              + ", want "
-              + (committee.f() + 1)
-              + ": silence cannot be shown");
+          ("Only %s oracles returned their records of job %s, but %s are needed to show that"
+                  + " a member was silent.")
+              .formatted(decided, JobIds.text(job.id()), committee.f() + 1));
     }
     CanaryJudge judge = new CanaryJudge(contracts, models);
     Set<Address> judgedIt =

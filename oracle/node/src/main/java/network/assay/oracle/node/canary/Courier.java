@@ -82,12 +82,9 @@ final class Courier implements AutoCloseable {
     if (channels.size() < committee.quorum()) {
       close();
       throw new OracleProblem(
-          "want the addresses of at least "
-              + committee.quorum()
-              + " members of the committee, got "
-              + channels.size()
-              + ": its members are "
-              + committee.keys());
+          ("The addresses of at least %s committee members are needed, but %s were given. The"
+                  + " members are %s.")
+              .formatted(committee.quorum(), channels.size(), committee.keys()));
     }
   }
 
@@ -98,11 +95,9 @@ final class Courier implements AutoCloseable {
         fromEach((oracle, stub) -> acknowledged(oracle, stub, job, bundleHash));
     if (acks.size() < committee.quorum()) {
       throw new OracleProblem(
-          "the evidence was acknowledged by "
-              + acks.size()
-              + " oracles, want "
-              + committee.quorum()
-              + ": are their addresses right, and do they run?");
+          ("Only %s of the %s required oracles acknowledged the evidence. Check their"
+                  + " addresses and that they are running.")
+              .formatted(acks.size(), committee.quorum()));
     }
     AckCertificate certificate =
         AckCertificate.newBuilder()
@@ -116,7 +111,8 @@ final class Courier implements AutoCloseable {
       drawn.addAll(rows);
     }
     if (drawn.isEmpty()) {
-      throw new OracleProblem("no oracle drew anything of job " + job.id() + ": do they run?");
+      throw new OracleProblem(
+          "No oracle requested a sample of job " + job.id() + ". Check that they are running.");
     }
     OpeningMessage message = opening(job, drawn);
     var _ = fromEach((_, stub) -> stub.putOpening(message));

@@ -61,8 +61,9 @@ public final class FollowedChain implements Chain, ChainHandler {
   public record Depth(long startBlock, int confirmations) {}
 
   private static final String AFTER_DEEP_REORGANISATION =
-      "Look at the endpoints first (assay oracle check). If the chain is right, stop this node, run"
-          + " assay oracle refollow, and start it again. Never delete its file: its votes are in it";
+      "Check the endpoints first (assay oracle check). If the chain is correct, stop this"
+          + " node, run assay oracle refollow, and restart it. Never delete its database,"
+          + " which holds its votes";
 
   private static final long BEFORE_ALL = -1;
   private static final int TRIES_MAX = 100;
@@ -290,12 +291,8 @@ public final class FollowedChain implements Chain, ChainHandler {
     Bytes32 got = committee.digest(domains.chainId(), domains.committee());
     if (!got.equals(event.epochDigest())) {
       throw new ChainException(
-          "committee of epoch "
-              + event.epoch()
-              + ": want digest "
-              + event.epochDigest()
-              + ", got "
-              + got);
+          "The committee of epoch %s has digest %s instead of %s."
+              .formatted(event.epoch(), got, event.epochDigest()));
     }
     ChainTable.Seated seated = new ChainTable.Seated(committee, header.timestampS());
     ChainTable.putCommittee(tx, header.number(), seated);
@@ -455,7 +452,7 @@ public final class FollowedChain implements Chain, ChainHandler {
     try {
       return store.inTransaction(reading);
     } catch (StoreException e) {
-      throw new ChainException("what was followed of the chain cannot be read", e);
+      throw new ChainException("The stored chain state cannot be read.", e);
     }
   }
 

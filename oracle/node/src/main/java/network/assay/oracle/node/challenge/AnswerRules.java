@@ -43,14 +43,15 @@ final class AnswerRules {
     if (!all) {
       throw Refusal.invalid(
           "WRONG_NONCES",
-          "want " + committee.quorum() + " oracles' nonces of this slot, including this oracle's");
+          "The nonces of %s oracles for this slot are required, including this oracle's."
+              .formatted(committee.quorum()));
     }
     Bytes32 seed =
         ChallengeDraws.seed(own.slot(), own.device(), each(nonces, ChallengeNonce::nonce));
     if (commit.slot() != own.slot()
         || !commit.profile().equals(own.profile())
         || !commit.seed().equals(seed)) {
-      throw Refusal.invalid("WRONG_SEED", "want slot, profile and seed of these nonces");
+      throw Refusal.invalid("WRONG_SEED", "The slot, profile or seed does not match the nonces.");
     }
   }
 
@@ -73,7 +74,7 @@ final class AnswerRules {
     }
     if (!shown.equals(answer.drawCommits())) {
       throw Refusal.invalid(
-          "WRONG_REVEALS", "want what each of the oracles committed to in its nonce");
+          "WRONG_REVEALS", "A revealed value does not match its oracle's commitment.");
     }
   }
 }

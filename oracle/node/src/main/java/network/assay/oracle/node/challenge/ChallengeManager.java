@@ -91,14 +91,15 @@ public final class ChallengeManager {
     Bytes32 deviceClass =
         chain
             .deviceClass(device)
-            .orElseThrow(() ->
-                Refusal.invalid("UNKNOWN_DEVICE", "want an active device that the chain knows"));
+            .orElseThrow(
+                () -> Refusal.invalid("UNKNOWN_DEVICE", "The device is not active on chain."));
     ClassProfile profile =
         profiles.stream()
             .filter(one -> one.deviceClass().equals(deviceClass))
             .findFirst()
             .orElseThrow(() ->
-                Refusal.notNow("UNKNOWN_CLASS", "no profile of class " + deviceClass + " here"));
+                Refusal.notNow(
+                    "UNKNOWN_CLASS", "This oracle has no profile of class " + deviceClass + "."));
     return await(device, profile, patienceMs);
   }
 
@@ -195,7 +196,8 @@ public final class ChallengeManager {
       attempts.put(commit.device(), attempt);
     }
     if (!attempt.answer().map(Attempt.Answer::commit).equals(Optional.of(commit))) {
-      throw Refusal.invalid("COMMITTED_ALREADY", "want the commitment that this oracle has");
+      throw Refusal.invalid(
+          "COMMITTED_ALREADY", "The commitment differs from the one that this oracle holds.");
     }
     return new ChallengeReveal(
         attempt.nonce().epoch(),
@@ -208,7 +210,8 @@ public final class ChallengeManager {
   private synchronized void countOpening(Address device) {
     Attempt attempt = attempt(device).judgedAgain();
     if (attempt.judged() > OPENINGS_MAX) {
-      throw Refusal.busy("TOO_MANY_OPENINGS", "want at most " + OPENINGS_MAX + " a slot");
+      throw Refusal.busy(
+          "TOO_MANY_OPENINGS", "At most " + OPENINGS_MAX + " openings are allowed per slot.");
     }
     attempts.put(device, attempt);
   }
@@ -224,7 +227,7 @@ public final class ChallengeManager {
     Attempt.Answer answer =
         attempt
             .answer()
-            .orElseThrow(() -> Refusal.notNow("NOT_COMMITTED", "want the commitment first"));
+            .orElseThrow(() -> Refusal.notNow("NOT_COMMITTED", "Send the commitment first."));
     AnswerRules.requireReveals(answer, reveals); // only the device has them: so it is the device
     countOpening(device);
     Bytes32 randomness =

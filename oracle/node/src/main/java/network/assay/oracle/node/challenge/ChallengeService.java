@@ -65,7 +65,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
       answer.onError(Refusal.toStatus(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      answer.onError(Refusal.toStatus(Refusal.unavailable("STOPPING", "this oracle stops")));
+      answer.onError(Refusal.toStatus(Refusal.unavailable("STOPPING", "This oracle is stopping.")));
     }
   }
 
@@ -110,14 +110,15 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
   private <T extends TypedStruct> Map<Address, T> byOracle(
       List<SignedStruct> structs, StructType type, Function<byte[], T> reader) {
     if (structs.size() > Committee.SIZE_MAX) {
-      throw Refusal.invalid("TOO_MANY", "want at most " + Committee.SIZE_MAX + " oracles");
+      throw Refusal.invalid("TOO_MANY", "At most " + Committee.SIZE_MAX + " oracles are allowed.");
     }
     Map<Address, T> by = new TreeMap<>();
     for (SignedStruct struct : structs) {
       T one = read(struct, type, reader);
       Address signer =
           Secp256k1.recover(one.digest(domains.ofCommittee()), signature(struct))
-              .orElseThrow(() -> Refusal.invalid("WRONG_SIGNATURE", "want an oracle's signature"));
+              .orElseThrow(() ->
+                  Refusal.invalid("WRONG_SIGNATURE", "The message is not signed by an oracle."));
       by.put(signer, one);
     }
     return by;
@@ -128,13 +129,15 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
     if (!Secp256k1.recover(message.digest(domain), signature(struct))
         .filter(device::equals)
         .isPresent()) {
-      throw Refusal.invalid("WRONG_SIGNATURE", "want the signature of device " + device);
+      throw Refusal.invalid(
+          "WRONG_SIGNATURE", "The message is not signed by device " + device + ".");
     }
   }
 
   private static Signature signature(SignedStruct struct) {
     if (struct.getSignature().size() != Signature.SIZE) {
-      throw Refusal.invalid("WRONG_SIGNATURE", "want " + Signature.SIZE + " bytes");
+      throw Refusal.invalid(
+          "WRONG_SIGNATURE", "A signature must have " + Signature.SIZE + " bytes.");
     }
     return Signature.of(struct.getSignature().toByteArray());
   }
@@ -143,7 +146,7 @@ public final class ChallengeService extends OracleChallengeGrpc.OracleChallengeI
     if (struct.getWords().size() != type.wordsLength()) {
       throw Refusal.invalid(
           "WRONG_LENGTH",
-          "want " + type.wordsLength() + " bytes of " + type.name() + ", got other");
+          "The message is not a valid " + type.name() + " of " + type.wordsLength() + " bytes.");
     }
     return reader.apply(struct.getWords().toByteArray());
   }

@@ -69,7 +69,7 @@ final class OpeningStream extends InputStream {
     try {
       byte[] taken = chunks.poll(PATIENCE_S, TimeUnit.SECONDS);
       if (taken == null) {
-        throw new IOException("no more of the opening came within " + PATIENCE_S + " s");
+        throw new IOException("The upload of the opening timed out after " + PATIENCE_S + " s.");
       }
       ended = taken.length == 0; // END: no other is put here
       chunk = taken;

@@ -42,7 +42,8 @@ final class OpeningUpload implements StreamObserver<ChallengeChunk> {
   public void onNext(ChallengeChunk chunk) {
     try {
       if (chunk.getData().size() > CHUNK_BYTES_MAX) {
-        throw Refusal.invalid("CHUNK_TOO_LARGE", "want at most " + CHUNK_BYTES_MAX + " bytes");
+        throw Refusal.invalid(
+            "CHUNK_TOO_LARGE", "A chunk may have at most " + CHUNK_BYTES_MAX + " bytes.");
       }
       if (!begun) {
         begun = true;
@@ -52,7 +53,7 @@ final class OpeningUpload implements StreamObserver<ChallengeChunk> {
       }
       stream.put(chunk.getData().toByteArray());
     } catch (IndexOutOfBoundsException e) {
-      refuse(Refusal.invalid("WRONG_LENGTH", "want a device's 20 bytes"));
+      refuse(Refusal.invalid("WRONG_LENGTH", "A device address must have 20 bytes."));
     } catch (RuntimeException e) {
       refuse(e);
     }

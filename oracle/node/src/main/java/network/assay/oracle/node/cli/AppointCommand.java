@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Lets a watchtower check your paid jobs, and prints the value for its --grant. Sends nothing.",
+      "Let a watchtower check your paid jobs, and print the value for its --grant."
+          + " Nothing is sent.",
       "The watchtower can read the inputs of those jobs until the grant expires."
     })
 public final class AppointCommand implements Callable<Integer> {

@@ -163,7 +163,7 @@ public final class BondCommand implements Runnable {
             + " (at least "
             + Dollars.text(now.params().bondMin())
             + ")"
-            + (now.bond().punished() ? "   PUNISHED: it contradicted itself" : ""));
+            + (now.bond().punished() ? "   SLASHED for equivocation" : ""));
     if (now.bond().availableAt() != 0) {
       text.put(
           "unbonding",

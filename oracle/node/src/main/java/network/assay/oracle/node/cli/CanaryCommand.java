@@ -213,7 +213,8 @@ public final class CanaryCommand implements Runnable {
     try {
       return Deployment.parse(read(deployment));
     } catch (ProtocolException e) {
-      throw new ConfigProblem("the address book " + deployment + ": " + e.getMessage(), e);
+      throw new ConfigProblem(
+          "Cannot use the address book " + deployment + ": " + e.getMessage(), e);
     }
   }
 

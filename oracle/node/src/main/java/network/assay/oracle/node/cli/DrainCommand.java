@@ -59,7 +59,8 @@ public final class DrainCommand implements Callable<Integer> {
     String line =
         now.safeToStop()
             ? "safe to stop: " + now.why()
-            : "better not stop it yet: " + now.why() + " (stopped now, it goes on from its file)";
+            : "still draining: %s (if stopped now, the node resumes from its database)"
+                .formatted(now.why());
     options.print(now, out -> out.println(undo ? "the node takes jobs again" : line));
   }
 }

@@ -81,8 +81,8 @@ public final class ExitCommand implements Callable<Integer> {
     Looked before = access.look(service -> new Looked(service.state(), service.isSpared()));
     if (yes && before.state().seated() && !before.spared() && !mayStop) {
       throw new OracleProblem(
-          "without this key the committee has no quorum, and every job would wait: request a new"
-              + " committee first (or add --committee-may-stop)");
+          "Without this key the committee has no quorum, and every job would stall. Request"
+              + " a new committee first, or add --committee-may-stop.");
     }
     BondState now =
         yes
@@ -140,7 +140,7 @@ public final class ExitCommand implements Callable<Integer> {
       out.println("out: no seat, no stake, nothing in the vault");
       out.println("wallet " + now.operator() + " has " + Dollars.text(now.tokens()));
     } else {
-      out.println(yes ? "still to do, by this command again:" : "with --yes this command would:");
+      out.println(yes ? "run this command again to:" : "with --yes this command would:");
       plan.forEach(step -> out.println("  " + step));
     }
     out.flush();

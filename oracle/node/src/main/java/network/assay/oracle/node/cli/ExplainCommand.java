@@ -42,8 +42,8 @@ public final class ExplainCommand implements Callable<Integer> {
     boolean height = HEIGHT.matcher(what).matches();
     if (!height && !JOB.matcher(what).matches()) {
       throw new OracleProblem(
-          "want a job id in decimal digits, or EPOCH/HEIGHT such as 3/17, got "
-              + what.substring(0, Math.min(60, what.length())));
+          "Give a job id in decimal digits, or EPOCH/HEIGHT such as 3/17, not %s."
+              .formatted(what.substring(0, Math.min(60, what.length()))));
     }
     try (NodeClient node = NodeClient.of(options.read())) {
       if (height) {
@@ -78,7 +78,7 @@ public final class ExplainCommand implements Callable<Integer> {
                       case AGREED -> ": the same";
                       case OTHER_EVIDENCE -> ": the same verdict over other evidence";
                       case OTHER_VERDICT -> ": another verdict";
-                      case UNSIGNED -> ": a signature of no member, which counted for nothing";
+                      case UNSIGNED -> ": a non-member's signature, which was ignored";
                     }
                     + (o.attempt() > 1 ? " (attempt " + o.attempt() + ")" : "")));
     job.findings().forEach(finding -> out.println("  why     " + finding));

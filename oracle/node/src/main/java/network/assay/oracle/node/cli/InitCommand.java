@@ -145,7 +145,7 @@ public final class InitCommand implements Callable<Integer> {
   /** Writes a template unless only keys were asked for, and returns the next step. */
   private String writeTemplate(InitialConfig config) {
     if (Files.exists(configFile())) {
-      return configFile() + " was there and is unchanged.";
+      return configFile() + " already exists and is unchanged.";
     }
     if (address != null && deployment == null) {
       return "When the network is deployed, run this command again with --network.";

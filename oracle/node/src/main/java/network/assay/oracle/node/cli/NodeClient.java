@@ -67,7 +67,7 @@ public final class NodeClient implements AutoCloseable {
   }
 
   private <T> T ask(HttpRequest request, Class<T> type) {
-    return Json.read(answered(http, request).body().toArray(), type, "the node's answer");
+    return Json.read(answered(http, request).body().toArray(), type, "the node's response");
   }
 
   private BoundedHttp.Answer answered(BoundedHttp by, HttpRequest request) {
@@ -79,16 +79,18 @@ public final class NodeClient implements AutoCloseable {
       return answer;
     } catch (IOException e) {
       throw new OracleProblem(
-          "the node does not answer at " + file.url() + ": does it run? (assay oracle up)", e);
+          "The node does not respond at " + file.url() + ". Start it with assay oracle up.", e);
     }
   }
 
   private static String sentence(BoundedHttp.Answer answer) {
     try {
       JsonNode problem = Json.mapper().readTree(answer.body().toArray());
-      return problem.path("detail").asString("the node answers " + answer.status());
+      return problem
+          .path("detail")
+          .asString("The node responded with HTTP status " + answer.status() + ".");
     } catch (RuntimeException e) {
-      return "the node answers " + answer.status();
+      return "The node responded with HTTP status " + answer.status() + ".";
     }
   }
 

@@ -128,7 +128,8 @@ record OperatorAccess(
             KeyFiles.password(Optional.ofNullable(operatorPassword), Optional.empty(), Map.of()));
     if (operator.address().equals(oracle)) {
       throw new ConfigProblem(
-          "the operator's key must be another than the oracle's own: the node sends transactions with that one");
+          "The operator's key must differ from the oracle's key, which the node uses for its"
+              + " own transactions.");
     }
     return operator;
   }

@@ -82,7 +82,7 @@ public final class PanelCommand implements Runnable {
       @Parameters(paramLabel = "FILE", description = "Output file, which must not exist.")
           Path file) {
     if (!job.matches("[0-9]{1,20}")) {
-      throw new OracleProblem("want a job id in decimal digits, got " + job);
+      throw new OracleProblem("A job id must be in decimal digits, but is " + job + ".");
     }
     try (NodeClient node = NodeClient.of(OracleConfig.read(config, System.getenv()))) {
       byte[] bytes = node.bytes("/operator/evidence/" + job, HandedEvidence.BYTES_MAX);

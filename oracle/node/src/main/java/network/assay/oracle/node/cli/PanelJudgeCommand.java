@@ -102,7 +102,7 @@ final class PanelJudgeCommand implements Runnable {
               file(from, HandedEvidence.BYTES_MAX),
               ConfiguredFiles.verifier(session.config(), models)::assess);
     } catch (IOException e) {
-      throw new OracleProblem("no vote without the evidence: " + e.getMessage(), e);
+      throw new OracleProblem("Cannot vote without the evidence: " + e.getMessage(), e);
     }
   }
 

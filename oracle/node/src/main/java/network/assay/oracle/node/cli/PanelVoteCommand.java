@@ -58,7 +58,8 @@ final class PanelVoteCommand implements Runnable {
 
   private Ruling ruling(Appeal appeal, Shown shown) {
     if ((verdict == VerdictCode.PARTIAL) != (paid != null)) {
-      throw new OracleProblem("--paid DOLLARS belongs to PARTIAL, and to no other verdict");
+      throw new OracleProblem(
+          "--paid DOLLARS is required for PARTIAL, and not allowed for other verdicts.");
     }
     BigInteger pay =
         paid != null

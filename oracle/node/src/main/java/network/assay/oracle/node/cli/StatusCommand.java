@@ -101,18 +101,18 @@ public final class StatusCommand implements Callable<Integer> {
 
   private static String stake(OperatorStatus.Stake stake) {
     if (stake.punished()) {
-      return "nothing left: the key contradicted itself and is out for ever";
+      return "nothing left: the key is permanently banned for equivocation";
     }
     String free =
         stake.unbondingFromS() == 0
             ? ""
-            : "; "
-                + Dollars.text(stake.unbonding())
-                + " on the way out, free from "
-                + Instant.ofEpochSecond(stake.unbondingFromS());
+            : "; %s unbonding, withdrawable from %s"
+                .formatted(
+                    Dollars.text(stake.unbonding()), Instant.ofEpochSecond(stake.unbondingFromS()));
     return Dollars.text(stake.atRisk())
         + (stake.atRisk().subtract(stake.unbonding()).compareTo(stake.wanted()) < 0
-            ? ", and " + Dollars.text(stake.wanted()) + " are wanted (assay oracle bond stake)"
+            ? ", and %s is required (assay oracle bond stake)"
+                .formatted(Dollars.text(stake.wanted()))
             : " if this key contradicts itself")
         + free
         + (stake.removed() ? "; REMOVED from every committee" : "");

@@ -48,7 +48,8 @@ public final class UpCommand implements Callable<Integer> {
 
   private boolean isNewest() {
     if (!trustFile.isEmpty() && !trustFile.equals(NEWEST)) {
-      throw new ConfigProblem("--trust-file: want \"" + NEWEST + "\", got \"" + trustFile + "\"");
+      throw new ConfigProblem(
+          "--trust-file must be \"" + NEWEST + "\", but is \"" + trustFile + "\".");
     }
     return trustFile.equals(NEWEST);
   }
@@ -86,8 +87,8 @@ public final class UpCommand implements Callable<Integer> {
       while (!told.await(1, TimeUnit.SECONDS)) {
         if (node.isOver()) {
           throw new OracleProblem(
-              "the other node of this oracle takes over; start this one again, and it waits for its"
-                  + " turn (systemd: Restart=always)");
+              "The other node of this oracle takes over. Restart this one as the standby"
+                  + " (systemd: Restart=always).");
         }
       }
     } finally {
@@ -102,7 +103,9 @@ public final class UpCommand implements Callable<Integer> {
         Preflight.beforeStart(settings, isNewest()).stream().filter(one -> !one.isGood()).toList();
     found.forEach(one -> spec.commandLine().getErr().println(one.text()));
     if (found.stream().anyMatch(Finding::stops)) {
-      throw new ConfigProblem("not started, see above; assay oracle check runs all checks");
+      throw new ConfigProblem(
+          "The node was not started because of the problems above. Run assay oracle check"
+              + " for all checks.");
     }
   }
 
@@ -126,8 +129,7 @@ public final class UpCommand implements Callable<Integer> {
     try {
       boolean inTime = closed.await(15, TimeUnit.SECONDS);
       if (!inTime) {
-        System.err.println(
-            "assay: the node did not stop within 15 s; its file is safe all the same");
+        System.err.println("assay: The node did not stop within 15 s. Its database is intact.");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Re-verifies reported verdicts, and challenges wrong ones within a budget. Needs no stake.",
+      "Re-verify reported verdicts, and challenge wrong ones within a budget. No stake is needed.",
       "Oracles serve evidence only with the consumer's key or --grant, or to keys in their disputes.watchers.",
       "The key pays bonds and gas, and no other process may use it.",
       "Every verdict gets a line, also one that could not be checked."

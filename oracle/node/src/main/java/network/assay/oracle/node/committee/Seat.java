@@ -164,7 +164,7 @@ final class Seat {
       current = turn;
       step.get().forEach(effect -> carryOut(turn, effect));
     } catch (RuntimeException e) {
-      throw CommitteeManager.halt("the committee's machine failed in epoch " + view.epoch(), e);
+      throw CommitteeManager.halt("consensus failed in epoch " + view.epoch(), e);
     } finally {
       current = null;
     }

@@ -60,14 +60,12 @@ public final class AttestationLoader {
   private static TrustAnchors anchors(OracleConfig.Attestation config, long chainId) {
     if (config.simulatorRootFile().isEmpty()) {
       if (config.simulator().isPresent()) {
-        throw new IllegalArgumentException(
-            "want simulatorRootFile beside simulator, got the sentence alone");
+        throw new IllegalArgumentException("'simulator' also needs 'simulatorRootFile'.");
       }
       return withTpmRoots(config);
     }
     if (!config.tpmRoots().isEmpty()) {
-      throw new IllegalArgumentException(
-          "want tpmRoots or a simulator, got both: a network believes real machines or none");
+      throw new IllegalArgumentException("Set either 'tpmRoots' or a simulator, not both.");
     }
     Simulator.require(config.simulator().orElse(""), chainId);
     Cert root =
@@ -89,11 +87,12 @@ public final class AttestationLoader {
     for (Path file : config.tpmRoots()) {
       List<Cert> roots = Cert.parseAll(SavedFile.content(read(file, ROOTS_BYTES_MAX)), ROOTS_MAX);
       if (roots.isEmpty()) {
-        throw new IllegalArgumentException("want certificates in " + file + ", got none");
+        throw new IllegalArgumentException(file + " contains no certificates.");
       }
       for (Cert root : roots) {
         if (!root.isCa()) {
-          throw new IllegalArgumentException("want roots in " + file + ", got " + root);
+          throw new IllegalArgumentException(
+              file + " must contain only root certificates, but contains " + root + ".");
         }
         LOG.info("TPM keys under {} are believed (SHA-256 {})", root, root.sha256());
         builder.trust(Anchor.TPM_CONFIGURED, root);
@@ -106,11 +105,11 @@ public final class AttestationLoader {
     try {
       if (Files.size(file) > bytesMax) {
         throw new IllegalArgumentException(
-            "want at most " + bytesMax + " bytes in " + file + ", got " + Files.size(file));
+            "%s has %s bytes, but the limit is %s.".formatted(file, Files.size(file), bytesMax));
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new IllegalArgumentException("want a readable file " + file + ", got " + e, e);
+      throw new IllegalArgumentException("Cannot read " + file + ": " + e, e);
     }
   }
 }

@@ -36,7 +36,7 @@ public final class ConfiguredFiles {
     } catch (IOException e) {
       throw new ConfigProblem("cannot read the address book " + file + ": " + e.getMessage(), e);
     } catch (ProtocolException e) {
-      throw new ConfigProblem("the address book " + file + ": " + e.getMessage(), e);
+      throw new ConfigProblem("Cannot use the address book " + file + ": " + e.getMessage(), e);
     }
   }
 

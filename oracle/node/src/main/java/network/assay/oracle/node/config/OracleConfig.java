@@ -111,7 +111,7 @@ public record OracleConfig(
   public record Listen(String host, int port) {
     @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
     public Listen {
-      require(port >= 0 && port <= 65_535, "want a port from 0 to 65535, got " + port);
+      require(port >= 0 && port <= 65_535, "A port must be from 0 to 65535, but is " + port + ".");
     }
 
     /** Reads {@code host:port}. */
@@ -122,7 +122,7 @@ public record OracleConfig(
         return new Listen(
             text.substring(0, Math.max(0, colon)), Integer.parseInt(text.substring(colon + 1)));
       } catch (NumberFormatException e) {
-        throw new IllegalArgumentException("want host:port, got " + text);
+        throw new IllegalArgumentException("An address must be host:port, but is " + text + ".");
       }
     }
 
@@ -225,7 +225,8 @@ public record OracleConfig(
         return new NetMask(text);
       } catch (IllegalArgumentException _) {
         throw new IllegalArgumentException(
-            "trustedProxies: want addresses such as 127.0.0.1 or 10.0.0.0/8, got " + text);
+            "'trustedProxies' must list addresses such as 127.0.0.1 or 10.0.0.0/8, not %s."
+                .formatted(text));
       }
     }
   }

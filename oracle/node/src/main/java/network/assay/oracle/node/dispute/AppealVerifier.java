@@ -63,7 +63,7 @@ public final class AppealVerifier {
       case FRAUD -> Ruling.unpaid(appeal, shown, VerdictCode.FRAUD, why);
       case OK, PARTIAL -> done(appeal, shown, judged.verdict(), found, why);
       case FAILED, NO_EVIDENCE, CHECKPOINT, INCONCLUSIVE ->
-          throw byHand(shown, "the evidence decides nothing: " + why);
+          throw byHand(shown, "the evidence is inconclusive: " + why);
     };
   }
 
@@ -78,11 +78,9 @@ public final class AppealVerifier {
     if (found.draws() < found.wanted()) {
       throw byHand(
           shown,
-          "the device opened what "
-              + found.draws()
-              + " oracles drew, want "
-              + found.wanted()
-              + " (another oracle may have more)");
+          ("the device opened the samples of %s oracles, but %s are required (another"
+                  + " oracle may have more)")
+              .formatted(found.draws(), found.wanted()));
     }
     BigInteger paid = Votes.paid(contracts, shown, verdict.cumulativePaid());
     return new Ruling(appeal, shown, Votes.paying(shown, paid), paid, why);

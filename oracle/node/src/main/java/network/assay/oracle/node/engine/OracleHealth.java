@@ -99,7 +99,8 @@ final class OracleHealth {
       return HealthReading.down("stopped deciding: " + halted.getMessage());
     }
     return loop.sinceLastTurnMs() > LOOP_STALE_MS
-        ? HealthReading.down("the event loop has not turned for " + loop.sinceLastTurnMs() + " ms")
+        ? HealthReading.down(
+            "the event loop has been blocked for " + loop.sinceLastTurnMs() + " ms")
         : HealthReading.up("deciding");
   }
 

@@ -81,11 +81,9 @@ public final class Duties {
     long without = minutes.values().stream().mapToLong(minute -> minute.without).sum();
     return 2 * without - decided >= SURPLUS_MAX
         ? HealthReading.degraded(
-            without
-                + " of the last hour's "
-                + decided
-                + " jobs were decided without this oracle: does evidence reach its ingress port, is"
-                + " the machine fast enough?")
+            ("%s of the last hour's %s jobs were decided without this oracle: check its"
+                    + " ingress port and its CPU load")
+                .formatted(without, decided))
         : HealthReading.up("judging");
   }
 }

@@ -89,7 +89,8 @@ public final class EvidenceHandler {
       metrics.count("replica_late");
       throw Refusal.notNow(
           "ROUND_CLOSED",
-          "others that do the same work as job " + JobIds.text(jobId) + " show their answers");
+          "Other replicas of job %s are already revealing their results."
+              .formatted(JobIds.text(jobId)));
     }
     OpenCase open = cases.open(turn, facts);
     EvidenceStore.putBundle(turn.tx(), jobId, facts.bundleHash(), bytes, cases.chainTimeS());

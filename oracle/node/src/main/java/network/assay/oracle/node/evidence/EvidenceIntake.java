@@ -238,8 +238,8 @@ public final class EvidenceIntake {
     }
     return found
         .draw()
-        .orElseThrow(
-            () -> Refusal.unavailable("BUNDLE_NOT_HERE", "the certified bundle could not be kept"));
+        .orElseThrow(() ->
+            Refusal.unavailable("BUNDLE_NOT_HERE", "The certified bundle could not be stored."));
   }
 
   private EvidenceHandler.Certified certified(AckCertificate certificate) {
@@ -325,7 +325,7 @@ public final class EvidenceIntake {
     }
     boolean decided = await(loop.call(turn -> cases.decided(turn, jobId)));
     if (!decided) {
-      throw Refusal.notNow("NOT_DRAWN", "show this oracle the certificate first");
+      throw Refusal.notNow("NOT_DRAWN", "Send this oracle the certificate first.");
     }
   }
 
@@ -340,7 +340,8 @@ public final class EvidenceIntake {
         bundles
             .fetch(job.job().epoch(), job.job().jobId(), bundleHash)
             .orElseThrow(() ->
-                Refusal.unavailable("BUNDLE_NOT_FETCHED", "no peer gave bundle " + bundleHash));
+                Refusal.unavailable(
+                    "BUNDLE_NOT_FETCHED", "No peer provided bundle " + bundleHash + "."));
     EvidenceChecks.same("WRONG_BUNDLE", bundleHash, EvidenceBundle.hash(bytes));
     EvidenceBundle bundle =
         usable(BundleIntake.forVerdict(bytes, job.job(), domains.markets(), attested(job)))
@@ -411,7 +412,7 @@ public final class EvidenceIntake {
           ? cause
           : new IllegalStateException(e.getCause());
     } catch (TimeoutException e) {
-      throw Refusal.unavailable("BUSY", "this oracle did not answer in time");
+      throw Refusal.unavailable("BUSY", "This oracle timed out.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Refusal.unavailable("STOPPING", "this oracle is stopping");

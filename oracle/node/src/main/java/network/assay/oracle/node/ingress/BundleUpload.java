@@ -45,7 +45,7 @@ final class BundleUpload implements StreamObserver<BundleChunk> {
             () ->
                 refuse(
                     Refusal.notNow(
-                        "UPLOAD_TOO_SLOW", "not complete within " + UPLOAD_MS_MAX + " ms")),
+                        "UPLOAD_TOO_SLOW", "The upload timed out after " + UPLOAD_MS_MAX + " ms.")),
             UPLOAD_MS_MAX,
             TimeUnit.MILLISECONDS);
     answer.disableAutoRequest();
@@ -63,11 +63,12 @@ final class BundleUpload implements StreamObserver<BundleChunk> {
       int length = chunk.getData().size();
       if (length > CHUNK_BYTES_MAX) {
         throw Refusal.invalid(
-            "CHUNK_TOO_LARGE", "want at most " + CHUNK_BYTES_MAX + " bytes a chunk, got " + length);
+            "CHUNK_TOO_LARGE",
+            "A chunk may have at most %s bytes, but has %s.".formatted(CHUNK_BYTES_MAX, length));
       }
       if (length > into.length - received) {
         throw Refusal.invalid(
-            "MORE_THAN_ANNOUNCED", "want " + into.length + " bytes in all, got more");
+            "MORE_THAN_ANNOUNCED", "The upload exceeds its declared " + into.length + " bytes.");
       }
       chunk.getData().copyTo(into, received);
       received += length;
@@ -81,7 +82,9 @@ final class BundleUpload implements StreamObserver<BundleChunk> {
     long total = Integer.toUnsignedLong(first.getTotalBytes());
     if (total < 1 || total > EvidenceBundle.BYTES_MAX) {
       throw Refusal.invalid(
-          "BUNDLE_TOO_LARGE", "want 1 to " + EvidenceBundle.BYTES_MAX + " bytes, got " + total);
+          "BUNDLE_TOO_LARGE",
+          "A bundle must have 1 to %s bytes, but has %s."
+              .formatted(EvidenceBundle.BYTES_MAX, total));
     }
     jobId = first.getJobId();
     var _ = intake.requireJob(jobId);
@@ -107,10 +110,8 @@ final class BundleUpload implements StreamObserver<BundleChunk> {
       if (whole == null || received != whole.length) {
         throw Refusal.invalid(
             "LESS_THAN_ANNOUNCED",
-            "want "
-                + (whole == null ? "a first chunk" : whole.length + " bytes")
-                + ", got "
-                + received);
+            "The upload is incomplete: expected %s, but received %s bytes."
+                .formatted(whole == null ? "a first chunk" : whole.length + " bytes", received));
       }
       SignedStruct ack = intake.bundle(jobId, whole);
       if (end()) {

@@ -44,7 +44,7 @@ public final class AccountMonitor implements Purse {
       Deployment at = contracts.deployment();
       List<Address> stake = at.find("OracleStake").stream().toList();
       Supplier<BigInteger> balance =
-          () -> rpc.read("this node's coins", node -> node.balance(payer.hex()));
+          () -> rpc.read("this node's gas balance", node -> node.balance(payer.hex()));
       Supplier<BigInteger> coins = rpc.watch(List.of(at.settlement()), balance);
       Supplier<Bond> bond = rpc.watch(stake, () -> contracts.oracleStake().bond(key));
       Supplier<OracleParams> params = rpc.watch(stake, () -> contracts.oracleStake().params());
@@ -152,7 +152,7 @@ public final class AccountMonitor implements Purse {
     Optional<Look> look = last();
     if (look.isPresent()) {
       if (look.get().bond().punished()) {
-        return HealthReading.down("the key contradicted itself and lost its stake: it is out");
+        return HealthReading.down("the key was slashed and banned for equivocation");
       }
       if (look.get().removed()) {
         return HealthReading.down("the key was removed from every committee");
@@ -161,7 +161,7 @@ public final class AccountMonitor implements Purse {
         return sender.get();
       }
       if (look.get().gas().balanceWei().signum() == 0) {
-        return HealthReading.degraded("no coins for gas: pay some to " + payer);
+        return HealthReading.degraded("no ETH for gas: send some to " + payer);
       }
       if (look.get().gas().runwayDays().filter(days -> days < 2).isPresent()) {
         BigInteger weekWei = look.get().gas().perDayWei().multiply(BigInteger.valueOf(7));
@@ -176,6 +176,6 @@ public final class AccountMonitor implements Purse {
     }
     return senderTroubles >= TROUBLE_LOOKS
         ? HealthReading.degraded(sender.get().reason())
-        : HealthReading.up("coins and stake are there");
+        : HealthReading.up("the gas balance and stake are sufficient");
   }
 }

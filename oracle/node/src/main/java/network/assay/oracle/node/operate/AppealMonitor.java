@@ -104,13 +104,9 @@ public final class AppealMonitor {
 
   private static String toDo(VerdictChallenged challenge) {
     String job = JobIds.text(challenge.jobId());
-    return "drawn for an appeal's panel: vote on job "
-        + job
-        + " until "
-        + Instant.ofEpochSecond(challenge.voteUntil())
-        + " (assay oracle panel judge "
-        + job
-        + "); silence costs stake";
+    return ("selected for an appeal's panel: vote on job %s by %s (assay oracle panel judge %s);"
+            + " not voting costs stake")
+        .formatted(job, Instant.ofEpochSecond(challenge.voteUntil()), job);
   }
 
   /** That wait for this key's vote, the first to end first; empty where it is not known. */

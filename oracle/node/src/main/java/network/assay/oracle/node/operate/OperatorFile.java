@@ -46,7 +46,9 @@ public record OperatorFile(URI url, String token) {
       return Json.read(Files.readString(file), OperatorFile.class, file.toString());
     } catch (NoSuchFileException e) {
       throw new OracleProblem(
-          "no node runs over " + dataFolder + " (assay oracle up starts it)", e);
+          "No node is running with the data folder %s. Start it with assay oracle up."
+              .formatted(dataFolder),
+          e);
     } catch (IOException e) {
       throw new OracleProblem("cannot read " + file + ": " + e.getMessage(), e);
     }

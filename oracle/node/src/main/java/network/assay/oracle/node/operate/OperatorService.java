@@ -194,9 +194,9 @@ public final class OperatorService {
         .inTransaction(tx -> HandedEvidence.of(tx, jobId))
         .orElseThrow(() ->
             new OracleProblem(
-                "this node has no whole evidence of job "
-                    + JobIds.text(jobId)
-                    + ": another oracle of its committee may"))
+                ("This node has no complete evidence of job %s. Ask another oracle"
+                        + " of its committee.")
+                    .formatted(JobIds.text(jobId))))
         .toBytes();
   }
 
@@ -229,7 +229,7 @@ public final class OperatorService {
       int jobs = left.judging() + left.reporting();
       Optional<Instant> until = inside.committees().answersUntil();
       return jobs == 0 && until.isEmpty()
-          ? new Drained(draining, true, "the current committee does without this node")
+          ? new Drained(draining, true, "the current committee does not need this node")
           : new Drained(
               draining,
               false,

@@ -86,7 +86,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
       throw new Refusal(
           Status.Code.PERMISSION_DENIED,
           "NOT_A_MEMBER",
-          "no two members of epoch " + addressed.epoch() + " speak here");
+          "The sender or recipient is not a member in epoch " + addressed.epoch() + ".");
     }
     sight.heard(sender, addressed.epoch(), addressed.message());
     try {

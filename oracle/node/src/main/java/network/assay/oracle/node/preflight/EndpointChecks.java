@@ -40,7 +40,7 @@ final class EndpointChecks {
       if (open.isEmpty()) {
         found.add(
             Finding.stop(
-                "chain", "no endpoint answers", "start a node, or name another in rpcUrls"));
+                "chain", "no endpoint responds", "start a node, or name another in rpcUrls"));
       } else if (urls.size() == 1) {
         found.add(
             Finding.look(
@@ -78,10 +78,10 @@ final class EndpointChecks {
     } catch (RpcException.WrongChain e) {
       return Finding.stop(
           RPC + name,
-          "serves another chain than " + chainId,
-          "take it out of rpcUrls, or name the address book of its chain");
+          "does not serve chain " + chainId,
+          "remove it from rpcUrls, or use the address book of its chain");
     } catch (RpcException e) {
-      return Finding.look(RPC + name, "does not answer", "see to it, or take it out of rpcUrls");
+      return Finding.look(RPC + name, "does not respond", "fix it, or remove it from rpcUrls");
     }
   }
 

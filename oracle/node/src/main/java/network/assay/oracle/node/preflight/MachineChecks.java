@@ -49,7 +49,7 @@ final class MachineChecks {
             "disk", found, "free at least 10 GiB: a node that cannot write stops at once");
       }
       return freeMib < DISK_MIB_WANTED
-          ? Finding.look("disk", found, "10 GiB are wanted, or a shorter retentionS")
+          ? Finding.look("disk", found, "free at least 10 GiB, or lower retentionS")
           : Finding.good("disk", found);
     } catch (IOException e) {
       return Finding.stop("disk", String.valueOf(e.getMessage()), "make dataFolder writable");
@@ -105,14 +105,16 @@ final class MachineChecks {
           : Finding.look(
               check,
               "none in " + dataFolder + ", and the key sent " + onChain + " transactions before",
-              "if a node ran with this key, move its dataFolder here: a key without its memory can"
-                  + " lose its stake");
+              "if a node ran with this key, move its dataFolder here: without its signing"
+                  + " history, the key can lose its stake");
     }
     try {
       return compared(nextNonce(file, key), onChain);
     } catch (SQLException | StoreException e) {
       return Finding.look(
-          check, "cannot be read: " + e.getMessage(), "is another process at " + file + "?");
+          check,
+          "cannot be read: " + e.getMessage(),
+          "check whether another process is using " + file);
     }
   }
 
@@ -127,7 +129,7 @@ final class MachineChecks {
                 + ": it is an old copy, or another process uses the key",
             "use the newest store, never a restored one; without it, create a new key. If you sent"
                 + " a transaction from this account yourself, see assay oracle up --help")
-        : Finding.good(FILE, "as new as the chain");
+        : Finding.good(FILE, "up to date with the chain");
   }
 
   /** The database of a pair, which the other node may be writing. */
@@ -138,8 +140,8 @@ final class MachineChecks {
           ? Finding.look(
               FILE,
               "the shared database is new, and the key sent " + onChain + " transactions before",
-              "if a node ran with this key, begin with another: a key without its memory can lose"
-                  + " its stake")
+              "if a node ran with this key, use a new key: without its signing history, the"
+                  + " key can lose its stake")
           : compared(known, onChain);
     } catch (StoreException | ConfigProblem e) {
       return Finding.stop(

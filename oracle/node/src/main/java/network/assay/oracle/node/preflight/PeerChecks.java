@@ -83,7 +83,7 @@ final class PeerChecks {
           OraclePeerGrpc.newBlockingStub(channel)
               .withDeadlineAfter(ANSWER_MS, TimeUnit.MILLISECONDS)
               .getDecision(DecisionQuery.getDefaultInstance());
-      return Finding.good(check, "answers at " + peer.address());
+      return Finding.good(check, "responds at " + peer.address());
     } catch (StatusRuntimeException e) {
       return judge(check, peer, want, shown.get(), e.getStatus().getCode());
     } finally {
@@ -109,10 +109,10 @@ final class PeerChecks {
     }
     return shown.isEmpty()
         ? Finding.look(
-            check, "does not answer" + at, "ask its operator, and check the firewalls in between")
+            check, "does not respond" + at, "ask its operator, and check the firewalls in between")
         : Finding.look(
             check,
-            "answers" + at + " and refuses this node (" + answer + ")",
-            "it knows members by their TLS pin on chain: is this node's there?");
+            "responds" + at + " but rejects this node (" + answer + ")",
+            "check that this node's TLS pin is registered on chain");
   }
 }

@@ -73,7 +73,7 @@ public final class Preflight {
           Finding.stop(
               check,
               String.valueOf(e.getMessage()),
-              "assay oracle init makes keys, assay deploy writes the address book"));
+              "create keys with assay oracle init, and the address book with assay deploy"));
       return Optional.empty();
     }
   }

@@ -19,7 +19,7 @@ import network.assay.oracle.node.bond.Dollars;
 final class SeatChecks {
   private static final String SEAT = "seat";
   private static final String STAKE = "stake";
-  private static final String NEW_KEY = "make another key with assay oracle init";
+  private static final String NEW_KEY = "create a new key with assay oracle init";
 
   /** No report exists yet to estimate. One of a few jobs costs about as much as these slots. */
   private static final long REPORT_SLOTS = 8;
@@ -84,16 +84,18 @@ final class SeatChecks {
    */
   static Finding retention(long retentionS, long answersAfterS) {
     return retentionS >= answersAfterS
-        ? Finding.good("retentionS", retentionS + " s, verdicts can be questioned " + answersAfterS)
+        ? Finding.good(
+            "retentionS",
+            retentionS + " s, and verdicts can be challenged for " + answersAfterS + " s")
         : Finding.stop(
             "retentionS",
-            retentionS + " s, and verdicts can be questioned for " + answersAfterS + " s",
+            retentionS + " s, but verdicts can be challenged for " + answersAfterS + " s",
             "set it to " + answersAfterS + " or more: evidence must outlive every dispute");
   }
 
   private Finding seat() {
     if (contracts.committee().isRemoved(key)) {
-      return Finding.stop(SEAT, "the key was removed from every committee, for ever", NEW_KEY);
+      return Finding.stop(SEAT, "the key was permanently removed from every committee", NEW_KEY);
     }
     int index = committee.indexOf(key);
     return index < 0
@@ -108,7 +110,7 @@ final class SeatChecks {
   private Finding tls(Bytes32 own) {
     int index = committee.indexOf(key);
     if (index < 0) {
-      return Finding.good("TLS pin", own + ", on no chain yet");
+      return Finding.good("TLS pin", own + ", not registered on chain yet");
     }
     Bytes32 wanted = committee.pins().get(index);
     return wanted.equals(own)
@@ -116,14 +118,14 @@ final class SeatChecks {
         : Finding.stop(
             "TLS pin",
             "this node presents " + own + ", but the chain has " + wanted,
-            "bring back the tls.pem of that pin; else no other oracle speaks with this one until"
+            "restore the tls.pem with that pin, or peers will reject this node until"
                 + " the next committee");
   }
 
   private Finding stake() {
     Bond bond = contracts.oracleStake().bond(key);
     if (bond.punished()) {
-      return Finding.stop(STAKE, "the key contradicted itself and is out for ever", NEW_KEY);
+      return Finding.stop(STAKE, "the key is permanently banned for equivocation", NEW_KEY);
     }
     BigInteger wanted = contracts.oracleStake().params().bondMin();
     String found = Dollars.text(bond.active()) + " of " + Dollars.text(wanted);
@@ -132,7 +134,8 @@ final class SeatChecks {
         : Finding.look(
             STAKE,
             found,
-            "assay oracle bond stake brings it; without, anyone may remove the key from its seat");
+            "top it up with assay oracle bond stake, or anyone can remove the key"
+                + " from the committee");
   }
 
   private Finding coins() {
@@ -149,6 +152,6 @@ final class SeatChecks {
         : Finding.look(
             "ETH for gas",
             has + " wei, and " + REPORTS_WANTED + " reports cost up to " + wanted,
-            "pay some to " + payer + ": without them others must send this oracle's reports");
+            "send ETH to " + payer + ", or other oracles must send this oracle's reports");
   }
 }

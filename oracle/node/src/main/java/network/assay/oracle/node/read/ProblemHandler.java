@@ -48,7 +48,7 @@ public class ProblemHandler {
 
   @ExceptionHandler
   ResponseEntity<Problem> store(StoreException e) {
-    return answer(503, "STORE_UNAVAILABLE", "this oracle's file cannot be read at the moment");
+    return answer(503, "STORE_UNAVAILABLE", "This oracle cannot read its database now. Retry.");
   }
 
   @ExceptionHandler({
@@ -56,7 +56,7 @@ public class ProblemHandler {
     MethodArgumentTypeMismatchException.class
   })
   ResponseEntity<Problem> malformed(Exception e) {
-    return answer(400, "MALFORMED", "a parameter is missing or not of its kind");
+    return answer(400, "MALFORMED", "A parameter is missing or invalid.");
   }
 
   @ExceptionHandler
@@ -66,12 +66,12 @@ public class ProblemHandler {
 
   @ExceptionHandler
   ResponseEntity<Problem> unknown(NoHandlerFoundException e) {
-    return answer(404, "NO_SUCH_PAGE", "there is nothing at this path");
+    return answer(404, "NO_SUCH_PAGE", "This path does not exist.");
   }
 
   @ExceptionHandler
   ResponseEntity<Problem> method(HttpRequestMethodNotSupportedException e) {
-    return answer(405, "WRONG_METHOD", "this is only read");
+    return answer(405, "WRONG_METHOD", "This API is read-only.");
   }
 
   /** A stream that ends because the server stops, or its reader went away. */

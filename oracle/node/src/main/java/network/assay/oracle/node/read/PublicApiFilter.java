@@ -79,11 +79,15 @@ public final class PublicApiFilter extends HttpFilter
     long waitS = limit.retryAfterS(clients.of(request), EventLoop.monotonicMs());
     if (waitS > 0) {
       response.setHeader("Retry-After", Long.toString(waitS));
-      refuse(response, 429, "TOO_MANY_QUESTIONS", "retry in " + waitS + " s");
+      refuse(
+          response,
+          429,
+          "TOO_MANY_QUESTIONS",
+          "The rate limit is exceeded. Retry in " + waitS + " s.");
     } else if (!request.getMethod().equals("GET")) {
-      refuse(response, 405, "WRONG_METHOD", "this is only read");
+      refuse(response, 405, "WRONG_METHOD", "This API is read-only.");
     } else if (!request.getRequestURI().startsWith("/v1/")) {
-      refuse(response, 404, "NO_SUCH_PAGE", "there is nothing at this path");
+      refuse(response, 404, "NO_SUCH_PAGE", "This path does not exist.");
     } else {
       chain.doFilter(request, response);
     }

@@ -33,7 +33,9 @@ public class ReadController {
         .report(number("an epoch", epoch), number("a height", height))
         .orElseThrow(() ->
             new ReadProblem(
-                404, "UNDECIDED", "no height " + height + " of epoch " + epoch + " here"));
+                404,
+                "UNDECIDED",
+                "This oracle has no report at height " + height + " of epoch " + epoch + "."));
   }
 
   @Operation(summary = "Decided heights, newest first; pass a page's next as before")
@@ -42,11 +44,11 @@ public class ReadController {
       @RequestParam("before") Optional<String> before,
       @RequestParam(name = "limit", defaultValue = "10") int limit) {
     if (limit < 1 || limit > REPORTS_MAX) {
-      throw new ReadProblem(400, "OUT_OF_RANGE", "want limit from 1 to " + REPORTS_MAX);
+      throw new ReadProblem(400, "OUT_OF_RANGE", "'limit' must be from 1 to " + REPORTS_MAX + ".");
     }
     String[] parts = before.orElse(Long.MAX_VALUE + "/0").split("/", -1);
     if (parts.length != 2) {
-      throw new ReadProblem(400, "MALFORMED", "want before as EPOCH/HEIGHT");
+      throw new ReadProblem(400, "MALFORMED", "'before' must be EPOCH/HEIGHT.");
     }
     return service.reports(number("an epoch", parts[0]), number("a height", parts[1]), limit);
   }
@@ -57,7 +59,7 @@ public class ReadController {
     long newest = service.currentEpoch();
     long wanted = epoch.equals("current") ? newest : number("an epoch", epoch);
     if (wanted < 1 || wanted > newest) {
-      throw new ReadProblem(404, "UNKNOWN_EPOCH", "epochs are 1 to " + newest);
+      throw new ReadProblem(404, "UNKNOWN_EPOCH", "The epoch must be from 1 to " + newest + ".");
     }
     return service.committee(wanted);
   }
@@ -68,7 +70,7 @@ public class ReadController {
       return Long.parseUnsignedLong(text);
     } catch (NumberFormatException e) {
       throw new ReadProblem(
-          400, "MALFORMED", "want " + what + " in decimal digits, got " + clip(text));
+          400, "MALFORMED", "Give " + what + " in decimal digits, not " + clip(text) + ".");
     }
   }
 

@@ -93,7 +93,7 @@ public class StreamController {
       } catch (NumberFormatException e) {
         // said below
       }
-      throw new ReadProblem(400, "MALFORMED", "want Last-Event-ID as EPOCH/HEIGHT");
+      throw new ReadProblem(400, "MALFORMED", "Last-Event-ID must be EPOCH/HEIGHT.");
     }
   }
 

@@ -30,7 +30,8 @@ public final class NodeIdentity {
     String want = text(oracle, chainId, committee);
     if (!got.equals(want)) {
       throw new StoreException(
-          "this file is the memory of another oracle: want " + want + ", got " + got);
+          "This database belongs to another oracle. It is for %s, but this node is %s."
+              .formatted(got, want));
     }
   }
 

@@ -106,7 +106,7 @@ public final class SharedStore implements Store {
         throw e;
       }
     } catch (SQLException e) {
-      throw new StoreException("the shared database does not answer: " + e.getMessage(), e);
+      throw new StoreException("the shared database does not respond: " + e.getMessage(), e);
     }
   }
 
@@ -130,8 +130,8 @@ public final class SharedStore implements Store {
     String commit = sql(connection, query, "synchronous_commit").query(String.class).single();
     if (!fsync.equals("on") || commit.equals("off")) {
       throw new StoreException(
-          "the shared database may forget what this key signed: want fsync on and"
-              + " synchronous_commit not off, got %s and %s".formatted(fsync, commit));
+          "the shared database could lose what this key signed: it needs fsync on and"
+              + " synchronous_commit not off, but has %s and %s".formatted(fsync, commit));
     }
   }
 

@@ -68,6 +68,6 @@ class AttestationLoaderTest {
         new OracleConfig.Attestation(
             policy, List.of(root), Optional.of(root), Optional.of("a sentence"), Optional.empty());
     assertThatThrownBy(() -> AttestationLoader.open(both, 31_337))
-        .hasMessageContaining("tpmRoots or a simulator");
+        .hasMessageContaining("'tpmRoots' or a simulator");
   }
 }

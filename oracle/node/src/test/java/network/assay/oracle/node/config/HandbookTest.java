@@ -123,7 +123,8 @@ class HandbookTest {
       String api = Json.write(Map.of("listen", "127.0.0.1:0", "trustedProxies", List.of(wrong)));
       assertThatThrownBy(() -> OracleConfig.read(file, Map.of("ASSAY_ORACLE_API", api)))
           .isInstanceOf(ConfigProblem.class)
-          .hasMessageContaining("want addresses such as 127.0.0.1 or 10.0.0.0/8, got " + wrong);
+          .hasMessageContaining(
+              "must list addresses such as 127.0.0.1 or 10.0.0.0/8, not " + wrong);
     }
   }
 

@@ -87,11 +87,11 @@ class AccountMonitorTest {
   @Test
   void anEmptyAccountAndAKeyThatIsOutAreSaid() {
     seen.coins = BigInteger.ZERO;
-    assertThat(looked().reason()).isEqualTo("no coins for gas: pay some to " + PAYER);
+    assertThat(looked().reason()).isEqualTo("no ETH for gas: send some to " + PAYER);
     seen.removed = true;
     assertThat(looked().level()).isEqualTo(Level.DOWN);
     seen.punished = true;
-    assertThat(looked().reason()).contains("contradicted itself");
+    assertThat(looked().reason()).contains("banned for equivocation");
   }
 
   @Test

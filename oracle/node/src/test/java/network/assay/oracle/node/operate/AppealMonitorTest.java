@@ -58,8 +58,9 @@ class AppealMonitorTest {
     assertThat(watch.health().level()).isEqualTo(Level.DEGRADED);
     assertThat(watch.health().reason())
         .isEqualTo(
-            "drawn for an appeal's panel: vote on job 18446744073709551615 until 2030-03-17T17:46:40Z"
-                + " (assay oracle panel judge 18446744073709551615); silence costs stake; so do 1 more");
+            "selected for an appeal's panel: vote on job 18446744073709551615 by"
+                + " 2030-03-17T17:46:40Z (assay oracle panel judge 18446744073709551615);"
+                + " not voting costs stake; so do 1 more");
 
     says(soon, Panel.DRAWN, 0, 0b001);
     watch.look();

@@ -60,11 +60,8 @@ record DeviceNames(List<Heading> columns, List<String> names) {
       if (comesInBursts(ms, cards)) {
         int size = cards;
         notes.add(
-            "No column names the device. Each group of "
-                + size
-                + " rows was read as "
-                + size
-                + " cards.");
+            "No column names the device. Each group of %s rows was read as %s GPUs."
+                .formatted(size, size));
         return new DeviceNames(
             columns, IntStream.range(0, ms.length).mapToObj(i -> "" + i % size).toList());
       }
