@@ -54,9 +54,9 @@ select_command() {
     oracle) module=oracle/node main=network.assay.oracle.node.OracleCommand archive=oracle heap=$server ;;
     coordinator) module=coordinator/app main=network.assay.coordinator.app.CoordinatorCommand archive=coordinator heap=$server ;;
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
-    job | run | proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap=$short ;;
-    # Hashing gigabytes of weights needs the optimising compiler.
-    models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
+    proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap=$short ;;
+    # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
+    job | run | models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | device | rewards) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, which needs the optimising compiler.
     stats) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;

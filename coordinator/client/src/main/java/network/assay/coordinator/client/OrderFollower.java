@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
@@ -143,7 +142,7 @@ public final class OrderFollower {
   static ConsumerException stillOpen(JobStatus status, Duration limit) {
     return new ConsumerException(
         "STILL_OPEN",
-        "The job is %s after %s s. Nothing is lost, so check again later."
+        "The job is %s after %s s. Run assay job wait, or check again later."
             .formatted(status.state(), limit.toSeconds()));
   }
 
@@ -179,9 +178,7 @@ public final class OrderFollower {
         paying.ifPresent(vouchers::pay);
         return status;
       } catch (ConsumerException e) {
-        return paying
-            .filter(_ -> !Set.of("INTERRUPTED", "WRONG_SIGNATURE").contains(e.reason()))
-            .orElseThrow(() -> e);
+        return paying.filter(_ -> isOutage(e)).orElseThrow(() -> e);
       }
     }
 
@@ -198,6 +195,11 @@ public final class OrderFollower {
       }
       return status;
     }
+  }
+
+  private static boolean isOutage(ConsumerException e) {
+    return e.reason()
+        .matches(".*_(UNREACHABLE|UNAVAILABLE)|HTTP_(5..|429)|TOO_BUSY|INTERNAL.*|NOT_RUNNING");
   }
 
   /** Whether a container's result waits for this consumer's word. */

@@ -167,7 +167,7 @@ final class WorkMover {
       }
       signed = null;
       say(
-          "%s: the same work is ordered elsewhere, order %s; the first order is refunded automatically"
+          "%s: the same work is ordered elsewhere, order %s; what the first order does not spend is refunded automatically"
               .formatted(gone(lost), purchase.orderHash()));
       lost.forEach(order -> unstopped.add(order.orderHash()));
       stopLost();

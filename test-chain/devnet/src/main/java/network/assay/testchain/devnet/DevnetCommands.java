@@ -142,6 +142,10 @@ final class DevnetCommands implements Runnable {
 
   private Process spawn(Path folder, List<String> more) throws IOException {
     List<String> command = new ArrayList<>(JavaCommand.same());
+    if (more.contains("--images")) {
+      // Without the optimising compiler, hashing and encrypting large files is many times slower.
+      command.add("-XX:TieredStopAtLevel=4");
+    }
     command.addAll(
         List.of(DevnetCommand.class.getName(), "devnet", "serve", "--folder", folder.toString()));
     command.addAll(more);

@@ -98,7 +98,9 @@ public final class RegistrySession {
     }
     String got = ImageManifest.digestOf(bytes);
     if (name.startsWith("sha256:") && !got.equals(name)) {
-      throw ImageException.invalid("want " + name + " from " + image.registry() + ", got " + got);
+      throw ImageException.invalid(
+          "%s sent content with the digest %s instead of %s."
+              .formatted(image.registry(), got, name));
     }
     return bytes;
   }

@@ -117,7 +117,7 @@ class RegistrySessionTest {
     assertThatThrownBy(() -> session.manifest(ImagePlatform.parse("linux/riscv64")))
         .hasMessageContaining("Its platforms are [linux/amd64, linux/arm64]");
     assertThatThrownBy(() -> session.manifest(ImagePlatform.linux("aarch64")))
-        .hasMessageContaining("want " + BLOB);
+        .hasMessageContaining("instead of " + BLOB);
   }
 
   @ParameterizedTest

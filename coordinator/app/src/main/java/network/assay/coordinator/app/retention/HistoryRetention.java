@@ -61,6 +61,7 @@ public final class HistoryRetention {
     long beforeMs = clockMs - TimeUnit.SECONDS.toMillis(retentionS);
     delete("job_logs", OLD_JOB, beforeS);
     delete("notes", OLD_JOB, beforeS);
+    delete("job_vouchers", OLD_JOB, beforeS);
     delete("deliveries", "state <> 'DUE' AND " + OLD_ORDER, beforeS);
     delete("outbox", OLD_OUTBOX_ROW, beforeMs);
     repeat(OLD_TRANSACTIONS, beforeMs);

@@ -232,7 +232,7 @@ public record JobView(
         stage,
         end,
         verdict.equals("FRAUD") ? "The node cheated and was caught" : "No verified result",
-        "The verdict is %s: your payment is refunded.".formatted(verdict));
+        "The verdict is %s: the rest of the escrow is refunded.".formatted(verdict));
   }
 
   /** Ended jobs hold nothing; a report has said whose the money is. */

@@ -219,7 +219,7 @@ class ImagesTest {
       lies[0] = true;
       assertThatThrownBy(() -> shelf(MIB).fetch(spec))
           .isInstanceOf(ImageRefusedException.class)
-          .hasMessageContaining("want " + digest);
+          .hasMessageContaining("instead of " + digest);
       assertThatThrownBy(() -> shelf(300).fetch(spec)).isInstanceOf(ImageRefusedException.class);
     } finally {
       server.stop(0);
