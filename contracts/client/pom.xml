@@ -6,6 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-contracts</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-client</artifactId>
   <description>Chain access: follower, sender, deployer, typed reads and writes</description>
+  <properties><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-bindings</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>

@@ -6,6 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-contracts</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-service</artifactId>
   <description>What every long-running process shares: keys, mutual TLS, configuration, health, JSON</description>
+  <properties><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-wire</artifactId></dependency>

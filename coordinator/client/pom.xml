@@ -6,7 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-coordinator</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-consumer</artifactId>
   <description>Consumer SDK and command line: quote, sign, submit, follow, decrypt</description>
-  <properties><launcher.phase>package</launcher.phase></properties>
+  <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>

@@ -6,7 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-node-agent</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-agent-app</artifactId>
   <description>assay agent: journal, wiring</description>
-  <properties><launcher.phase>package</launcher.phase></properties>
+  <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-execute</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-runtime</artifactId></dependency>

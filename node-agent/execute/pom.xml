@@ -8,6 +8,7 @@
   <description>Job state machine of the agent and its ports. Pure</description>
   <properties>
     <pure.phase>validate</pure.phase>
+    <test.jitLevel>1</test.jitLevel>
   </properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>

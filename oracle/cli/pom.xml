@@ -6,7 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-oracle</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-oracle-cli</artifactId>
   <description>assay verify, assay attest</description>
-  <properties><launcher.phase>package</launcher.phase></properties>
+  <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-collateral</artifactId></dependency>

@@ -6,6 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-oracle</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-collateral</artifactId>
   <description>What vendors publish about their hardware: cache, offline bundles, services</description>
+  <properties><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>

@@ -6,6 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-test-chain</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-architecture</artifactId>
   <description>ArchUnit over every Java module, and checks of the manual against the code</description>
+  <properties><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-devnet</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-bench</artifactId></dependency>

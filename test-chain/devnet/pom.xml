@@ -6,7 +6,7 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-test-chain</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>assay-devnet</artifactId>
   <description>Starts a chain, deploys, funds, runs every role: assay demo, assay devnet</description>
-  <properties><launcher.phase>package</launcher.phase></properties>
+  <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-node</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-coordinator-app</artifactId></dependency>

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, relative } from "node:path";
-import { argumentFile, buildFolder, classpathFile, JAVA_HOME } from "./modules.mjs";
+import { argumentFile, buildFolder, classpathFile, JAVA_HOME, LARGE_PAGES } from "./modules.mjs";
 import { CACHE, ROOT, RUNNER } from "./paths.mjs";
 
 const PASSED = join(CACHE, "error-prone");
@@ -88,9 +88,8 @@ if (due.length > 0) {
   const common = ["-processorpath", scratch, "-d", scratch];
   const files = due.map(({ key, args }) => argumentFile(join(scratch, key), [...common, ...args]));
   const driver = join(RUNNER, "src", "worker", "java", "Compilations.java");
-  spawnSync(join(JAVA_HOME, "bin", "java"), [...JVM_OPTIONS, "-cp", tools.join(":"), driver, ...files], {
-    stdio: "inherit",
-  });
+  const args = [...JVM_OPTIONS, ...LARGE_PAGES, "-cp", tools.join(":"), driver, ...files];
+  spawnSync(join(JAVA_HOME, "bin", "java"), args, { stdio: "inherit" });
   for (const { name, key } of due) {
     if (existsSync(join(scratch, key))) {
       console.log(`Error Prone failed for ${name}.`);

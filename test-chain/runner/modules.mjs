@@ -9,6 +9,8 @@ import { filesUnder, ROOT } from "./paths.mjs";
  */
 
 export const JAVA_HOME = process.env.JAVA_HOME ?? "";
+/** Page faults are slow in virtual machines. Only Linux has the option. */
+export const LARGE_PAGES = process.platform === "linux" ? ["-XX:+UseTransparentHugePages"] : [];
 const TEST_ANNOTATION = /^\s*@(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|ArchTest)\b/m;
 
 /**

@@ -2,7 +2,16 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { argumentFile, buildFolder, classpathFile, isBuilt, JAVA_HOME, jitLevel, testEnvironment } from "./modules.mjs";
+import {
+  argumentFile,
+  buildFolder,
+  classpathFile,
+  isBuilt,
+  JAVA_HOME,
+  jitLevel,
+  LARGE_PAGES,
+  testEnvironment,
+} from "./modules.mjs";
 import { OUTPUT, ROOT, RUNNER } from "./paths.mjs";
 import { runLogged } from "./processes.mjs";
 import { parseClassResult, skipsInLog } from "./results.mjs";
@@ -19,6 +28,10 @@ const JVM_OPTIONS = [
   "--enable-native-access=ALL-UNNAMED",
   "--sun-misc-unsafe-memory-access=allow",
   "-XX:+UseSerialGC",
+  ...LARGE_PAGES,
+  // At its default thresholds, the optimising compiler takes two fifths of a short run's CPU time.
+  ...["-XX:Tier4InvocationThreshold=100000", "-XX:Tier4MinInvocationThreshold=10000"],
+  ...["-XX:Tier4CompileThreshold=300000", "-XX:Tier4BackEdgeThreshold=400000"],
 ];
 /** A further JVM for the same module has to start and warm up, which pays only for this much work. */
 const MIN_SECONDS_PER_WORKER = 45;
