@@ -362,8 +362,24 @@ async function ownCommand(browser) {
   await page.waitForSelector("#result a[download='receipt.json']");
   await look(page, "14-taken");
   assert.equal(wallet.asked.filter((method) => method.includes("sign")).length, 2, "a payment, and that the result is taken");
+  await failsOnDelivery(page, wallet);
   assert.deepEqual(strangers, []);
   await context.close();
+}
+
+/** A command that is paid on delivery needs one signature, and its failure has a receipt too. */
+async function failsOnDelivery(page, wallet) {
+  wallet.asked.length = 0;
+  await page.goto(url);
+  await page.check("[name=work][value=container]");
+  await page.fill("#command", "exit 7");
+  await page.check("#on-delivery");
+  await page.waitForFunction(() => document.querySelector("#quote").innerHTML.includes("paid-on-delivery"));
+  await page.click("#pay:enabled");
+  await page.click(".wallet");
+  await said(page, "Its exit code is 7.");
+  await page.waitForSelector("#result a[download='receipt.json']");
+  assert.equal(wallet.asked.filter((method) => method.includes("sign")).length, 1);
 }
 
 /** A filter leaves the dearer of two providers, and its button buys from it, not from the cheaper one. */

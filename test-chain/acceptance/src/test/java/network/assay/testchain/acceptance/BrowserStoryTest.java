@@ -65,7 +65,7 @@ class BrowserStoryTest {
     Optional<String> unfit = Sandboxes.byName("bubblewrap", home).unfit();
     if (unfit.isEmpty()) {
       providers.add(
-          ProviderSetup.honest("boxes", "cpu-x86-64", DEARER, 1)
+          ProviderSetup.honest("boxes", "cpu-x86-64", DEARER, 4)
               .withContainers(new ProviderSetup.ContainerSetup("bubblewrap", state, images)));
     }
     Progress progress = new Progress(new PrintWriter(System.out, true, StandardCharsets.UTF_8));

@@ -69,6 +69,10 @@ class RollingUpgradeTest {
     Buyer.useLongWindows(devnet);
     Path agent = devnet.layout().agentConfig(Buyer.PROVIDER);
     JSON.writeValue(agent, ((ObjectNode) JSON.readTree(agent)).without("appealBudget"));
+    for (int i = 0; i < devnet.oracleCount(); i++) {
+      Path oracle = devnet.layout().oracleConfig(i);
+      JSON.writeValue(oracle, ((ObjectNode) JSON.readTree(oracle)).without("telemetry"));
+    }
     for (Role role : roles(devnet)) {
       running.put(
           role, Service.start(shell, release.assay(role.command()), role.config(), "release.log"));
