@@ -87,7 +87,7 @@ function readDurations(file) {
  */
 async function runTier(tier, folder) {
   const modules = selectModules(folder);
-  const slots = Number(process.env.ASSAY_TEST_JOBS || (tier === "quick" ? CORES : 2 * CORES));
+  const slots = Number(process.env.ASSAY_TEST_JOBS || (tier === "quick" ? CORES : Math.ceil(1.5 * CORES)));
   if (!Number.isInteger(slots) || slots < 1) usageError("ASSAY_TEST_JOBS must be a positive integer.");
   rmSync(OUTPUT, { recursive: true, force: true });
   mkdirSync(OUTPUT, { recursive: true });

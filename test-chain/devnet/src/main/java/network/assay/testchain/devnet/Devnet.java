@@ -48,6 +48,7 @@ import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.store.ModelRegistration;
+import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
 
@@ -574,9 +575,16 @@ public final class Devnet implements AutoCloseable {
     Waiting.until(
         "the provider \"" + provider + "\" to offer " + model,
         Duration.ofMinutes(5),
-        () ->
-            client.offers().stream()
-                .anyMatch(offer -> offer.device().equals(device) && offer.name().equals(model)));
+        () -> {
+          try {
+            return client.offers().stream()
+                .anyMatch(offer -> offer.device().equals(device) && offer.name().equals(model));
+          } catch (RequestRefused e) {
+            // The coordinator shares this process with the roles that are loading the model.
+            progress.say("Still waiting for the offer. " + e.getMessage());
+            return false;
+          }
+        });
   }
 
   /** Stops every role and leaves the chain running. {@link #startRoles} starts them again. */

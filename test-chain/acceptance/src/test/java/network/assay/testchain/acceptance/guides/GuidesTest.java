@@ -85,24 +85,36 @@ class GuidesTest {
                 .allMatch(line -> line.matches("(ASSAY_KEY=\\S+ )?\\./assay [^;&|`(]*")));
   }
 
+  /** The short version of the story below, which starts about seventy JVMs. */
   @Test
-  @Timeout(1_800)
+  @Timeout(900)
+  void theGuidesLeadToADeploymentThatOperatorsCanJoin() throws Exception {
+    Secp256k1.PrivateKey deployer = KeyFiles.random();
+    TestChain chain =
+        open(TestChain.start(StoryChain.kind(), folder.resolve("chain"), deployer.address()));
+    Path launcher = Launcher.write(folder);
+    Terminal team = deployed(launcher, deployer, open(FaultProxy.freePlan(chain.rpc())));
+
+    Path description = team.file("deployments/31337-network.json");
+    oracles.getFirst().set("NETWORK", description).run(oracleGuide, "2. Write the configuration");
+    Terminal coordinator = open(new Terminal(folder.resolve("coordinator"), launcher));
+    assertThat(createCoordinator(coordinator, description)).containsPattern("join at +\\S+#");
+  }
+
+  @Test
+  @Tag("deep")
+  @Timeout(3_600)
   void theGuidesLeadFromAnEmptyChainToWithdrawnPay() throws Exception {
     Secp256k1.PrivateKey deployer = KeyFiles.random();
     TestChain chain =
         open(TestChain.start(StoryChain.kind(), folder.resolve("chain"), deployer.address()));
     FaultProxy proxy = open(FaultProxy.freePlan(chain.rpc()));
     Path launcher = Launcher.write(folder);
-    Terminal team = open(new Terminal(folder.resolve("team"), launcher));
+    Terminal team = deployed(launcher, deployer, proxy);
     Terminal coordinator = open(new Terminal(folder.resolve("coordinator"), launcher));
     Terminal provider = open(new Terminal(folder.resolve("provider"), launcher));
     Terminal consumer = open(new Terminal(folder.resolve("consumer"), launcher));
-    for (int i = 0; i < 4; i++) {
-      oracles.add(open(new Terminal(folder.resolve("oracle-" + i), launcher)));
-    }
-    team.set("ASSAY_DEPLOYER_KEY", Hex.encode(deployer.secretBytes())).set("RPC", proxy.url());
 
-    deploy(team, createOracleKeys());
     Deployment at = Deployment.parse(Files.readAllBytes(team.file("deployments/31337.json")));
     AssayContracts contracts =
         new AssayContracts(
@@ -116,6 +128,25 @@ class GuidesTest {
     leave(chain, contracts.money(), provider, providerAddress);
     assertThat(proxy.calls("eth_sendRawTransaction")).isPositive();
     assertEverySectionRan();
+  }
+
+  /** Returns the team's terminal once it has deployed the contracts for four new oracles. */
+  private Terminal deployed(Path launcher, Secp256k1.PrivateKey deployer, FaultProxy proxy)
+      throws Exception {
+    Terminal team = open(new Terminal(folder.resolve("team"), launcher));
+    for (int i = 0; i < 4; i++) {
+      oracles.add(open(new Terminal(folder.resolve("oracle-" + i), launcher)));
+    }
+    team.set("ASSAY_DEPLOYER_KEY", Hex.encode(deployer.secretBytes())).set("RPC", proxy.url());
+    deploy(team, createOracleKeys());
+    return team;
+  }
+
+  private String createCoordinator(Terminal coordinator, Path description) throws Exception {
+    return coordinator
+        .set("NETWORK", description)
+        .set("ADDRESS", "127.0.0.1:" + LoopbackPorts.reserveRange(2))
+        .run(coordinatorGuide, "1. Create keys and a configuration");
   }
 
   private <T extends AutoCloseable> T open(T resource) {
@@ -154,11 +185,7 @@ class GuidesTest {
   /** Returns the address that the coordinator publishes. */
   private String startNetwork(Terminal team, Terminal coordinator) throws Exception {
     Path description = team.file("deployments/31337-network.json");
-    String created =
-        coordinator
-            .set("NETWORK", description)
-            .set("ADDRESS", "127.0.0.1:" + LoopbackPorts.reserveRange(2))
-            .run(coordinatorGuide, "1. Create keys and a configuration");
+    String created = createCoordinator(coordinator, description);
     accounts.add(find("address +" + ADDRESS, created));
     together(
         () ->
