@@ -254,6 +254,8 @@ public final class Devnet implements AutoCloseable {
             MarketParams.development(),
             CourtParams.development(),
             DevnetFiles.ORACLES);
+    // The demo loads a model meanwhile, which can delay an honest device.
+    devnet.files.acceptWindowS = 20;
     devnet.prepared(
         (data, funder) -> TestChain.start(kind, data, funder),
         () -> devnet.deploy(calendar::applyTo));

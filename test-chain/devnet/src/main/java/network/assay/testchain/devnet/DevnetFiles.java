@@ -42,6 +42,9 @@ final class DevnetFiles {
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
+  /** Short by default, because stories wait for it to end. */
+  long acceptWindowS = 8;
+
   private final DevnetLayout layout;
   private final List<OracleSeat> oracles = new ArrayList<>();
   private final int httpPort = LoopbackPorts.reserve();
@@ -183,7 +186,7 @@ final class DevnetFiles {
         o -> targets.add(Map.of("target", "127.0.0.1:" + o.ingressPort(), "pin", o.pin().hex())));
     config.put("oracles", targets);
     config.put("orderWindowS", 300);
-    config.put("acceptWindowS", 8);
+    config.put("acceptWindowS", acceptWindowS);
     config.put("runWindowS", 120);
     config.put("reportWindowS", 60);
     config.put("pollIntervalMs", 100);

@@ -26,7 +26,7 @@ final class PaperSandbox implements Sandbox {
 
   final List<ContainerSpec> ran = new CopyOnWriteArrayList<>();
   private final int failures;
-  volatile long runMs;
+  long runMs;
   volatile UnaryOperator<ContainerOutcome> ending = UnaryOperator.identity();
 
   /** The GPUs that a cluster chooses instead of the requested ones. */

@@ -132,7 +132,8 @@ class VoucherCollectorTest {
   @Test
   void aVoucherThatTheMarketWouldRefuseBuysNothing() throws Exception {
     byte[] bareRecoveryId = voucher(99);
-    bareRecoveryId[bareRecoveryId.length - 1] -= 27;
+    int last = bareRecoveryId.length - 1;
+    bareRecoveryId[last] = (byte) (bareRecoveryId[last] - 27);
     List<byte[]> worthless =
         List.of(
             voucher(JOB + 1, net.provider, 99, METERED, "consumer"),
