@@ -400,7 +400,10 @@ final class PodmanEngine implements Engine {
       }
       // Made, and never started: nothing of the stranger ran.
       case "created", "configured", "initialized" -> new State.Absent();
-      default -> isThere(id.get(), parts) ? new State.Running() : new State.Absent();
+      default ->
+          isThere(id.get(), parts) || hasChanged(id.get(), parts[0])
+              ? new State.Running()
+              : new State.Absent();
     };
   }
 
@@ -410,6 +413,13 @@ final class PodmanEngine implements Engine {
    */
   private static boolean isThere(String id, String[] state) throws IOException {
     return isOf(id, state[3], "cmdline") || isOf(id, state[2], "cgroup");
+  }
+
+  /** A container can end normally between podman's response and the check of its processes. */
+  private boolean hasChanged(String id, String status)
+      throws SandboxException, IOException, InterruptedException {
+    Commands.Answer again = podman("inspect", "--type=container", "--format={{.State.Status}}", id);
+    return again.ok() && !again.out().strip().equals(status);
   }
 
   /** Another process may have got the number. */
