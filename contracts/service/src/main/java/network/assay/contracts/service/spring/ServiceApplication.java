@@ -40,6 +40,13 @@ public final class ServiceApplication {
           Map.entry("management.endpoint.health.status.order", "down,out-of-service,degraded,up"),
           Map.entry("management.metrics.use-global-registry", false));
 
+  static {
+    // Tomcat's home is global, and defaults to the first server's temporary folder. Once that is
+    // deleted, servers that start together race to create it. Nothing is written to the home, but
+    // native libraries are looked up there, so it must not be a shared folder such as /tmp.
+    System.getProperties().putIfAbsent("catalina.home", System.getProperty("java.home"));
+  }
+
   private final SpringApplication application = new SpringApplication(ServiceConfiguration.class);
   private final Map<String, Object> properties = new HashMap<>(DEFAULTS);
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.tomcat.TomcatWebServer;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
@@ -123,6 +125,16 @@ class ServiceApplicationTest {
         context.getBean(Sample.class).entered.await();
       }
       assertThat(slow.get().body()).isEqualTo("hello");
+    }
+  }
+
+  @Test
+  void laterServicesDoNotDependOnTheFolderOfOneThatStopped() {
+    sample().run().close();
+    try (var context = sample().run()) {
+      var server = (TomcatWebServer) ((WebServerApplicationContext) context).getWebServer();
+      assertThat(server.getTomcat().getServer().getCatalinaHome().toPath())
+          .isDirectoryContaining("glob:**/release");
     }
   }
 }
