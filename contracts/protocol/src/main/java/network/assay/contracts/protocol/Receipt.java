@@ -19,6 +19,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
@@ -240,7 +241,7 @@ public record Receipt(
     } catch (CharacterCodingException e) {
       throw malformed("UTF-8", "other bytes");
     } catch (JacksonException e) {
-      throw malformed("the members of " + FORMAT, e.getOriginalMessage());
+      throw malformed("the members of " + FORMAT, describe(e));
     }
     if (receipt == null || !receipt.format().equals(FORMAT)) {
       throw malformed("format " + FORMAT, receipt == null ? null : receipt.format());
@@ -250,6 +251,19 @@ public record Receipt(
       throw malformed(HINTS_MAX + " hints", receipt.unauthenticated().size());
     }
     return receipt;
+  }
+
+  /** Jackson's own message names Java classes and parser options. */
+  private static String describe(JacksonException e) {
+    if (e.getCause() instanceof ProtocolException own) {
+      return String.valueOf(own.getMessage());
+    }
+    if (e instanceof StreamReadException) {
+      return "invalid JSON"
+          + (e.getLocation() == null ? "" : " on line " + e.getLocation().getLineNr());
+    }
+    String field = e.getPath().isEmpty() ? null : e.getPath().getLast().getPropertyName();
+    return field == null ? "missing or extra members" : "a bad or unknown " + field;
   }
 
   /** The hints in a fixed order, for printing. */

@@ -197,4 +197,12 @@ class ReceiptVerifierTest {
     assertThatThrownBy(() -> Receipt.parse(new byte[Receipt.BYTES_MAX + 1]))
         .hasMessageContaining("TOO_LONG");
   }
+
+  @Test
+  void aMalformedReceiptIsDescribedWithoutParserInternals() {
+    assertThatThrownBy(() -> Receipt.parse("{\n// note\n}".getBytes(StandardCharsets.UTF_8)))
+        .hasMessageEndingWith("invalid JSON on line 2");
+    assertThatThrownBy(() -> Receipt.parse("{\"format\":[]}".getBytes(StandardCharsets.UTF_8)))
+        .hasMessageEndingWith("a bad or unknown format");
+  }
 }
