@@ -141,18 +141,10 @@ class RollingUpgradeTest {
     }
   }
 
-  private Shell consumer(Devnet devnet) {
-    return shell
-        .with("ASSAY_COORDINATOR", devnet.coordinatorUrl())
-        .with("ASSAY_DEPLOYMENT", devnet.layout().deployment())
-        .with("ASSAY_KEY_FILE", devnet.layout().keyFile("consumer"))
-        .with("ASSAY_ORDERS", devnet.layout().orders());
-  }
-
   private JsonNode buyWithOldCommandLine(Devnet devnet) throws Exception {
     Path text = Files.writeString(shell.folder().resolve("text.txt"), "One.\n\nTwo.\n");
     var options = List.of("--text", text, "--max-price", "1", "--out", shell.folder(), "--json");
-    JsonNode summary = JSON.readTree(consumer(devnet).run(release.assay("run"), options));
+    JsonNode summary = JSON.readTree(shell.asConsumerOf(devnet).run(release.assay("run"), options));
     assertThat(summary.path("verdict").asString()).isEqualTo("OK");
     assertThat(Path.of(summary.required("result").asString())).isNotEmptyFile();
     return summary;
@@ -162,7 +154,7 @@ class RollingUpgradeTest {
   private void isUnchanged(Devnet devnet, Buyer buyer, JsonNode summary) throws Exception {
     String order = summary.required("orderHash").asString();
     Path again = shell.folder().resolve("again.json");
-    consumer(devnet).run(release.assay("job"), "result", order, "--out", again);
+    shell.asConsumerOf(devnet).run(release.assay("job"), "result", order, "--out", again);
     assertThat(JSON.readTree(again))
         .isEqualTo(JSON.readTree(Path.of(summary.required("result").asString())));
     assertThat(buyer.client().result(order).orElseThrow().embeddings()).hasSize(2);

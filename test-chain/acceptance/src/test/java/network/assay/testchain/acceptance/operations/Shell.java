@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import network.assay.testchain.devnet.Devnet;
 
 /** Runs programs in a folder, where it also keeps their output. They inherit no ASSAY_ variable. */
 record Shell(Path folder, Map<String, String> variables) {
@@ -71,5 +72,13 @@ record Shell(Path folder, Map<String, String> variables) {
         .<Object>flatMap(word -> word instanceof List<?> list ? list.stream() : Stream.of(word))
         .map(String::valueOf)
         .toList();
+  }
+
+  /** Adds the variables that {@code devnet up} prints. */
+  Shell asConsumerOf(Devnet devnet) {
+    return with("ASSAY_COORDINATOR", devnet.coordinatorUrl())
+        .with("ASSAY_DEPLOYMENT", devnet.layout().deployment())
+        .with("ASSAY_KEY_FILE", devnet.layout().keyFile("consumer"))
+        .with("ASSAY_ORDERS", devnet.layout().orders());
   }
 }
