@@ -195,7 +195,7 @@ async function purchase(wallet: Wallet, quote: Quote, wanted: Wish): Promise<Hex
   const price = BigInt(quote.order["amount"]!);
   const { balance, paysBySignature, permitNonce } = await look(account);
   if (balance < price) {
-    throw new WalletProblem("Not enough money in this account.", `It holds ${money(balance)} ${network.token.name}, the job costs ${money(price)}. Choose another account in the wallet, or fund this one.`);
+    throw new WalletProblem("This account has insufficient funds.", `It holds ${money(balance)} ${network.token.name}, the job costs ${money(price)}. Choose another account in the wallet, or fund this one.`);
   }
   const signed = async (lane: string, toSign: (kept: Kept) => ToSign[]) => bySignature(wallet, quote, wanted, await prepare(quote, account, lane), toSign);
   const order = paysBySignature

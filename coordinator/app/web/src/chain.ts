@@ -26,7 +26,7 @@ export async function askChain(url: string, receipt: Receipt["authenticated"]): 
   const read = (to: string, data: Hex) => ask<Hex>("eth_call", { to, data }, "latest");
   const checks: Check[] = [];
   const same = (name: string, got: unknown, want: unknown) => {
-    checks.push({ name, passed: got === want, detail: got === want ? "" : `want ${want}, got ${got}` });
+    checks.push({ name, passed: got === want, detail: got === want ? "" : `expected ${want}, got ${got}` });
     return got === want;
   };
   const metered = d["meteredMarket"] !== "";

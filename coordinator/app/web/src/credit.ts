@@ -27,9 +27,9 @@ async function takeOut(where: HTMLElement, wallet: Wallet, owner: Hex, credit: b
     if ((await accountOf(wallet)) !== owner) throw new WalletProblem("It belongs to another account.", `Choose ${owner} in the wallet.`);
     await requireChain(wallet, Number(chainId));
     const data = calldata("withdraw(address,uint256)", owner, String(credit));
-    const sent = await send(wallet, owner, { to: vault, data }, "Your money stays in the vault.");
-    await awaitSent(where, "Your money is on its way to your wallet.", wallet, sent, async () => (await creditOf(owner).catch(() => credit)) < credit);
-    say(where, "good", "Your money is in your wallet.");
+    const sent = await send(wallet, owner, { to: vault, data }, "Your funds stay in the vault.");
+    await awaitSent(where, "The withdrawal is pending.", wallet, sent, async () => (await creditOf(owner).catch(() => credit)) < credit);
+    say(where, "good", "The funds are in your wallet.");
   } catch (e) {
     offer(where, owner, credit);
     where.prepend(make("p", { class: "note bad" }, make("b", {}, e instanceof WalletProblem ? e.title : "That did not work."), ` ${(e as Error).message}`));

@@ -25,7 +25,7 @@ async function find(wallet: Wallet, transaction: string): Promise<Deposit> {
 
 async function reclaim(wallet: Wallet, transaction: string): Promise<void> {
   try {
-    say(told, "wait", "Looking for your money.");
+    say(told, "wait", "Looking for your deposit.");
     const deposit = await find(wallet, transaction);
     if (await waits(deposit)) return await giveBack(told, wallet, deposit);
     const order = make("a", { href: `/jobs/${deposit.orderHash}` }, "See what became of it");

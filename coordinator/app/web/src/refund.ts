@@ -24,10 +24,10 @@ export async function giveBack(where: HTMLElement, wallet: Wallet, deposit: Depo
     const account = await accountOf(wallet);
     if (account !== payer && Date.now() < Number(refundableAt) * 1000) throw new WalletProblem("Another account paid.", `Choose ${payer} in the wallet.`);
     await requireChain(wallet, Number(chainId));
-    const sent = await send(wallet, account, refund, "Your money stays where it is.");
-    await awaitSent(where, "Your money is on its way back.", wallet, sent, async () => (await waits(deposit)) === false);
+    const sent = await send(wallet, account, refund, "Your deposit stays where it is.");
+    await awaitSent(where, "The refund is pending.", wallet, sent, async () => (await waits(deposit)) === false);
     forget(deposit.orderHash);
-    say(where, "good", "Your money is back in the account that paid.");
+    say(where, "good", "The deposit was refunded to the account that paid.");
   } catch (e) {
     offerBack(where, deposit, e instanceof WalletProblem ? e.title : "That did not work.", (e as Error).message);
   }

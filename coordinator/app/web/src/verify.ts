@@ -87,7 +87,7 @@ async function check(): Promise<void> {
   }
   const checks = [...verdict.checks];
   const compare = (name: string, want: string) =>
-    checks.push({ name, passed: want === verdict.committee, detail: `want ${want}, got ${verdict.committee}` });
+    checks.push({ name, passed: want === verdict.committee, detail: `expected ${want}, got ${verdict.committee}` });
   const elsewhere = isElsewhere(receipt);
   let [state, unasked] = ["", ""];
   if (verdict.accepted) {

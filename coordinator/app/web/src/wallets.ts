@@ -70,7 +70,7 @@ export async function ask(wallet: Wallet, method: string, params: unknown[], dec
 }
 
 export async function accountOf(wallet: Wallet): Promise<Hex> {
-  const accounts = (await ask(wallet, "eth_requestAccounts", [], "Allow this page to see one account, then pay again. Seeing it moves no money.")) as Hex[];
+  const accounts = (await ask(wallet, "eth_requestAccounts", [], "Allow this page to see one account, then pay again. This moves no funds.")) as Hex[];
   if (!accounts[0]) throw new WalletProblem("The wallet shows no account.", "Unlock it and choose one, then pay again.");
   return accounts[0].toLowerCase() as Hex;
 }

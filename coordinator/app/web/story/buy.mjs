@@ -145,7 +145,7 @@ async function takeCredit(browser, order, storageState) {
     await said(page, "The chain undid your transaction.");
     wallet.execute = execute;
     await page.click("#credit .wallet");
-    await said(page, "Your money is in your wallet.");
+    await said(page, "The funds are in your wallet.");
     assert.deepEqual(await account(), before);
   }
   await context.close();
@@ -293,14 +293,14 @@ async function moneyBack(browser, payer) {
   await refused();
   await look(page, "10-refused");
   await page.click(".wallet");
-  await said(page, "Your money is back");
+  await said(page, "The deposit was refunded");
   assert.equal(await balance(), before);
   await refused();
   await page.evaluate(() => localStorage.clear());
   await page.reload();
   await page.click("main a[href='/reclaim']");
   await reclaim(page, wallet.sent);
-  await said(page, "Your money is back");
+  await said(page, "The deposit was refunded");
   assert.equal(await balance(), before);
   await look(page, "11-reclaimed");
   await reclaim(page, await madeUp(page, wallet));

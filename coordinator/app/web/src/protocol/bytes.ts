@@ -8,7 +8,7 @@ export class Refused extends Error {}
 
 export function fail(want: string, got: unknown): never {
   const text = String(got);
-  throw new Refused(`want ${want}, got ${text.length > 90 ? text.slice(0, 90) + "…" : text}`);
+  throw new Refused(`expected ${want}, got ${text.length > 90 ? text.slice(0, 90) + "…" : text}`);
 }
 
 /** Refuses other than lower-case hex, so that no two texts mean the same bytes. */

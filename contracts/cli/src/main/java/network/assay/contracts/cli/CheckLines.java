@@ -21,7 +21,7 @@ final class CheckLines {
       case CheckResult.Accepted ok -> "  ok    " + ok.check() + ": " + ok.got();
       case CheckResult.Noted note -> "  note  " + note.check() + ": " + note.note();
       case CheckResult.Rejected no ->
-          "  BAD   " + no.check() + ": got " + no.got() + ", want " + no.want();
+          "  BAD   " + no.check() + ": got " + no.got() + ", expected " + no.want();
       case CheckResult.Inconclusive unknown ->
           "  ????  " + unknown.check() + ": " + unknown.missing();
     };

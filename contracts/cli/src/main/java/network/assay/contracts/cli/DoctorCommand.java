@@ -137,7 +137,8 @@ final class DoctorCommand implements Callable<Integer> {
             ? new CheckResult.Accepted("head", at)
             : new CheckResult.Noted(
                 "head",
-                at + ": the chain stands still (a development chain may), or a clock is wrong"));
+                at
+                    + ": the chain has stopped (normal for an idle development chain), or a clock is wrong"));
     return results;
   }
 
@@ -175,7 +176,7 @@ final class DoctorCommand implements Callable<Integer> {
     return coins.signum() > 0
         ? new CheckResult.Accepted("account " + account, has)
         : new CheckResult.Noted(
-            "account " + account, has + ": without coins it cannot send transactions");
+            "account " + account, has + ": it needs ETH for gas to send transactions");
   }
 
   private static Deployment read(Path book) {

@@ -65,7 +65,8 @@ final class MachineCheck {
           : new CheckResult.Rejected(
               "memory", mib + " MiB", "at least " + MEMORY_WANTED_MIB + " MiB for one node");
     }
-    return new CheckResult.Inconclusive("memory", "this Java does not tell the machine's memory");
+    return new CheckResult.Inconclusive(
+        "memory", "this Java runtime does not report the machine's memory");
   }
 
   private static CheckResult postgres() {
@@ -76,7 +77,7 @@ final class MachineCheck {
           installed.programs() + ": version " + installed.version() + ", for a coordinator's jobs");
     } catch (ConfigProblem e) {
       return new CheckResult.Noted(
-          "postgres", e.getMessage() + "; wanted only for a coordinator without databaseUrl");
+          "postgres", e.getMessage() + "; needed only for a coordinator without databaseUrl");
     }
   }
 
@@ -90,6 +91,6 @@ final class MachineCheck {
       }
     }
     return new CheckResult.Noted(
-        String.join(" or ", tool.anyOf()), "not found; wanted only for " + tool.forWhat());
+        String.join(" or ", tool.anyOf()), "not found; needed only for " + tool.forWhat());
   }
 }

@@ -217,7 +217,7 @@ final class PlanPage {
 
   private static String status(Transaction each) {
     if (each.done()) {
-      return "is there, nothing to send";
+      return "already deployed, nothing to send";
     }
     String bound = each.gasEstimated() ? "about" : "at most";
     return each.madeBy()

@@ -287,7 +287,7 @@ class ContractsCommandTest {
     assertThat(run("doctor", "--rpc", chain.url().toString(), "--deployment", book.toString()))
         .isEqualTo(1);
     assertThat(out.toString())
-        .contains("BAD   vault.stake: got " + at.stake() + ", want " + at.market());
+        .contains("BAD   vault.stake: got " + at.stake() + ", expected " + at.market());
   }
 
   @Test
@@ -338,7 +338,7 @@ class ContractsCommandTest {
   void anotherChainThanAskedForIsRefused() {
     chainId = "1";
     assertThat(deploy(folder.resolve("1.json"))).isEqualTo(1);
-    assertThat(json().get("error").asString()).contains("serves chain 31337, want chain 1");
+    assertThat(json().get("error").asString()).contains("serves chain 31337, expected chain 1");
   }
 
   @Test

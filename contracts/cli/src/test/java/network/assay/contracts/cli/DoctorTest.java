@@ -126,8 +126,8 @@ class DoctorTest {
         call("setSplit((uint16,uint16,uint16))", word(5_000), word(2_000), word(3_000)));
     assertThat(doctor())
         .endsWith("2 to mend.\nexit 1")
-        .contains("BAD   FeeRouter.split.oracleBps: got 5000, want 6000")
-        .contains("BAD   FeeRouter.split.insuranceBps: got 2000, want 1000");
+        .contains("BAD   FeeRouter.split.oracleBps: got 5000, expected 6000")
+        .contains("BAD   FeeRouter.split.insuranceBps: got 2000, expected 1000");
   }
 
   @Test
@@ -164,7 +164,7 @@ class DoctorTest {
     chain.as(timelock, timelock, call("updateDelay(uint256)", word(0)));
     assertThat(doctor())
         .endsWith("1 to mend.\nexit 1")
-        .contains("BAD   TimelockController.minDelay: got 0, want 1");
+        .contains("BAD   TimelockController.minDelay: got 0, expected 1");
   }
 
   @Test
@@ -199,7 +199,7 @@ class DoctorTest {
     assertThat(doctor())
         .endsWith("1 to mend.\nexit 1")
         .contains(
-            "BAD   committee: got 2 of 4 keys can sign in epoch 1, a quorum is 3, want a quorum");
+            "BAD   committee: got 2 of 4 keys can sign in epoch 1, a quorum is 3, expected a quorum");
   }
 
   @Test
@@ -211,7 +211,7 @@ class DoctorTest {
         .contains(
             "BAD   stake behind oracle "
                 + oracle(1)
-                + ": got 0 token units, want at least 10000000");
+                + ": got 0 token units, expected at least 10000000");
   }
 
   @Test
@@ -234,7 +234,7 @@ class DoctorTest {
     chain.as(at.vault(), at.token(), call("transfer(address,uint256)", word(owner), word(1)));
     assertThat(doctor())
         .endsWith("1 to mend.\nexit 1")
-        .contains("BAD   vault's tokens: got 999 units, want at least 1000: funds are missing");
+        .contains("BAD   vault's tokens: got 999 units, expected at least 1000: funds are missing");
   }
 
   @Test

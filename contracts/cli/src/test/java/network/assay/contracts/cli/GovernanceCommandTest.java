@@ -454,6 +454,6 @@ class GovernanceCommandTest {
         timelock,
         Abi.call("grantRole", Abi.bytes32(GovernanceRole.PROPOSER.id()), Abi.address(TEAM)));
     assertThat(doctor())
-        .contains("BAD   Guardian.keeper: got " + TEAM + ", want " + SAFE, "BAD   proposers");
+        .contains("BAD   Guardian.keeper: got " + TEAM + ", expected " + SAFE, "BAD   proposers");
   }
 }

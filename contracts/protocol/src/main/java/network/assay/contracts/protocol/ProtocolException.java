@@ -10,7 +10,7 @@ public final class ProtocolException extends RuntimeException {
 
   public ProtocolException(
       String reason, Object want, @org.jspecify.annotations.Nullable Object got) {
-    super(reason + ": want " + want + ", got " + got);
+    super(reason + ": expected " + want + ", got " + got);
     this.reason = reason;
   }
 

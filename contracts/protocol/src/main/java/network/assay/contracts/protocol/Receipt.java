@@ -78,14 +78,14 @@ public record Receipt(
     @Override
     public String deserialize(JsonParser in, DeserializationContext context) {
       if (!in.hasToken(JsonToken.VALUE_STRING)) {
-        return context.reportInputMismatch(this, "want text, got %s", in.currentToken());
+        return context.reportInputMismatch(this, "expected text, got %s", in.currentToken());
       }
       return text(in.getString());
     }
 
     @Override
     public @Nullable Object getNullValue(DeserializationContext context) {
-      return context.reportInputMismatch(this, "want text, got null");
+      return context.reportInputMismatch(this, "expected text, got null");
     }
   }
 

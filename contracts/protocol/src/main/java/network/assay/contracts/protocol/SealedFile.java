@@ -108,7 +108,7 @@ public final class SealedFile {
       byte[] got = in.readNBytes(want);
       if (got.length < want) {
         throw new EOFException(
-            "want " + want + " bytes of segment " + segment + ", got " + got.length);
+            "expected " + want + " bytes of segment " + segment + ", got " + got.length);
       }
       byte[] nonce = Bytes.start().raw(new byte[3]).u64(segment).u8(last ? 1 : 0).toArray();
       try {

@@ -90,7 +90,10 @@ public final class BoundedHttp implements AutoCloseable {
     } catch (TimeoutException e) {
       exchange.cancel(true);
       throw new IOException(
-          request.uri().getHost() + " gave no whole answer within " + timeout.toMillis() + " ms",
+          request.uri().getHost()
+              + " sent no complete response within "
+              + timeout.toMillis()
+              + " ms",
           e);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();

@@ -41,13 +41,13 @@ public final class FollowedSetting<T> {
       if (!now.equals(taken)) {
         taker.accept(now);
         taken = now;
-        LOG.info("the setting {} changed, and is taken over: {}", name, now);
+        LOG.info("the setting {} changed and was reloaded: {}", name, now);
       }
       trouble = "";
     } catch (RuntimeException e) {
       String reason = String.valueOf(e.getMessage());
       if (!reason.equals(trouble)) {
-        LOG.warn("the setting {} stays as it was: {}", name, reason);
+        LOG.warn("the setting {} was not reloaded: {}", name, reason);
       }
       trouble = reason;
     }

@@ -131,7 +131,7 @@ public final class HsmKey implements EcdsaSigner {
   private List<Signature> candidates(Bytes32 digest) throws TokenException {
     byte[] got = token.sign(new Mechanism(PKCS11Constants.CKM_ECDSA), handle, digest.toArray());
     if (got.length != SIGNATURE_BYTES) {
-      throw new TokenException("want a signature of 64 bytes, got " + got.length);
+      throw new TokenException("expected a signature of 64 bytes, got " + got.length);
     }
     BigInteger r = new BigInteger(1, got, 0, 32);
     BigInteger s = new BigInteger(1, got, 32, 32);

@@ -130,7 +130,7 @@ public final class Json {
       T value = parser.get();
       if (value == null) {
         throw new JsonProblem(
-            what + ": want a JSON value, got null", new IllegalArgumentException("null"));
+            what + ": expected a JSON value, got null", new IllegalArgumentException("null"));
       }
       return value;
     } catch (JacksonException e) {
@@ -157,7 +157,7 @@ public final class Json {
     }
     String message = firstLine(e.getOriginalMessage());
     if (message.startsWith("Null value for creator") || message.startsWith("Cannot map `null`")) {
-      return what + at + ": want a value, got none";
+      return what + at + ": expected a value, got none";
     }
     return what + at + ": " + clip(message);
   }
@@ -208,7 +208,7 @@ public final class Json {
             if (in.currentToken() != JsonToken.VALUE_STRING) {
               return context.reportInputMismatch(
                   type,
-                  "want a string for %s, got %s",
+                  "expected a string for %s, got %s",
                   type.getSimpleName(),
                   String.valueOf(in.currentToken()));
             }

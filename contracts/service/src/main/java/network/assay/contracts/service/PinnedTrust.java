@@ -27,7 +27,8 @@ final class PinnedTrust extends X509ExtendedTrustManager {
   private void check(X509Certificate[] chain) throws CertificateException {
     if (chain == null || chain.length != 1) {
       throw new CertificateException(
-          "want one self-signed certificate, got a chain of " + (chain == null ? 0 : chain.length));
+          "expected one self-signed certificate, got a chain of "
+              + (chain == null ? 0 : chain.length));
     }
     Bytes32 pin = NodeCertificate.pinOf(chain[0].getPublicKey());
     if (!isTrusted.test(pin)) {

@@ -13,7 +13,7 @@ class FollowedSettingTest {
 
   private String read() {
     if (written.isEmpty()) {
-      throw new ConfigProblem("want a setting, got none");
+      throw new ConfigProblem("expected a setting, got none");
     }
     return written;
   }
@@ -38,7 +38,7 @@ class FollowedSettingTest {
     setting.refresh();
     assertThat(taken).isEmpty();
     assertThat(setting.health().level()).isEqualTo(Level.DEGRADED);
-    assertThat(setting.health().reason()).endsWith("want a setting, got none");
+    assertThat(setting.health().reason()).endsWith("expected a setting, got none");
     written = "third";
     setting.refresh();
     assertThat(taken).containsExactly("third");

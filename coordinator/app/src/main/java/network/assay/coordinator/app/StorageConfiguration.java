@@ -75,7 +75,7 @@ class StorageConfiguration {
         Duration.ofSeconds(2),
         () -> {
           if (!database.answers()) {
-            throw new IllegalStateException("the database does not answer");
+            throw new IllegalStateException("the database is not responding");
           }
         });
   }

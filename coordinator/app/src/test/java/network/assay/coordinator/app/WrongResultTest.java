@@ -105,7 +105,7 @@ class WrongResultTest {
     assertThat(rig.wealth(COORDINATOR)).isGreaterThanOrEqualTo(coordinator);
     assertThat(staked()).isEqualTo(stake.subtract(dollars(3)));
     assertThat(body(rig.send(purchase.request()), 502).at("/error/message").asString())
-        .contains("FRAUD", "goes back");
+        .contains("FRAUD", "is refunded");
   }
 
   @Test

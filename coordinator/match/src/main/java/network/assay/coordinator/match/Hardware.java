@@ -45,12 +45,12 @@ public record Hardware(
     cpuModels = Set.copyOf(cpuModels);
     if (cards < 1 || cards > CARDS_MAX || vramBytes < 0 || computeCapability < 0) {
       throw new IllegalArgumentException(
-          "want 1 to %d GPUs and no negative value, got %d GPUs, %d bytes, capability %d"
+          "expected 1 to %d GPUs and no negative value, got %d GPUs, %d bytes, capability %d"
               .formatted(CARDS_MAX, cards, vramBytes, computeCapability));
     }
     if (gpuModel.length() > MODEL_CHARS_MAX || !gpuModel.equals(normal(gpuModel))) {
       throw new IllegalArgumentException(
-          "want a GPU model of at most %d of a-z, 0-9 and -".formatted(MODEL_CHARS_MAX));
+          "expected a GPU model of at most %d of a-z, 0-9 and -".formatted(MODEL_CHARS_MAX));
     }
   }
 

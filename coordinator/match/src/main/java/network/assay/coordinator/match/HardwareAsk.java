@@ -37,11 +37,11 @@ public record HardwareAsk(
     avoided = Set.copyOf(avoided);
     if (cards < 0 || cards > Hardware.CARDS_MAX) {
       throw new IllegalArgumentException(
-          "want 0 to %d GPUs, got %d".formatted(Hardware.CARDS_MAX, cards));
+          "expected 0 to %d GPUs, got %d".formatted(Hardware.CARDS_MAX, cards));
     }
     if (vramMinBytes < 0 || vramMinBytes > vramMaxBytes || computeCapabilityMin < 0) {
       throw new IllegalArgumentException(
-          "want a range of VRAM and no negative capability, got %d to %d bytes, capability %d"
+          "expected a range of VRAM and no negative capability, got %d to %d bytes, capability %d"
               .formatted(vramMinBytes, vramMaxBytes, computeCapabilityMin));
     }
   }

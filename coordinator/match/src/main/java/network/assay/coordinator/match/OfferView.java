@@ -40,12 +40,12 @@ public record OfferView(
     models = Set.copyOf(models);
     if (volumeLeft.signum() < 0 || concurrentLeft < 0 || cardsLeft < 0) {
       throw new IllegalArgumentException(
-          "want no negative remainder in an offer, got volume %s, jobs %d and GPUs %d"
+          "expected no negative remainder in an offer, got volume %s, jobs %d and GPUs %d"
               .formatted(volumeLeft, concurrentLeft, cardsLeft));
     }
     if (reputation < 0 || reputation > REPUTATION_MAX || cardsLeft > hardware.cards()) {
       throw new IllegalArgumentException(
-          "want a reputation up to %d and at most %d GPUs left, got %d and %d"
+          "expected a reputation up to %d and at most %d GPUs left, got %d and %d"
               .formatted(REPUTATION_MAX, hardware.cards(), reputation, cardsLeft));
     }
   }

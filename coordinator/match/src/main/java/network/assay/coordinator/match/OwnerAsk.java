@@ -19,7 +19,7 @@ public record OwnerAsk(Address only, Set<Address> not) {
     not = Set.copyOf(not);
     if (not.size() > NOT_MAX) {
       throw new IllegalArgumentException(
-          "want at most " + NOT_MAX + " excluded owners, got " + not.size());
+          "expected at most " + NOT_MAX + " excluded owners, got " + not.size());
     }
   }
 

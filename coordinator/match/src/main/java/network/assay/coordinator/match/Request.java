@@ -46,10 +46,11 @@ public record Request(
     excludedDevices = Set.copyOf(excludedDevices);
     excludedOperators = Set.copyOf(excludedOperators);
     if (priceMax.signum() < 0) {
-      throw new IllegalArgumentException("want a priceMax of at least 0, got " + priceMax);
+      throw new IllegalArgumentException("expected a priceMax of at least 0, got " + priceMax);
     }
     if (reputationMin < 0 || reputationMin > OfferView.REPUTATION_MAX) {
-      throw new IllegalArgumentException("want a reputation from 0 to 1000, got " + reputationMin);
+      throw new IllegalArgumentException(
+          "expected a reputation from 0 to 1000, got " + reputationMin);
     }
   }
 

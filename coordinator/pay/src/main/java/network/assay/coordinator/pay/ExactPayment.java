@@ -70,6 +70,6 @@ public record ExactPayment(TransferAuthorization authorization, AccountSignature
   }
 
   private static Optional<Fault> fault(String reason, Object want, Object got) {
-    return Optional.of(new Fault(reason, "want " + want + ", got " + got));
+    return Optional.of(new Fault(reason, "expected " + want + ", got " + got));
   }
 }

@@ -55,10 +55,12 @@ public record Requirements(
    */
   public Optional<Fault> fault(Requirements got) {
     if (!scheme.equals(got.scheme)) {
-      return Optional.of(new Fault("unsupported_scheme", "want " + scheme + ", got " + got.scheme));
+      return Optional.of(
+          new Fault("unsupported_scheme", "expected " + scheme + ", got " + got.scheme));
     }
     if (!network.equals(got.network)) {
-      return Optional.of(new Fault("invalid_network", "want " + network + ", got " + got.network));
+      return Optional.of(
+          new Fault("invalid_network", "expected " + network + ", got " + got.network));
     }
     boolean same = amount.equals(got.amount) && asset.equals(got.asset) && payTo.equals(got.payTo);
     return same
@@ -66,7 +68,7 @@ public record Requirements(
         : Optional.of(
             new Fault(
                 "invalid_payment_requirements",
-                "want %s of %s to %s, got %s of %s to %s"
+                "expected %s of %s to %s, got %s of %s to %s"
                     .formatted(amount, asset, payTo, got.amount, got.asset, got.payTo)));
   }
 

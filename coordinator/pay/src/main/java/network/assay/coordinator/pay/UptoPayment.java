@@ -147,7 +147,7 @@ public record UptoPayment(
   private static Optional<Fault> fault(String reason, Object want, Object got) {
     return want.equals(got)
         ? Optional.empty()
-        : Optional.of(new Fault(reason, "want " + want + ", got " + got));
+        : Optional.of(new Fault(reason, "expected " + want + ", got " + got));
   }
 
   @Override

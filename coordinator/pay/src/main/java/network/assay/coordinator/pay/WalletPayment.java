@@ -38,7 +38,7 @@ public sealed interface WalletPayment permits ExactPayment, UptoPayment {
         () ->
             Optional.of(signature().signer(digest(token)).map(Address::hex).orElse("nobody"))
                 .filter(signer -> !signer.equals(payer().hex()))
-                .map(signer -> "want " + payer() + ", got " + signer);
+                .map(signer -> "expected " + payer() + ", got " + signer);
     return fault(want, nowS, pace, byKey);
   }
 

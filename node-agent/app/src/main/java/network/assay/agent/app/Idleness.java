@@ -56,7 +56,8 @@ public record Idleness(String because, List<String> waitsFor) {
       return new Idleness("it cannot work: " + trouble, waits);
     }
     if (draining) {
-      return new Idleness("it is drained: assay agent drain --undo takes jobs again", waits);
+      return new Idleness(
+          "it is drained: run assay agent drain --undo to accept jobs again", waits);
     }
     if (offerUntilS == 0) {
       String why = offerTrouble.isEmpty() ? "the first offer is being published" : offerTrouble;

@@ -38,10 +38,11 @@ final class ListedModels {
           (int) Band.MARGIN)) {
         case CheckResult.Accepted good -> LOG.info("{}: {}", good.check(), good.got());
         case CheckResult.Noted noted -> LOG.warn("{}: {}", noted.check(), noted.note());
-        case CheckResult.Inconclusive open -> LOG.warn("{}: want {}", open.check(), open.missing());
+        case CheckResult.Inconclusive open ->
+            LOG.warn("{}: expected {}", open.check(), open.missing());
         case CheckResult.Rejected bad ->
             throw new ConfigProblem(
-                "%s: got %s, want %s. Remove it from \"models\", or update this agent."
+                "%s: got %s, expected %s. Remove it from \"models\", or update this agent."
                     .formatted(bad.check(), bad.got(), bad.want()));
       }
     }

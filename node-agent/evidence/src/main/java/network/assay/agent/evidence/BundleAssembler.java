@@ -69,7 +69,10 @@ public final class BundleAssembler {
             .encode();
     if (bytes.length > EvidenceBundle.BYTES_MAX) {
       throw new IllegalStateException(
-          "want a bundle of at most " + EvidenceBundle.BYTES_MAX + " bytes, got " + bytes.length);
+          "expected a bundle of at most "
+              + EvidenceBundle.BYTES_MAX
+              + " bytes, got "
+              + bytes.length);
     }
     return bytes;
   }

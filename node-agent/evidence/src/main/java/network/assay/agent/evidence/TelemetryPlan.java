@@ -22,7 +22,7 @@ public record TelemetryPlan(long sampleMs, long batchMs) {
   public TelemetryPlan {
     if (sampleMs < 1 || batchMs < sampleMs) {
       throw new IllegalArgumentException(
-          "want 1 ≤ sampleMs ≤ batchMs, got " + sampleMs + " and " + batchMs);
+          "expected 1 ≤ sampleMs ≤ batchMs, got " + sampleMs + " and " + batchMs);
     }
   }
 

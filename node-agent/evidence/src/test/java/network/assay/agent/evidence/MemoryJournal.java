@@ -33,7 +33,7 @@ final class MemoryJournal implements Journal {
     beforeWrite.run();
     if (batch.seq() != batches.size()) {
       throw new IllegalStateException(
-          "want sequence number " + batches.size() + ", got " + batch.seq());
+          "expected sequence number " + batches.size() + ", got " + batch.seq());
     }
     batches.add(new StoredBatch(batch, samples));
   }

@@ -118,6 +118,6 @@ class TelemetryRecorderTest {
     assertThat(new TelemetryPlan(1_000, 5_000).fitted(120, 0))
         .isEqualTo(new TelemetryPlan(1_000, 5_000));
     assertThatThrownBy(() -> new TelemetryPlan(1_000, 10))
-        .hasMessageContaining("want 1 ≤ sampleMs ≤ batchMs");
+        .hasMessageContaining("expected 1 ≤ sampleMs ≤ batchMs");
   }
 }

@@ -37,7 +37,7 @@ public final class Admission {
   public record Refused(String reason, String got, String want) implements Result {
     @Override
     public String toString() {
-      return reason + ": got " + got + ", want " + want;
+      return reason + ": got " + got + ", expected " + want;
     }
   }
 

@@ -22,7 +22,7 @@ public record Assignment(long jobId, Order order, Signed<Offer> offer, byte[] sp
   public Assignment {
     if (spec.length > EvidenceBundle.SPEC_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "want a specification of at most "
+          "expected a specification of at most "
               + EvidenceBundle.SPEC_BYTES_MAX
               + " bytes, got "
               + spec.length);

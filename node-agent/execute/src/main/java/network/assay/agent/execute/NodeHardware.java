@@ -34,7 +34,7 @@ public record NodeHardware(
     engines = List.copyOf(engines);
     cpuModels = List.copyOf(cpuModels);
     if (tee < 0 || tee > 2) {
-      throw new IllegalArgumentException("want a TEE level of 0 to 2, got " + tee);
+      throw new IllegalArgumentException("expected a TEE level of 0 to 2, got " + tee);
     }
   }
 }

@@ -31,7 +31,7 @@ public record Policy(
         || patienceMs < 0
         || patienceMaxMs < patienceMs) {
       throw new IllegalArgumentException(
-          "want acceptMarginS ≥ 0, runMarginS ≥ 1, bucketS ≥ 1 and 0 ≤ patienceMs ≤ patienceMaxMs, got "
+          "expected acceptMarginS ≥ 0, runMarginS ≥ 1, bucketS ≥ 1 and 0 ≤ patienceMs ≤ patienceMaxMs, got "
               + acceptMarginS
               + ", "
               + runMarginS

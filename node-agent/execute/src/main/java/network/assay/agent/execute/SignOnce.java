@@ -20,7 +20,7 @@ public interface SignOnce {
     private static final long serialVersionUID = 1L;
 
     public AlreadySignedException(String slot, Bytes32 got, Bytes32 want) {
-      super(slot + " was signed already: got " + got + ", want " + want);
+      super(slot + " was signed already: got " + got + ", expected " + want);
     }
   }
 }

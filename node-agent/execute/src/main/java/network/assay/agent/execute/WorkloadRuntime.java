@@ -68,7 +68,7 @@ public interface WorkloadRuntime {
     public UnitWork {
       if (unit < 0 || rows.length == 0 || embedding.length == 0) {
         throw new IllegalArgumentException(
-            "want a unit ≥ 0 with rows and an embedding, got unit "
+            "expected a unit ≥ 0 with rows and an embedding, got unit "
                 + unit
                 + " with "
                 + rows.length
@@ -77,7 +77,7 @@ public interface WorkloadRuntime {
       for (float[] row : rows) {
         if (row.length != embedding.length) {
           throw new IllegalArgumentException(
-              "want rows of " + embedding.length + " numbers, got " + row.length);
+              "expected rows of " + embedding.length + " numbers, got " + row.length);
         }
       }
     }

@@ -164,7 +164,7 @@ final class ReceiptOnChain {
 
   private void same(String name, @Nullable Object got, @Nullable Object want) {
     boolean equal = Objects.equals(got, want);
-    checks.add(new Check(name, equal, equal ? "" : "got " + got + ", want " + want));
+    checks.add(new Check(name, equal, equal ? "" : "got " + got + ", expected " + want));
   }
 
   /** As the receipt has it; the market says who registers devices. */

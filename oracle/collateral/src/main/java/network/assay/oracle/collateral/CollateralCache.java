@@ -51,7 +51,7 @@ public final class CollateralCache implements AutoCloseable {
     public Limits {
       if (itemsMax < 1 || bytesMax < CollateralItem.BYTES_MAX) {
         throw new IllegalArgumentException(
-            "want room for at least one item, got " + itemsMax + " and " + bytesMax + " bytes");
+            "expected room for at least one item, got " + itemsMax + " and " + bytesMax + " bytes");
       }
     }
 

@@ -9,13 +9,13 @@ public final class CollateralException extends RuntimeException {
    * @param reason upper-case name, stable for programs
    */
   public CollateralException(String reason, Object got, Object want) {
-    super(reason + ": got " + got + ", want " + want);
+    super(reason + ": got " + got + ", expected " + want);
     this.reason = reason;
   }
 
   /** Something below failed; the sentence says what. */
   public CollateralException(String reason, Object got, Object want, Throwable cause) {
-    super(reason + ": got " + got + ", want " + want, cause);
+    super(reason + ": got " + got + ", expected " + want, cause);
     this.reason = reason;
   }
 

@@ -195,7 +195,7 @@ class BondCommandTest {
     assertThat(bond(config, "operator.key", "unbond", "0").code()).isZero();
     pass(contracts.oracleStake().params().unbondingDelayS() + 1L);
     Ran out = bond(config, "operator.key", "withdraw");
-    assertThat(out.err()).contains("out of the stake", "out to the wallet");
+    assertThat(out.err()).contains("withdraw the unbonded stake", "vault credit to the wallet");
     assertThat(out.json().get("registered").asBoolean()).isFalse();
     assertThat(out.json().get("wallet").asString())
         .isEqualTo(min.add(DOLLAR.multiply(BigInteger.valueOf(7))).toString());
@@ -213,12 +213,12 @@ class BondCommandTest {
     Ran plan = oracle(config, "operator.key", List.of("exit"));
     assertThat(plan.json().get("seated").asBoolean()).isTrue();
     assertThat(plan.json().get("toDo").get(0).asString())
-        .isEqualTo("leave every committee, for ever");
+        .isEqualTo("leave every committee permanently");
     assertThat(plan.json().get("toDo").get(1).asString()).startsWith("unbond 10 dollars");
     assertThat(plan.err()).isEmpty();
 
     Ran left = oracle(config, "operator.key", List.of("exit", "--yes"));
-    assertThat(left.err()).contains("out of every committee", "unbond 10 dollars");
+    assertThat(left.err()).contains("from every committee", "unbond 10 dollars");
     assertThat(left.json().get("seated").asBoolean()).isFalse();
     assertThat(left.json().get("toDo").get(0).asString())
         .startsWith("take 10 dollars, which are free from 20");

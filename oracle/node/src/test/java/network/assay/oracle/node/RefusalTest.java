@@ -95,7 +95,7 @@ class RefusalTest {
 
   private static void refused(Runnable call, Status.Code code, String reason) {
     StatusRuntimeException refusal = catchThrowableOfType(StatusRuntimeException.class, call::run);
-    assertThat(refusal).as("want a refusal named " + reason).isNotNull();
+    assertThat(refusal).as("expected a refusal named " + reason).isNotNull();
     Metadata trailers = refusal.getTrailers();
     assertThat(trailers).isNotNull();
     assertThat(trailers.get(Refusal.REASON)).as(refusal.getMessage()).isEqualTo(reason);

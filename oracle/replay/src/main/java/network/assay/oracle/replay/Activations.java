@@ -22,7 +22,7 @@ public record Activations(int[] tokenIds, float[][] rows, float[] embedding) {
   public Activations {
     if (tokenIds.length != rows.length) {
       throw new IllegalArgumentException(
-          "want one row for each of the "
+          "expected one row for each of the "
               + tokenIds.length
               + " tokens, got "
               + rows.length

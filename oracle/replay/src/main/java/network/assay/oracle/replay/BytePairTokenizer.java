@@ -51,7 +51,7 @@ final class BytePairTokenizer {
   int special(String piece) {
     Integer id = vocabulary.get(piece);
     if (id == null || texts[id].length > 0) {
-      throw new IllegalArgumentException("want the special token " + piece + ", got none");
+      throw new IllegalArgumentException("expected the special token " + piece + ", got none");
     }
     return id;
   }
@@ -69,7 +69,7 @@ final class BytePairTokenizer {
   private int id(String piece) {
     Integer id = vocabulary.get(piece);
     if (id == null) {
-      throw new IllegalStateException("want a vocabulary with " + piece + ", got one without");
+      throw new IllegalStateException("expected a vocabulary with " + piece + ", got one without");
     }
     return id;
   }
@@ -125,7 +125,7 @@ final class BytePairTokenizer {
     for (int i = 0; i < out.length; i++) {
       int value = LETTERS.indexOf(piece.charAt(i));
       if (value < 0) {
-        throw new IllegalArgumentException("want characters that encode bytes, got " + piece);
+        throw new IllegalArgumentException("expected characters that encode bytes, got " + piece);
       }
       out[i] = (byte) value;
     }

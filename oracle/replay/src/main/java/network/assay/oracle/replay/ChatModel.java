@@ -165,7 +165,8 @@ public final class ChatModel implements AutoCloseable {
     openLock.readLock().lock();
     try {
       if (closed) {
-        throw new IllegalStateException("want an open model, got " + model.name() + " after close");
+        throw new IllegalStateException(
+            "expected an open model, got " + model.name() + " after close");
       }
       try (DecoderNetwork.Reading reading = network.begin()) {
         return run.with(reading);

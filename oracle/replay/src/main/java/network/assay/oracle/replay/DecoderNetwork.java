@@ -115,7 +115,7 @@ final class DecoderNetwork implements AutoCloseable {
       if (result.get(name).orElse(null) instanceof OnnxTensor tensor) {
         return tensor;
       }
-      throw new IllegalStateException("want " + name + " from the network, got nothing");
+      throw new IllegalStateException("expected " + name + " from the network, got nothing");
     }
 
     private static void tell(FloatBuffer all, int tokens, int from, Logits logits) {
@@ -124,7 +124,8 @@ final class DecoderNetwork implements AutoCloseable {
         all.get(each);
         for (float logit : each) {
           if (!Float.isFinite(logit)) {
-            throw new IllegalStateException("want finite numbers from the network, got " + logit);
+            throw new IllegalStateException(
+                "expected finite numbers from the network, got " + logit);
           }
         }
         logits.after(from + token, each);

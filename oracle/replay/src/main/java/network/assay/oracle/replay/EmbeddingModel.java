@@ -65,7 +65,8 @@ public final class EmbeddingModel implements AutoCloseable {
     openLock.readLock().lock();
     try {
       if (closed) {
-        throw new IllegalStateException("want an open model, got " + model.name() + " after close");
+        throw new IllegalStateException(
+            "expected an open model, got " + model.name() + " after close");
       }
       int[] tokens = tokens(passage);
       return Activations.of(tokens, lastHidden(tokens));

@@ -83,7 +83,7 @@ public record ModelId(
 
   private static void require(boolean holds, String want, String got) {
     if (!holds) {
-      throw new IllegalArgumentException("want " + want + ", got \"" + got + "\"");
+      throw new IllegalArgumentException("expected " + want + ", got \"" + got + "\"");
     }
   }
 }

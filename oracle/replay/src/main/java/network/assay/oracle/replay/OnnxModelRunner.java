@@ -43,7 +43,7 @@ public final class OnnxModelRunner implements ModelRunner, AutoCloseable {
 
   private Optional<ModelId> find(Bytes32 modelHash, Workload kind) {
     if (closed) {
-      throw new IllegalStateException("want an open model runner, got one after close");
+      throw new IllegalStateException("expected an open model runner, got one after close");
     }
     return ModelRegistry.byHash(modelHash)
         .filter(id -> id.kind() == kind)

@@ -61,7 +61,7 @@ final class OnnxNetwork implements AutoCloseable {
         || batch[0].length != tokens
         || batch[0][0].length != EmbeddingModel.DIMENSIONS) {
       throw new IllegalStateException(
-          "want [1, "
+          "expected [1, "
               + tokens
               + ", "
               + EmbeddingModel.DIMENSIONS
@@ -71,7 +71,7 @@ final class OnnxNetwork implements AutoCloseable {
     for (float[] row : batch[0]) {
       for (float value : row) {
         if (!Float.isFinite(value)) {
-          throw new IllegalStateException("want finite numbers from the network, got " + value);
+          throw new IllegalStateException("expected finite numbers from the network, got " + value);
         }
       }
     }

@@ -88,7 +88,7 @@ final class TokenizerJson {
     JsonNode merges = root.at("/model/merges");
     if (!merges.isArray() || merges.size() > TOKENS_MAX) {
       throw new IllegalArgumentException(
-          "want at most " + TOKENS_MAX + " merges in tokenizer.json, got " + merges.size());
+          "expected at most " + TOKENS_MAX + " merges in tokenizer.json, got " + merges.size());
     }
     return new BytePairs(
         entries(root.at("/model/vocab")),
@@ -102,13 +102,13 @@ final class TokenizerJson {
   private static JsonNode parse(byte[] json) {
     if (json.length > BYTES_MAX) {
       throw new IllegalArgumentException(
-          "want a tokenizer.json of at most " + BYTES_MAX + " bytes, got " + json.length);
+          "expected a tokenizer.json of at most " + BYTES_MAX + " bytes, got " + json.length);
     }
     try {
       return JSON.readTree(json);
     } catch (JacksonException e) {
       throw new IllegalArgumentException(
-          "want a tokenizer.json, got: " + e.getOriginalMessage(), e);
+          "expected a tokenizer.json, got: " + e.getOriginalMessage(), e);
     }
   }
 
@@ -117,7 +117,7 @@ final class TokenizerJson {
     JsonNode got = root.at(pointer);
     if (got.isMissingNode() || !got.toString().equals(want)) {
       throw new IllegalArgumentException(
-          "want "
+          "expected "
               + want
               + " at "
               + pointer
@@ -129,7 +129,7 @@ final class TokenizerJson {
   private static Map<String, Integer> entries(JsonNode vocab) {
     if (!vocab.isObject() || vocab.isEmpty() || vocab.size() > TOKENS_MAX) {
       throw new IllegalArgumentException(
-          "want 1.." + TOKENS_MAX + " tokens in tokenizer.json, got " + vocab.size());
+          "expected 1.." + TOKENS_MAX + " tokens in tokenizer.json, got " + vocab.size());
     }
     Map<String, Integer> entries = HashMap.newHashMap(vocab.size());
     boolean[] taken = new boolean[vocab.size()];
@@ -140,7 +140,7 @@ final class TokenizerJson {
           || id.intValue() >= taken.length
           || taken[id.intValue()]) {
         throw new IllegalArgumentException(
-            "want the ids 0.."
+            "expected the ids 0.."
                 + (taken.length - 1)
                 + " once each, got "
                 + id

@@ -51,7 +51,7 @@ final class Unicode16 {
     try (InputStream in = Unicode16.class.getResourceAsStream("unassigned-unicode-16.txt")) {
       if (in == null) {
         throw new IllegalStateException(
-            "want unassigned-unicode-16.txt beside the tokenizer, got nothing there");
+            "expected unassigned-unicode-16.txt beside the tokenizer, got nothing there");
       }
       return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
     } catch (IOException e) {

@@ -55,11 +55,14 @@ public final class WordPieceTokenizer {
   public int[] encode(String text, int tokensMax) {
     if (tokensMax < 2) {
       throw new IllegalArgumentException(
-          "want room for [CLS] and [SEP], 2 tokens, got " + tokensMax);
+          "expected room for [CLS] and [SEP], 2 tokens, got " + tokensMax);
     }
     if (text.length() > TEXT_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "want a passage of at most " + TEXT_CHARS_MAX + " UTF-16 units, got " + text.length());
+          "expected a passage of at most "
+              + TEXT_CHARS_MAX
+              + " UTF-16 units, got "
+              + text.length());
     }
     Pieces pieces = new Pieces(tokensMax - 2);
     for (String word : BertText.words(text)) {
@@ -122,7 +125,8 @@ public final class WordPieceTokenizer {
   private int special(String token) {
     Integer id = vocabulary.get(token);
     if (id == null) {
-      throw new IllegalArgumentException("want a vocabulary with " + token + ", got one without");
+      throw new IllegalArgumentException(
+          "expected a vocabulary with " + token + ", got one without");
     }
     return id;
   }

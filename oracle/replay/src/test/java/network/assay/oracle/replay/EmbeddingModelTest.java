@@ -39,7 +39,7 @@ class EmbeddingModelTest {
     handle.close();
     assertThatThrownBy(() -> handle.run("hello"))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage("want an open model, got all-MiniLM-L6-v2 after close");
+        .hasMessage("expected an open model, got all-MiniLM-L6-v2 after close");
     assertThat(fp32.run("hello").tokenIds()).hasSize(3);
   }
 

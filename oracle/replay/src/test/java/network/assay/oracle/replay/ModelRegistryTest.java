@@ -15,7 +15,7 @@ class ModelRegistryTest {
     ModelId good = ModelRegistry.MINI_LM_FP32;
     assertThatThrownBy(() ->
             new ModelId("a b", "fp32", good.weightsSha256(), good.tokenizerSha256(), "/w", "/t"))
-        .hasMessageStartingWith("want a model name");
+        .hasMessageStartingWith("expected a model name");
   }
 
   @Test
@@ -23,7 +23,7 @@ class ModelRegistryTest {
     ModelId good = ModelRegistry.MINI_LM_FP32;
     assertThatThrownBy(
             () -> new ModelId("a", "fp32", "AB".repeat(32), good.tokenizerSha256(), "/w", "/t"))
-        .hasMessageStartingWith("want the SHA-256 of the weights");
+        .hasMessageStartingWith("expected the SHA-256 of the weights");
   }
 
   @Test

@@ -58,7 +58,7 @@ class ReplayedEvidenceTest {
     assertThat(runner.model(Keccak.hashUtf8("another"))).isEmpty();
     runner.close();
     assertThatThrownBy(() -> runner.model(ModelRegistry.MINI_LM_FP32.modelHash()))
-        .hasMessage("want an open model runner, got one after close");
+        .hasMessage("expected an open model runner, got one after close");
   }
 
   @Test

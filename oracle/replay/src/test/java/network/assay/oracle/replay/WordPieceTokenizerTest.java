@@ -28,13 +28,13 @@ class WordPieceTokenizerTest {
     assertThat(encode("a".repeat(WordPieceTokenizer.TEXT_CHARS_MAX))).hasSize(3);
     assertThatThrownBy(() -> encode("a".repeat(WordPieceTokenizer.TEXT_CHARS_MAX + 1)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("want a passage of at most 8192 UTF-16 units, got 8193");
+        .hasMessage("expected a passage of at most 8192 UTF-16 units, got 8193");
   }
 
   @Test
   void refusesNoRoomForTheTwoSpecialTokens() {
     assertThatThrownBy(() -> TOKENIZER.encode("a", 1))
-        .hasMessage("want room for [CLS] and [SEP], 2 tokens, got 1");
+        .hasMessage("expected room for [CLS] and [SEP], 2 tokens, got 1");
   }
 
   @Test
@@ -43,7 +43,7 @@ class WordPieceTokenizerTest {
         new String(ModelFiles.tokenizer(ModelRegistry.MINI_LM_FP32), StandardCharsets.UTF_8);
     assertRefused(
         json.replace("\"lowercase\": true", "\"lowercase\": false"),
-        "want true at /normalizer/lowercase");
+        "expected true at /normalizer/lowercase");
     assertRefused(json.replace("\"BertPreTokenizer\"", "\"Whitespace\""), "at /pre_tokenizer/type");
     assertRefused(
         json.replace("\"type\": \"WordPiece\",\n    \"unk", "\"type\": \"BPE\",\n    \"unk"),
@@ -56,7 +56,7 @@ class WordPieceTokenizerTest {
         new String(ModelFiles.tokenizer(ModelRegistry.MINI_LM_FP32), StandardCharsets.UTF_8);
     assertRefused(
         json.replace("\"hello\": 7592", "\"hello\": 7593"),
-        "want the ids 0..30521 once each, got 7593");
+        "expected the ids 0..30521 once each, got 7593");
   }
 
   @Test
@@ -65,16 +65,16 @@ class WordPieceTokenizerTest {
         new String(ModelFiles.tokenizer(ModelRegistry.MINI_LM_FP32), StandardCharsets.UTF_8);
     assertRefused(
         json.replace("\"[SEP]\": 102", "\"[S-E-P]\": 102"),
-        "want a vocabulary with [SEP], got one without");
+        "expected a vocabulary with [SEP], got one without");
   }
 
   @Test
   void refusesBytesThatAreNoJsonAndDeepOnes() {
-    assertRefused("{\"model\":", "want a tokenizer.json, got: ");
-    assertRefused("[".repeat(100_000), "want a tokenizer.json, got: ");
-    assertRefused("{\"a\":1,\"a\":2}", "want a tokenizer.json, got: ");
+    assertRefused("{\"model\":", "expected a tokenizer.json, got: ");
+    assertRefused("[".repeat(100_000), "expected a tokenizer.json, got: ");
+    assertRefused("{\"a\":1,\"a\":2}", "expected a tokenizer.json, got: ");
     assertThatThrownBy(() -> WordPieceTokenizer.read(new byte[TokenizerJson.BYTES_MAX + 1]))
-        .hasMessageStartingWith("want a tokenizer.json of at most 4194304 bytes");
+        .hasMessageStartingWith("expected a tokenizer.json of at most 4194304 bytes");
   }
 
   private static void assertRefused(String json, String message) {

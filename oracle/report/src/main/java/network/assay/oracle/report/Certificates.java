@@ -142,6 +142,6 @@ public final class Certificates {
   }
 
   private static String got(String what, Object want, Object got) {
-    return what + ": want " + want + ", got " + got;
+    return what + ": expected " + want + ", got " + got;
   }
 }

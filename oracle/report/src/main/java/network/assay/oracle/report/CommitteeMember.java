@@ -181,7 +181,7 @@ public final class CommitteeMember {
    */
   public List<Effect> onMessage(int from, PeerMessage message) {
     if (from < 0 || from >= view.n() || from == view.self()) {
-      throw new IllegalArgumentException("sender: want another member's index, got " + from);
+      throw new IllegalArgumentException("sender: expected another member's index, got " + from);
     }
     if (removed.contains(from)) {
       return List.of();

@@ -13,7 +13,7 @@ public record CommitteeView(Committee committee, int self) {
   public CommitteeView {
     if (self < 0 || self >= committee.n()) {
       throw new IllegalArgumentException(
-          "own index: want 0 to " + (committee.n() - 1) + ", got " + self);
+          "own index: expected 0 to " + (committee.n() - 1) + ", got " + self);
     }
   }
 

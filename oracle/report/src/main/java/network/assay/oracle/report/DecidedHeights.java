@@ -44,7 +44,7 @@ final class DecidedHeights {
   void restore(Decision decision) {
     if (decision.seq() < height) {
       throw new IllegalStateException(
-          "restored decision: want seq " + height + " or more, got " + decision.seq());
+          "restored decision: expected seq " + height + " or more, got " + decision.seq());
     }
     remember(decision);
     for (Outcome.Entry entry : decision.outcome().entries()) {
@@ -60,7 +60,7 @@ final class DecidedHeights {
   void add(Decision decision) {
     if (decision.seq() != height) {
       throw new IllegalStateException(
-          "decision: want seq " + height + ", got " + decision.seq() + "; a height is missing");
+          "decision: expected seq " + height + ", got " + decision.seq() + "; a height is missing");
     }
     remember(decision);
     for (Outcome.Entry entry : decision.outcome().entries()) {

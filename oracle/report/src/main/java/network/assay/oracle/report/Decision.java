@@ -14,7 +14,7 @@ public record Decision(Outcome outcome, List<Signed<Commit>> commits) implements
     commits = List.copyOf(commits);
     if (commits.isEmpty() || commits.size() > Committee.SIZE_MAX) {
       throw new IllegalArgumentException(
-          "commits: want 1 to " + Committee.SIZE_MAX + ", got " + commits.size());
+          "commits: expected 1 to " + Committee.SIZE_MAX + ", got " + commits.size());
     }
   }
 

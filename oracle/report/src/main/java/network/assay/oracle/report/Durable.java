@@ -30,7 +30,7 @@ public sealed interface Durable {
         case RoundChange r -> {}
         default ->
             throw new IllegalArgumentException(
-                "vote: want Proposal, Prepare, Commit or RoundChange, got "
+                "vote: expected Proposal, Prepare, Commit or RoundChange, got "
                     + vote.body().type().name());
       }
     }

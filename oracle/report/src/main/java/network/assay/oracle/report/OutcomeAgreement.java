@@ -275,7 +275,7 @@ public final class OutcomeAgreement {
       return Optional.of("carries another outcome than it signs");
     }
     if (outcome.epoch() != view.epoch() || outcome.seq() != seq) {
-      return Optional.of("outcome of seq " + outcome.seq() + ", want " + seq);
+      return Optional.of("outcome of seq " + outcome.seq() + ", expected " + seq);
     }
     Certificates.Justification justification =
         body.round() == 0
@@ -394,7 +394,7 @@ public final class OutcomeAgreement {
       Optional<String> objection =
           shown.seq() == seq
               ? certificates.objection(shown)
-              : Optional.of("decision of seq " + shown.seq() + ", want " + seq);
+              : Optional.of("decision of seq " + shown.seq() + ", expected " + seq);
       if (objection.isPresent()) {
         ballots.refuse(from, objection.get());
       } else {
@@ -560,7 +560,7 @@ public final class OutcomeAgreement {
     long itsSeq = Ballots.seq(vote.body());
     String name = vote.body().type().name();
     if (itsSeq != seq || Ballots.epoch(vote.body()) != view.epoch()) {
-      ballots.refuse(from, name + ": want seq " + seq + " of this epoch, got seq " + itsSeq);
+      ballots.refuse(from, name + ": expected seq " + seq + " of this epoch, got seq " + itsSeq);
       return false;
     }
     if (!signatures.signer(vote).equals(OptionalInt.of(from))) {

@@ -140,6 +140,6 @@ final class OutcomeRules {
   }
 
   private static Optional<String> objection(String what, Object want, Object got) {
-    return Optional.of(what + ": want " + want + ", got " + got);
+    return Optional.of(what + ": expected " + want + ", got " + got);
   }
 }

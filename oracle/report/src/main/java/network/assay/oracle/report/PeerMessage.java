@@ -75,7 +75,10 @@ public sealed interface PeerMessage
       justification = List.copyOf(justification);
       if (justification.size() > Committee.SIZE_MAX) {
         throw new IllegalArgumentException(
-            "justification: want at most " + Committee.SIZE_MAX + ", got " + justification.size());
+            "justification: expected at most "
+                + Committee.SIZE_MAX
+                + ", got "
+                + justification.size());
       }
     }
   }
@@ -119,7 +122,7 @@ public sealed interface PeerMessage
   private static <T> List<T> bounded(String what, int least, List<T> list) {
     if (list.size() < least || list.size() > ENTRIES_MAX) {
       throw new IllegalArgumentException(
-          what + ": want " + least + " to " + ENTRIES_MAX + ", got " + list.size());
+          what + ": expected " + least + " to " + ENTRIES_MAX + ", got " + list.size());
     }
     return List.copyOf(list);
   }

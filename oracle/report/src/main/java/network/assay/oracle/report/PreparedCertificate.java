@@ -16,7 +16,7 @@ public record PreparedCertificate(Outcome outcome, List<Signed<Prepare>> prepare
     prepares = List.copyOf(prepares);
     if (prepares.isEmpty() || prepares.size() > Committee.SIZE_MAX) {
       throw new IllegalArgumentException(
-          "prepares: want 1 to " + Committee.SIZE_MAX + ", got " + prepares.size());
+          "prepares: expected 1 to " + Committee.SIZE_MAX + ", got " + prepares.size());
     }
   }
 

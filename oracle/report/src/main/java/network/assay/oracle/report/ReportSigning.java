@@ -145,7 +145,7 @@ public final class ReportSigning {
                       + report.epoch()
                       + " seq "
                       + report.seq()
-                      + ": want to sign "
+                      + ": expected to sign "
                       + gathering.digest
                       + ", got a claim for "
                       + before
@@ -177,7 +177,7 @@ public final class ReportSigning {
   public List<Effect> onShare(int from, PeerMessage.ReportShare share) {
     Gathering gathering = open.get(share.seq());
     if (share.epoch() != view.epoch()) {
-      refuse(from, "report share of epoch " + share.epoch() + ", want " + view.epoch());
+      refuse(from, "report share of epoch " + share.epoch() + ", expected " + view.epoch());
     } else if (gathering != null) {
       add(gathering, from, share.signature());
       completeIfQuorum(gathering);

@@ -59,7 +59,7 @@ public record Timings(
   private static void positive(String name, long value, long max) {
     if (value <= 0 || value > max || value > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(
-          name + ": want 1 to " + Math.min(max, Integer.MAX_VALUE) + " ms, got " + value);
+          name + ": expected 1 to " + Math.min(max, Integer.MAX_VALUE) + " ms, got " + value);
     }
   }
 }

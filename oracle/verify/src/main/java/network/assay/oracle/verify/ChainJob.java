@@ -47,10 +47,11 @@ public record ChainJob(
   public ChainJob {
     if (metering.isPresent() != JobIds.isMetered(jobId)) {
       throw new IllegalArgumentException(
-          "want metering of metered jobs alone, got job " + JobIds.text(jobId));
+          "expected metering of metered jobs alone, got job " + JobIds.text(jobId));
     }
     if (price.signum() < 0 || price.bitLength() > 96) {
-      throw new IllegalArgumentException("want a price that fits 96 unsigned bits, got " + price);
+      throw new IllegalArgumentException(
+          "expected a price that fits 96 unsigned bits, got " + price);
     }
   }
 }

@@ -55,7 +55,7 @@ public record EvidenceCase(
     batchesElsewhere = List.copyOf(batchesElsewhere);
     if (committee.epoch() != job.epoch()) {
       throw new IllegalArgumentException(
-          "want the committee of the job's epoch "
+          "expected the committee of the job's epoch "
               + job.epoch()
               + ", got that of "
               + committee.epoch());
@@ -68,7 +68,7 @@ public record EvidenceCase(
             .count();
     if (oracles != draws.size()) {
       throw new IllegalArgumentException(
-          "want one draw each of oracles of the committee, got "
+          "expected one draw each of oracles of the committee, got "
               + draws.size()
               + " draws by "
               + oracles
@@ -76,7 +76,7 @@ public record EvidenceCase(
     }
     if (openings.size() > OpenedRows.OPENINGS_MAX) {
       throw new IllegalArgumentException(
-          "want at most " + OpenedRows.OPENINGS_MAX + " openings, got " + openings.size());
+          "expected at most " + OpenedRows.OPENINGS_MAX + " openings, got " + openings.size());
     }
   }
 }

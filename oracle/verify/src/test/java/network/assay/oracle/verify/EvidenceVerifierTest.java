@@ -75,7 +75,7 @@ class EvidenceVerifierTest {
                 List.of(),
                 List.of(),
                 List.of()))
-        .hasMessage("want the committee of the job's epoch 3, got that of 4");
+        .hasMessage("expected the committee of the job's epoch 3, got that of 4");
   }
 
   @Test
@@ -94,7 +94,7 @@ class EvidenceVerifierTest {
                   draws,
                   List.of(),
                   List.of()))
-          .hasMessageStartingWith("want one draw each of oracles of the committee");
+          .hasMessageStartingWith("expected one draw each of oracles of the committee");
     }
   }
 

@@ -177,7 +177,7 @@ class ExactWorkTest {
     assertThat(staked(devnet, "honest")).isEqualTo(before);
     until(
         "the answer on the job's page",
-        () -> page(devnet, order).contains("an entry that was doubted: it is right"));
+        () -> page(devnet, order).contains("a disputed entry: it is right"));
   }
 
   private static String page(Devnet devnet, String order) throws IOException {

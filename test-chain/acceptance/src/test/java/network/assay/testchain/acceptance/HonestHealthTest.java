@@ -74,7 +74,7 @@ class HonestHealthTest {
       progress.say("two of four oracles die");
       oracles.get(0).close();
       oracles.get(1).close();
-      says(ofOracle, "connected: want 2, got 1");
+      says(ofOracle, "connected: expected 2, got 1");
       says(coordinator, "no job is settled");
 
       progress.say("the chain dies");

@@ -101,7 +101,7 @@ final class DemoChecks {
 
   private void same(String what, @Nullable Object got, @Nullable Object want) {
     if (!Objects.equals(got, want)) {
-      failures.add(what + ": got " + got + ", want " + want);
+      failures.add(what + ": got " + got + ", expected " + want);
     }
   }
 }

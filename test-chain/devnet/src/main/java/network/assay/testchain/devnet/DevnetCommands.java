@@ -177,7 +177,7 @@ final class DevnetCommands implements Runnable {
       try {
         if (process.waitFor(200, TimeUnit.MILLISECONDS)) {
           throw new DevnetException(
-              "the network ended at its start; see " + folder.resolve("serve.log"));
+              "the network failed to start; see " + folder.resolve("serve.log"));
         }
       } catch (InterruptedException e) {
         process.destroy();
@@ -268,7 +268,7 @@ final class DevnetCommands implements Runnable {
                 ? state.get().toJson(running, health)
                 : (running
                     ? "up, " + health + ": " + hint(state.get())
-                    : "not up: its process is gone; ./assay devnet down tidies up"));
+                    : "not up: its process is gone; run ./assay devnet down to clean up"));
     return running && health.equals("UP") ? 0 : 1;
   }
 

@@ -233,6 +233,6 @@ final class CommitteeChecks {
         : new CheckResult.Rejected(
             "jobs without a report",
             late + " overdue, " + example,
-            "none: does the committee live? Anyone may expire them");
+            "none: check that the oracles are running. Anyone may expire these jobs");
   }
 }

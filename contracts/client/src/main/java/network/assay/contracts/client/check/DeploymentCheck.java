@@ -266,7 +266,7 @@ public final class DeploymentCheck {
         () ->
             contracts.market().newJobsPaused()
                 ? new CheckResult.Noted(
-                    "new jobs", "paused by governance or the guardian; running jobs go on")
+                    "new jobs", "paused by governance or the guardian; running jobs continue")
                 : new CheckResult.Accepted("new jobs", "open"));
   }
 }

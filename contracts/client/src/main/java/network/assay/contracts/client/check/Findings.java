@@ -45,7 +45,7 @@ final class Findings {
           new CheckResult.Rejected(
               check,
               "the contract refuses: " + e.nodeMessage(),
-              "an answer; is this another contract?"));
+              "a response; check that this is the right contract"));
     } catch (RpcException e) {
       results.add(new CheckResult.Inconclusive(check, String.valueOf(e.getMessage())));
     } catch (ProtocolException e) {

@@ -105,6 +105,6 @@ public final class LivenessCheck {
     return has.compareTo(limits.gasMin()) >= 0
         ? new CheckResult.Accepted(check, has + " wei")
         : new CheckResult.Rejected(
-            check, has + " wei", "at least " + limits.gasMin() + ": it cannot send for long");
+            check, has + " wei", "at least " + limits.gasMin() + ": it will soon run out of gas");
   }
 }

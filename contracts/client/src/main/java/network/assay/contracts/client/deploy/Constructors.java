@@ -111,7 +111,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         a.add(
             "overlapS",
             plan.params().overlapS(),
-            "seconds for which a committee answers after its rotation"));
+            "seconds for which a committee stays valid after its rotation"));
   }
 
   String tokenVault() {

@@ -66,7 +66,7 @@ public final class CreationAddresses {
    */
   static Address made(Address maker, int nonce) {
     if (nonce < 1 || nonce > 127) {
-      throw new IllegalArgumentException("want a nonce of 1 to 127, got " + nonce);
+      throw new IllegalArgumentException("expected a nonce of 1 to 127, got " + nonce);
     }
     byte[] rlp = Bytes.start().u8(0xd6).u8(0x94).raw(maker).u8(nonce).toArray();
     return Address.of(Keccak.hash(rlp).toArray(), 12);

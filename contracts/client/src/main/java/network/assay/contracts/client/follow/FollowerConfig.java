@@ -98,7 +98,7 @@ public record FollowerConfig(
 
   private static void want(boolean holds, String wanted, Object got) {
     if (!holds) {
-      throw new IllegalArgumentException("want " + wanted + ", got " + got);
+      throw new IllegalArgumentException("expected " + wanted + ", got " + got);
     }
   }
 }

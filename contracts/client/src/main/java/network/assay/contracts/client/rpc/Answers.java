@@ -36,7 +36,7 @@ final class Answers {
 
   static List<ChainLog> logs(JsonNode array) {
     if (!array.isArray()) {
-      throw new IllegalArgumentException("want an array of logs, got " + array.getNodeType());
+      throw new IllegalArgumentException("expected an array of logs, got " + array.getNodeType());
     }
     List<ChainLog> logs = new ArrayList<>(array.size());
     for (JsonNode log : array) {
@@ -49,7 +49,7 @@ final class Answers {
     JsonNode topicNodes = required(log, "topics");
     if (!topicNodes.isArray() || topicNodes.size() > TOPICS_MAX) {
       throw new IllegalArgumentException(
-          "want at most " + TOPICS_MAX + " topics, got " + topicNodes.size());
+          "expected at most " + TOPICS_MAX + " topics, got " + topicNodes.size());
     }
     List<String> topics = new ArrayList<>(topicNodes.size());
     for (JsonNode topic : topicNodes) {
@@ -69,7 +69,7 @@ final class Answers {
   static TxReceipt receipt(JsonNode receipt) {
     String status = text(receipt, "status");
     if (!status.equals("0x1") && !status.equals("0x0")) {
-      throw new IllegalArgumentException("want a receipt status of 0x0 or 0x1, got " + status);
+      throw new IllegalArgumentException("expected a receipt status of 0x0 or 0x1, got " + status);
     }
     @Nullable String created =
         receipt.hasNonNull("contractAddress")
@@ -92,7 +92,11 @@ final class Answers {
   static String data(String text) {
     if (text.length() % 2 != 0 || text.length() < 2 || text.length() / 2 - 1 > DATA_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "want 0x and at most " + DATA_BYTES_MAX + " bytes, got " + text.length() + " characters");
+          "expected 0x and at most "
+              + DATA_BYTES_MAX
+              + " bytes, got "
+              + text.length()
+              + " characters");
     }
     return RpcHex.fixed(text, text.length() / 2 - 1);
   }
@@ -100,7 +104,7 @@ final class Answers {
   static String string(JsonNode node, String what) {
     if (!node.isString()) {
       throw new IllegalArgumentException(
-          "want " + what + " as a string, got " + node.getNodeType());
+          "expected " + what + " as a string, got " + node.getNodeType());
     }
     return node.asString();
   }
@@ -108,7 +112,7 @@ final class Answers {
   private static int index(String text) {
     long value = RpcHex.quantityLong(text);
     if (value > Integer.MAX_VALUE) {
-      throw new IllegalArgumentException("want an index below 2^31, got " + value);
+      throw new IllegalArgumentException("expected an index below 2^31, got " + value);
     }
     return (int) value;
   }
@@ -116,7 +120,7 @@ final class Answers {
   private static JsonNode required(JsonNode object, String field) {
     JsonNode value = object.get(field);
     if (value == null || value.isNull()) {
-      throw new IllegalArgumentException("want the field " + field + ", got none");
+      throw new IllegalArgumentException("expected the field " + field + ", got none");
     }
     return value;
   }

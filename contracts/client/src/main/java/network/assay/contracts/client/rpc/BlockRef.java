@@ -4,7 +4,7 @@ package network.assay.contracts.client.rpc;
 public record BlockRef(long number, String hash) {
   public BlockRef {
     if (number < 0) {
-      throw new IllegalArgumentException("want a block number of at least 0, got " + number);
+      throw new IllegalArgumentException("expected a block number of at least 0, got " + number);
     }
     hash = RpcHex.hash(hash);
   }

@@ -17,7 +17,7 @@ public final class BlockSearch {
   public static BlockHeader firstFrom(BlockHeader head, LongFunction<BlockHeader> at, long timeS) {
     if (head.timestampS() < timeS) {
       throw new IllegalArgumentException(
-          "want a time up to " + head.timestampS() + ", the head's, got " + timeS);
+          "expected a time up to " + head.timestampS() + ", the head's, got " + timeS);
     }
     BlockHeader high = head;
     for (long step = 1; high.number() > 0; step *= 2) {

@@ -67,14 +67,15 @@ record ComparedRead<T>(Failover failover, String what, Function<Question, T> req
         LOG.debug("left out of a comparison: {}", e.getMessage());
       }
     }
-    throw new RpcException.Unavailable("want two endpoints to compare, got " + heads.size(), null);
+    throw new RpcException.Unavailable(
+        "expected two endpoints to compare, got " + heads.size(), null);
   }
 
   private T compare(Head a, Head b) {
     long height = Math.min(a.header.number(), b.header.number());
     if (Math.max(a.header.number(), b.header.number()) - height > HEAD_SKEW_MAX) {
       throw new RpcException.Unavailable(
-          "%s is at block %s and %s at %s, want at most %s apart"
+          "%s is at block %s and %s at %s, expected at most %s apart"
               .formatted(a.name(), a.header.number(), b.name(), b.header.number(), HEAD_SKEW_MAX),
           null);
     }

@@ -51,7 +51,7 @@ final class Endpoint {
       long got = node.chainId();
       if (got != config.chainId()) {
         throw new RpcException.WrongChain(
-            node.name() + " serves chain " + got + ", want chain " + config.chainId());
+            node.name() + " serves chain " + got + ", expected chain " + config.chainId());
       }
       chainChecked = true;
     }

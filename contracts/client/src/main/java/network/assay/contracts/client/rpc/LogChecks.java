@@ -23,7 +23,7 @@ public final class LogChecks {
         throw changed(node, header.number());
       }
       if (!addresses.contains(log.address())) {
-        throw malformed(node, "a log of " + log.address() + ", which nobody asked for");
+        throw malformed(node, "a log of " + log.address() + ", which was not requested");
       }
       if (log.logIndex() <= last) {
         throw malformed(node, "log index " + log.logIndex() + " twice in block " + header.number());

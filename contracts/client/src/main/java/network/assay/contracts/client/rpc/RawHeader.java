@@ -118,7 +118,7 @@ public final class RawHeader {
     String want = block.path("hash").asString("");
     if (!Keccak.hash(header).hex().equals(want)) {
       throw new IllegalArgumentException(
-          "want a header that hashes to " + want + ", got fields that do not. " + cause(block));
+          "expected a header that hashes to " + want + ", got fields that do not. " + cause(block));
     }
     return header;
   }

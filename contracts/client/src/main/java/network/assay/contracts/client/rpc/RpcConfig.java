@@ -58,11 +58,14 @@ public record RpcConfig(
     positive("backoffFirst", backoffFirst.toMillis());
     if (backoffMax.compareTo(backoffFirst) < 0) {
       throw new IllegalArgumentException(
-          "want backoffMax of at least backoffFirst, got " + backoffMax + " and " + backoffFirst);
+          "expected backoffMax of at least backoffFirst, got "
+              + backoffMax
+              + " and "
+              + backoffFirst);
     }
     if (answerBytesMax < 1 << 16) {
       throw new IllegalArgumentException(
-          "want answerBytesMax of at least 65536, got " + answerBytesMax);
+          "expected answerBytesMax of at least 65536, got " + answerBytesMax);
     }
   }
 
@@ -84,7 +87,7 @@ public record RpcConfig(
 
   private static void positive(String name, long value) {
     if (value <= 0) {
-      throw new IllegalArgumentException("want " + name + " above 0, got " + value);
+      throw new IllegalArgumentException("expected " + name + " above 0, got " + value);
     }
   }
 }

@@ -57,7 +57,7 @@ final class RpcConnection {
           JsonNode response = exchange(method, request);
           if (!response.hasNonNull("error") && !id(response).equals(id(request))) {
             throw new IllegalArgumentException(
-                "want the answer to question " + id(request) + ", got " + id(response));
+                "expected the response to request " + id(request) + ", got " + id(response));
           }
           return result(method, response).map(parse);
         });

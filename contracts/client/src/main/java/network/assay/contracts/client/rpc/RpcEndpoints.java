@@ -86,7 +86,7 @@ public final class RpcEndpoints implements AutoCloseable {
     }
     if (endpoints.size() == 1) {
       LOG.warn(
-          "only one RPC endpoint is configured ({}): reads that move money are not compared",
+          "only one RPC endpoint is configured ({}): payment data is not cross-checked",
           endpoints.getFirst().node().name());
     }
   }

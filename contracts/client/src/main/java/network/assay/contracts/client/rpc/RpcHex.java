@@ -28,7 +28,7 @@ public final class RpcHex {
   public static byte[] bytes(String text, int bytesMax) {
     if (text.length() > 2L + 2L * bytesMax) {
       throw new IllegalArgumentException(
-          "want at most "
+          "expected at most "
               + bytesMax
               + " bytes of hexadecimal, got "
               + text.length()
@@ -36,23 +36,23 @@ public final class RpcHex {
     }
     if (!text.startsWith("0x") || text.length() % 2 != 0) {
       throw new IllegalArgumentException(
-          "want 0x and an even number of hexadecimal digits, got " + clip(text));
+          "expected 0x and an even number of hexadecimal digits, got " + clip(text));
     }
     try {
       return LOWER.parseHex(text, 2, text.length());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("want hexadecimal digits, got " + clip(text), e);
+      throw new IllegalArgumentException("expected hexadecimal digits, got " + clip(text), e);
     }
   }
 
   /** Checks that the text is 0x and exactly {@code size} bytes, and returns it in lower case. */
   public static String fixed(String text, int size) {
     if (text.length() != 2 + 2 * size || !text.startsWith("0x")) {
-      throw new IllegalArgumentException("want 0x and " + size + " bytes, got " + clip(text));
+      throw new IllegalArgumentException("expected 0x and " + size + " bytes, got " + clip(text));
     }
     for (int i = 2; i < text.length(); i++) {
       if (!HexFormat.isHexDigit(text.charAt(i))) {
-        throw new IllegalArgumentException("want hexadecimal digits, got " + clip(text));
+        throw new IllegalArgumentException("expected hexadecimal digits, got " + clip(text));
       }
     }
     return Hex.hasCapital(text) ? text.toLowerCase(Locale.ROOT) : text;
@@ -74,11 +74,11 @@ public final class RpcHex {
    */
   public static BigInteger quantity(String text) {
     if (text.length() < 3 || text.length() > QUANTITY_CHARS_MAX || !text.startsWith("0x")) {
-      throw new IllegalArgumentException("want a quantity such as 0x1f, got " + clip(text));
+      throw new IllegalArgumentException("expected a quantity such as 0x1f, got " + clip(text));
     }
     for (int i = 2; i < text.length(); i++) {
       if (!HexFormat.isHexDigit(text.charAt(i))) {
-        throw new IllegalArgumentException("want a quantity such as 0x1f, got " + clip(text));
+        throw new IllegalArgumentException("expected a quantity such as 0x1f, got " + clip(text));
       }
     }
     return new BigInteger(text.substring(2), 16);
@@ -88,14 +88,14 @@ public final class RpcHex {
   public static long quantityLong(String text) {
     BigInteger value = quantity(text);
     if (value.bitLength() > 63) {
-      throw new IllegalArgumentException("want a quantity below 2^63, got " + text);
+      throw new IllegalArgumentException("expected a quantity below 2^63, got " + text);
     }
     return value.longValue();
   }
 
   public static String ofQuantity(BigInteger value) {
     if (value.signum() < 0) {
-      throw new IllegalArgumentException("want a quantity of at least 0, got " + value);
+      throw new IllegalArgumentException("expected a quantity of at least 0, got " + value);
     }
     return "0x" + value.toString(16);
   }

@@ -113,7 +113,7 @@ public final class RpcNode implements AutoCloseable {
     }
     if (numbers.size() > BATCH_MAX) {
       throw new IllegalArgumentException(
-          "want at most " + BATCH_MAX + " headers, got " + numbers.size());
+          "expected at most " + BATCH_MAX + " headers, got " + numbers.size());
     }
     List<List<?>> params =
         numbers.stream().<List<?>>map(number -> List.of(RpcHex.ofQuantity(number), false)).toList();

@@ -182,7 +182,7 @@ final class Dispatcher {
               + last.fees().max()
               + " wei per gas, and the cap of "
               + config.maxFeePerGasCap()
-              + " leaves no room for a rise (base fee "
+              + " leaves no room for a fee increase (base fee "
               + view.baseFee()
               + ")";
       return;

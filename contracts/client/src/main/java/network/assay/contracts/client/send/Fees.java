@@ -13,7 +13,7 @@ public record Fees(BigInteger priority, BigInteger max) {
   public Fees {
     if (priority.signum() < 0 || priority.compareTo(max) > 0) {
       throw new IllegalArgumentException(
-          "want 0 ≤ priority ≤ max, got " + priority + " and " + max);
+          "expected 0 ≤ priority ≤ max, got " + priority + " and " + max);
     }
   }
 

@@ -42,7 +42,7 @@ public final class RevertReasons {
     int open = signature.indexOf('(');
     if (open < 1 || !signature.endsWith(")")) {
       throw new IllegalArgumentException(
-          "want an error signature such as Refused(uint256), got " + signature);
+          "expected an error signature such as Refused(uint256), got " + signature);
     }
     String inner = signature.substring(open + 1, signature.length() - 1);
     Signature parsed =

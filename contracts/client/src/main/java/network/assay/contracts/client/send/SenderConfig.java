@@ -66,7 +66,7 @@ public record SenderConfig(
 
   private static void want(boolean holds, String wanted, Object got) {
     if (!holds) {
-      throw new IllegalArgumentException("want " + wanted + ", got " + got);
+      throw new IllegalArgumentException("expected " + wanted + ", got " + got);
     }
   }
 }

@@ -28,15 +28,15 @@ public record TxIntent(
   public TxIntent {
     if (id.isEmpty() || id.length() > 200) {
       throw new IllegalArgumentException(
-          "want an intent id of 1 to 200 characters, got " + id.length());
+          "expected an intent id of 1 to 200 characters, got " + id.length());
     }
     if (valueWei.signum() < 0 || gasLimit < 0) {
       throw new IllegalArgumentException(
-          "want value ≥ 0 and gas ≥ 0, got " + valueWei + " and " + gasLimit);
+          "expected value ≥ 0 and gas ≥ 0, got " + valueWei + " and " + gasLimit);
     }
     if (!data.startsWith("0x") || data.length() % 2 != 0) {
       throw new IllegalArgumentException(
-          "want data as 0x and whole bytes, got " + data.length() + " characters");
+          "expected data as 0x and whole bytes, got " + data.length() + " characters");
     }
   }
 

@@ -319,7 +319,7 @@ final class TxJournal {
   private static boolean one(int rows, String id) {
     if (rows != 1) {
       throw new StoreException(
-          "want one journal row of " + id + " in the expected state, got " + rows);
+          "expected one journal row of " + id + " in its previous state, got " + rows);
     }
     return true;
   }

@@ -40,7 +40,7 @@ public final class KeystoreV3 {
       ECKeyPair pair = Wallet.decrypt(password, file);
       return Secp256k1.PrivateKey.of(Bytes.start().u256(pair.getPrivateKey()).toArray());
     } catch (CipherException e) {
-      throw new IllegalArgumentException("the key file does not open: " + e.getMessage(), e);
+      throw new IllegalArgumentException("the key file cannot be decrypted: " + e.getMessage(), e);
     } catch (JacksonException | NullPointerException e) {
       throw new IllegalArgumentException("The file is not a version 3 key file.", e);
     }

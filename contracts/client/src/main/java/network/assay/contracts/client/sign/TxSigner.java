@@ -33,11 +33,14 @@ public interface TxSigner {
     public UnsignedTx {
       if (priorityFeePerGas.signum() < 0 || priorityFeePerGas.compareTo(maxFeePerGas) > 0) {
         throw new IllegalArgumentException(
-            "want 0 ≤ priority fee ≤ max fee, got " + priorityFeePerGas + " and " + maxFeePerGas);
+            "expected 0 ≤ priority fee ≤ max fee, got "
+                + priorityFeePerGas
+                + " and "
+                + maxFeePerGas);
       }
       if (nonce < 0 || gasLimit <= 0 || valueWei.signum() < 0) {
         throw new IllegalArgumentException(
-            "want a nonce ≥ 0, gas > 0 and value ≥ 0, got "
+            "expected a nonce ≥ 0, gas > 0 and value ≥ 0, got "
                 + nonce
                 + ", "
                 + gasLimit

@@ -352,7 +352,7 @@ class WholeDeploymentTest {
             new CheckResult.Rejected(
                 "jobs without a report",
                 "1 overdue, job " + jobId + " is RUNNING",
-                "none: does the committee live? Anyone may expire them"));
+                "none: check that the oracles are running. Anyone may expire these jobs"));
     send(contracts.market().expire(id(), jobId, card));
     Order second = order(3);
     JobCard other = run(second, offer());

@@ -33,7 +33,7 @@ class RawHeaderTest {
                           "eth_getBlockByNumber", List.of("0x1", false), ObjectNode.class::cast));
       block.put("mixHash", "0x" + "11".repeat(32));
       assertThatThrownBy(() -> RawHeader.of(block))
-          .hasMessageContaining("want a header that hashes");
+          .hasMessageContaining("expected a header that hashes");
     }
   }
 }

@@ -68,7 +68,7 @@ class RpcEndpointsTest {
   void anotherChainIsRefusedAtTheStart() {
     assertThatThrownBy(() -> RpcEndpoints.open(RpcConfig.of(List.of(first.url()), 1)))
         .isInstanceOf(RpcException.WrongChain.class)
-        .hasMessageContaining("serves chain 31337, want chain 1");
+        .hasMessageContaining("serves chain 31337, expected chain 1");
   }
 
   @Test
@@ -159,7 +159,7 @@ class RpcEndpointsTest {
       first.rule(
           q -> new Fate.Answer(200, "{\"jsonrpc\":\"2.0\",\"id\":999999999,\"result\":\"0x3\"}"));
       assertThatThrownBy(() -> rpc.read("head", RpcNode::headNumber))
-          .hasMessageContaining("want the answer to question");
+          .hasMessageContaining("expected the response to request");
     }
   }
 
@@ -185,7 +185,7 @@ class RpcEndpointsTest {
       second.rule(q -> new Fate.Answer(503, ""));
       assertThatThrownBy(() -> rpc.compareBalance(AnvilProcess.FUNDED_KEY.address().hex()))
           .isInstanceOf(RpcException.Unavailable.class)
-          .hasMessageContaining("want two endpoints to compare, got 1");
+          .hasMessageContaining("expected two endpoints to compare, got 1");
     }
   }
 

@@ -66,6 +66,6 @@ class RevertReasonsTest {
   @Test
   void whatIsNoSignatureIsRefused() {
     assertThatThrownBy(() -> reasons.register("Paused"))
-        .hasMessageContaining("want an error signature");
+        .hasMessageContaining("expected an error signature");
   }
 }

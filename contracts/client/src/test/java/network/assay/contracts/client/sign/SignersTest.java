@@ -80,7 +80,7 @@ class SignersTest {
     assertThat(KeystoreV3.decrypt(file, "correct").address()).isEqualTo(KEY.address());
     assertThatThrownBy(() -> KeystoreV3.decrypt(file, "wrong"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("does not open");
+        .hasMessageContaining("cannot be decrypted");
   }
 
   @Test

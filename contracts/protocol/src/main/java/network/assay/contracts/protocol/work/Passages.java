@@ -98,16 +98,16 @@ public final class Passages {
     if (utf8.length > INPUT_BYTES_MAX) {
       throw new RefusedException(
           Reason.INPUT_TOO_LONG,
-          "want an input of at most " + INPUT_BYTES_MAX + " bytes, got " + utf8.length);
+          "expected an input of at most " + INPUT_BYTES_MAX + " bytes, got " + utf8.length);
     }
     List<String> passages = splitAll(decode(utf8), codePointsMax);
     if (passages.size() > PASSAGES_MAX) {
       throw new RefusedException(
-          Reason.TOO_MANY_PASSAGES, "want at most " + PASSAGES_MAX + " passages, got more");
+          Reason.TOO_MANY_PASSAGES, "expected at most " + PASSAGES_MAX + " passages, got more");
     }
     if (passages.isEmpty()) {
       throw new RefusedException(
-          Reason.NO_PASSAGE, "want at least one passage, got nothing but white space");
+          Reason.NO_PASSAGE, "expected at least one passage, got nothing but white space");
     }
     return passages;
   }
@@ -142,7 +142,7 @@ public final class Passages {
           .toString();
     } catch (CharacterCodingException e) {
       throw new RefusedException(
-          Reason.NOT_UTF8, "want UTF-8 text, got bytes that are not: " + e.getMessage());
+          Reason.NOT_UTF8, "expected UTF-8 text, got bytes that are not: " + e.getMessage());
     }
   }
 

@@ -29,13 +29,13 @@ class EmbeddingLeavesTest {
     byte[] plaintext = EmbeddingLeaves.plaintext(List.of(new float[] {1, 2}));
     assertThatThrownBy(
             () -> EmbeddingLeaves.readPlaintext(Arrays.copyOf(plaintext, plaintext.length - 1)))
-        .hasMessage("WRONG_LENGTH: want 8 bytes, got 7");
+        .hasMessage("WRONG_LENGTH: expected 8 bytes, got 7");
     byte[] many = plaintext.clone();
     many[0] = (byte) 0xff;
     assertThatThrownBy(() -> EmbeddingLeaves.readPlaintext(many))
         .hasMessageStartingWith("OUT_OF_RANGE");
     assertThatThrownBy(() -> EmbeddingLeaves.plaintext(List.of(new float[2], new float[3])))
-        .hasMessage("WRONG_DIMENSIONS: want 2, got 3");
+        .hasMessage("WRONG_DIMENSIONS: expected 2, got 3");
   }
 
   @Test

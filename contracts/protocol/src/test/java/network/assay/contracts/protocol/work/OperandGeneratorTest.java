@@ -115,7 +115,7 @@ class OperandGeneratorTest {
       assertThatThrownBy(() -> new RowExpander(n)).hasMessageEndingWith("got " + n);
     }
     assertThatThrownBy(() -> OperandGenerator.entry(new byte[32], new byte[64]))
-        .hasMessage("WRONG_LENGTH: want 32 bytes, got 64");
+        .hasMessage("WRONG_LENGTH: expected 32 bytes, got 64");
   }
 
   private static Bytes32 roundRoot(Bytes32 seed, int n) {

@@ -20,7 +20,7 @@ class PassagesTest {
     assertThatExceptionOfType(Passages.RefusedException.class)
         .isThrownBy(() -> Passages.split(input))
         .satisfies(refused -> assertThat(refused.reason()).isEqualTo(reason))
-        .withMessageStartingWith("want ");
+        .withMessageStartingWith("expected ");
   }
 
   @Test

@@ -114,7 +114,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
           Status.UNAVAILABLE.withDescription(c.getMessage()).asRuntimeException();
       case StoreException _ ->
           Status.UNAVAILABLE
-              .withDescription("the coordinator's database does not answer")
+              .withDescription("the coordinator's database is not responding")
               .asRuntimeException();
       default -> {
         LOG.error("an agent's call failed", e);

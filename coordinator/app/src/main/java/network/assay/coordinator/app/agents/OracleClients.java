@@ -112,7 +112,7 @@ public final class OracleClients implements AutoCloseable {
               .withDeadlineAfter(TIMEOUT_S, TimeUnit.SECONDS)
               .getJob(JobQuery.newBuilder().setJobId(jobId).build()));
     } catch (StatusRuntimeException e) {
-      LOG.debug("an oracle did not answer: {}", e.getStatus());
+      LOG.debug("an oracle did not respond: {}", e.getStatus());
       return Optional.empty();
     }
   }
@@ -161,7 +161,7 @@ public final class OracleClients implements AutoCloseable {
           .getHealth()
           .equals(HealthReading.Level.DOWN.name());
     } catch (StatusRuntimeException e) {
-      LOG.debug("an oracle does not say how it does: {}", e.getStatus());
+      LOG.debug("an oracle does not report its health: {}", e.getStatus());
       return false;
     }
   }

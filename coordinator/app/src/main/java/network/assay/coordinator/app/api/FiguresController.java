@@ -231,7 +231,7 @@ public class FiguresController {
   private static JobLine.Cursor cursor(String text) {
     String[] parts = text.split("-", 3);
     if (parts.length != 2) {
-      throw new ProtocolException("MALFORMED_NUMBER", "after as the page before gave it", text);
+      throw new ProtocolException("MALFORMED_NUMBER", "the cursor from the previous page", text);
     }
     return new JobLine.Cursor(seconds("after", parts[0]), JobId.parse(parts[1]).value());
   }

@@ -52,7 +52,7 @@ public class ProblemHandler {
   @ExceptionHandler({StoreException.class, DataAccessException.class})
   ResponseEntity<ProblemJson> store(RuntimeException e) {
     LOG.warn("a request failed: {}", e.getMessage()); // health says since when
-    return answer(503, problem(503, "DATABASE_UNAVAILABLE", "the database does not answer"));
+    return answer(503, problem(503, "DATABASE_UNAVAILABLE", "the database is not responding"));
   }
 
   @ExceptionHandler

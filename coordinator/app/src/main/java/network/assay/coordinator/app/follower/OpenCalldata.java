@@ -105,7 +105,7 @@ public record OpenCalldata(
   private static long number(byte[] input, int word) {
     BigInteger value = new BigInteger(1, words(input, word, 1));
     if (value.bitLength() > 40) {
-      throw new IndexOutOfBoundsException("no number of 40 bits");
+      throw new IndexOutOfBoundsException("not a 40-bit number");
     }
     return value.longValue();
   }

@@ -55,7 +55,7 @@ public final class OrderRecovery {
                 OpenCalldata.parse(
                     in, orderHash, offerHash, chain.deployment().markets().ofUnit(unit)))
             .filter(open -> open.order().matcher().equals(chain.self()));
-    found.ifPresent(open -> LOG.info("order {} is taken up from the chain", orderHash));
+    found.ifPresent(open -> LOG.info("order {} is recovered from the chain", orderHash));
     if (found.isPresent()) {
       keep(unit, orderHash, found.get(), offerHash, atS, tx);
     }

@@ -53,7 +53,7 @@ public final class StopService {
     STOP_ON_CHAIN(
         "a device is running the job and is paid by the second; the consumer can stop it on chain"
             + " after a short notice, and the unused amount is refunded"),
-    OVER("it was over before: nothing changed");
+    OVER("the order had already ended, so nothing changed");
 
     private final String sentence;
 

@@ -133,7 +133,7 @@ final class StrictModule extends SimpleModule {
         throw wrongType(path(in, component), "an array of at most " + bounds.maxItems() + " items");
       }
       if (missing) {
-        throw RefusedException.malformed("MISSING_FIELD", "want " + path(in, component));
+        throw RefusedException.malformed("MISSING_FIELD", "expected " + path(in, component));
       }
     }
 

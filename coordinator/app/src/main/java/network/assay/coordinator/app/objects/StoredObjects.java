@@ -248,7 +248,7 @@ public final class StoredObjects implements AutoCloseable {
     try {
       staging.sweep(limits.keepUnordered());
     } catch (IOException e) {
-      throw new UncheckedIOException("what is still coming cannot be swept", e);
+      throw new UncheckedIOException("unfinished uploads cannot be removed", e);
     }
   }
 

@@ -89,7 +89,8 @@ final class Budgets {
             .orElseThrow(() ->
                 new Unpaid(
                     order.consumer(),
-                    new Fault("insufficient_funds", "want " + order.amount() + " at " + payTo)));
+                    new Fault(
+                        "insufficient_funds", "expected " + order.amount() + " at " + payTo)));
     Requirements want =
         new Requirements(
             ExactPayment.SCHEME,

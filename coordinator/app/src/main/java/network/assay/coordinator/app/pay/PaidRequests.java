@@ -321,7 +321,7 @@ public final class PaidRequests {
                   error(
                       "not_done",
                       "NOT_DONE",
-                      over.reason() + "; what was paid goes back to " + payment.payer()));
+                      over.reason() + "; the payment is refunded to " + payment.payer()));
     };
   }
 

@@ -114,7 +114,7 @@ public final class PaymentFollower {
         // Without a transfer of ours the money was there when it was taken.
         String state = end.map(Outbox.End::state).orElse("DONE");
         if (state.equals("DUE")) {
-          yield new Pending(hash, "the transfer is on its way to the chain");
+          yield new Pending(hash, "the transfer is pending");
         }
         if (state.equals("FAILED") && waiting(payment).compareTo(payment.order().amount()) < 0) {
           String reason = end.map(Outbox.End::reason).orElse("refused");
@@ -238,7 +238,7 @@ public final class PaymentFollower {
       return; // its own time ends before this, so it ends soon
     }
     if (waiting(payment).signum() == 0) {
-      set(payment, State.CLOSED, "nothing waits at its address");
+      set(payment, State.CLOSED, "its deposit address is empty");
       return;
     }
     boolean owed =

@@ -191,7 +191,7 @@ public final class PaymentSessionService {
           order.consumer(),
           new Fault(
               "invalid_session_deposit_below_min_deposit",
-              "want at least " + depositMin + " in escrow, got " + order.amount()));
+              "expected at least " + depositMin + " in escrow, got " + order.amount()));
     }
     Standing standing =
         devices
@@ -269,7 +269,7 @@ public final class PaymentSessionService {
           order.consumer(),
           new Fault(
               "invalid_session_payment_signature",
-              "want ReceiveWithAuthorization of " + order.consumer() + " to the vault"));
+              "expected ReceiveWithAuthorization of " + order.consumer() + " to the vault"));
     }
   }
 

@@ -178,7 +178,7 @@ public final class SessionCounter {
       throw conflict("OTHER_MODEL", "The session is for the model " + session.model() + ".");
     }
     if (parts[1].signum() != 0 || parts[0].signum() == 0) {
-      throw unpaid(session, "invalid_voucher_amount", "want a multiple of " + session.price());
+      throw unpaid(session, "invalid_voucher_amount", "expected a multiple of " + session.price());
     }
     if (paid.cumulative().compareTo(session.funded()) > 0) {
       throw unpaid(session, "insufficient_funds", "the session has " + session.funded());
@@ -186,7 +186,7 @@ public final class SessionCounter {
     Voucher voucher = new Voucher(session.jobId(), session.acceptor(), paid.cumulative());
     Optional<Address> signer = Secp256k1.recover(voucher.digest(desk.domain()), paid.voucher());
     if (!signer.equals(Optional.of(session.consumer()))) {
-      throw unpaid(session, "invalid_voucher_signature", "want " + session.consumer());
+      throw unpaid(session, "invalid_voucher_signature", "expected " + session.consumer());
     }
     return parts[0].longValueExact();
   }

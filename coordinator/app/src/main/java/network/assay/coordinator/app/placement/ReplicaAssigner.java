@@ -75,7 +75,7 @@ public final class ReplicaAssigner {
       } catch (Chain.ChainUnavailable e) {
         throw e;
       } catch (RuntimeException e) {
-        LOG.warn("job {} waits on: {}", JobIds.text(attempt.jobId()), e.getMessage());
+        LOG.warn("job {} stays queued: {}", JobIds.text(attempt.jobId()), e.getMessage());
       }
     }
     return owed;

@@ -122,7 +122,7 @@ public final class WaitingQueue {
       placer.join(job, attempt, served.offer());
     } catch (RuntimeException e) {
       desk.giveBack(served);
-      LOG.warn("job {} waits on: {}", JobIds.text(attempt.jobId()), e.getMessage());
+      LOG.warn("job {} stays queued: {}", JobIds.text(attempt.jobId()), e.getMessage());
       return false;
     }
     desk.used(served);

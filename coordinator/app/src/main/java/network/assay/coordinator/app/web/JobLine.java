@@ -31,8 +31,8 @@ public record JobLine(String at, boolean proved, String source, String text, Str
       Map.of(
           "ACCEPTED", "it took the job",
           "EXECUTING", "it computes",
-          "EVIDENCE", "it hands its evidence to the verifiers",
-          "OPENING", "it shows the verifiers what they drew",
+          "EVIDENCE", "it is sending its evidence to the verifiers",
+          "OPENING", "it is opening the samples that the verifiers drew",
           "DONE", "it is done");
 
   /** The time line of an attempt; blocks know whole seconds, so within one they come last. */
@@ -92,12 +92,12 @@ public record JobLine(String at, boolean proved, String source, String text, Str
       case "JobRefunded" -> money(values, "amount") + " is refunded to you";
       case "JobExpired" -> "its time ran out";
       case "JobCancelled" -> "cancelled by you";
-      case "JobFailed" -> "the node gave the job back";
+      case "JobFailed" -> "the node abandoned the job";
       case "LockHeld" ->
           "the node's stake stays locked, because the verifiers can still find fraud";
       case "LockReleased" -> "no fraud was reported in time, and the node's stake is free";
       case "JobSlashed" ->
-          "the node's stake was cut by %s, of which %s go to you"
+          "the node's stake was slashed by %s, of which %s go to you"
               .formatted(money(values, "taken"), money(values, "compensation"));
       default -> disputed(name, values);
     };
@@ -109,9 +109,8 @@ public record JobLine(String at, boolean proved, String source, String text, Str
           "the verdict was challenged; payment is held until the appeal is decided";
       case "WrongEntryProven" ->
           "an entry of the result was computed on chain: %s".formatted(compared(values));
-      case "OpeningAnswered" ->
-          "the node showed an entry that was doubted: %s".formatted(compared(values));
-      case "OpeningWithheld" -> "the node did not show an entry that was doubted";
+      case "OpeningAnswered" -> "the node showed a disputed entry: %s".formatted(compared(values));
+      case "OpeningWithheld" -> "the node did not show a disputed entry";
       case "DisputeResolved" ->
           values.path("upheld").asString("").equals("true")
               ? "the verdict is upheld"

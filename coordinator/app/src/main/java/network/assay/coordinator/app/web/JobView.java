@@ -163,7 +163,7 @@ public record JobView(
       long before = queue.path("position").asLong(0);
       long waitMs = queue.path("estimateMs").asLong(-1);
       return (before == 0 ? " It is next in the queue" : " Before it in the queue: " + before)
-          + (waitMs < 0 ? "." : "; some %d s to wait.".formatted((waitMs + 999) / 1_000));
+          + (waitMs < 0 ? "." : "; about %d s remain.".formatted((waitMs + 999) / 1_000));
     }
     JsonNode metered = attempt.path("metered");
     return metered.isObject() && state.equals("RUNNING")

@@ -33,7 +33,10 @@ public class PageProblems {
   String unavailable(Exception e, HttpServletResponse response, Model model) {
     LOG.warn("a page failed: {}", e.getMessage()); // health says since when
     return page(
-        503, "chain or database do not answer; nothing is lost, try again", response, model);
+        503,
+        "The chain or the database is not responding. Nothing is lost. Try again.",
+        response,
+        model);
   }
 
   private String page(int status, String detail, HttpServletResponse response, Model model) {

@@ -89,7 +89,7 @@ public final class WebhookWorker implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
-      LOG.warn("webhook {} stays due: {}", delivery.id(), e.getMessage());
+      LOG.warn("webhook {} will be retried: {}", delivery.id(), e.getMessage());
     }
   }
 
@@ -131,7 +131,7 @@ public final class WebhookWorker implements AutoCloseable {
   private void notTaken(Delivery delivery, String answer, boolean forGood) {
     if (forGood || delivery.tries() >= TRIES_MAX) {
       LOG.info(
-          "webhook {} is given up after {} tries: {}", delivery.id(), delivery.tries(), answer);
+          "webhook {} is abandoned after {} attempts: {}", delivery.id(), delivery.tries(), answer);
       write(tx -> Webhooks.giveUp(tx, delivery.id(), answer));
       return;
     }

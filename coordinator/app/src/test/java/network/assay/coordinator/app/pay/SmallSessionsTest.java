@@ -91,7 +91,7 @@ class SmallSessionsTest {
                     Optional.empty())));
     assertThatThrownBy(() -> desk.open(payment, TestParties.MODEL))
         .isInstanceOf(Unpaid.class)
-        .hasMessageContaining("want at least 80000 in escrow, got 79999");
+        .hasMessageContaining("expected at least 80000 in escrow, got 79999");
     List<Outbox.Entry> owed = database.transaction(tx -> Outbox.due(tx, 10));
     assertThat(owed).isEmpty();
   }

@@ -182,7 +182,7 @@ class AcceptRequestsTest {
   void aFailedCallIsNoDecline() throws Exception {
     desk.hungUp(SECOND);
     long jobId = submit(devices(LONG)).jobId();
-    devices(LONG).declined(jobId, FIRST, "coordinator: UNAVAILABLE the database does not answer");
+    devices(LONG).declined(jobId, FIRST, "coordinator: UNAVAILABLE the database is not responding");
     sendAll();
     assertThat(chain.executed).containsExactly("open/" + JobIds.text(jobId) + "/" + FIRST);
   }

@@ -10,7 +10,7 @@ class JobViewTest {
   @Test
   void whoWaitsIsToldHisPlaceAndWhoRunsWhatItCosts() {
     assertThat(said("SUBMITTED", "\"queue\": {\"position\": 3, \"estimateMs\": 41001}"))
-        .endsWith("Before it in the queue: 3; some 42 s to wait.");
+        .endsWith("Before it in the queue: 3; about 42 s remain.");
     assertThat(said("FUNDED", "\"queue\": {\"position\": 0, \"estimateMs\": -1}"))
         .endsWith("It is next in the queue.");
     String metered =

@@ -116,7 +116,7 @@ class OverturnedVerdictTest {
         .contains(
             "an entry of the result was computed on chain: the node reported 7; the correct value is -8",
             "the verdict is overturned and is now FRAUD: 0.00 goes to the node, and the rest is refunded to you",
-            "the node's stake was cut by 1.60, of which 0.40 go to you");
+            "the node's stake was slashed by 1.60, of which 0.40 go to you");
   }
 
   @Test

@@ -57,7 +57,7 @@ public final class AuditedJobs {
     Task task = Task.of(request.triedAtMost(1));
     BigInteger left = rule.left(file.read(), request.priceMax()).max(BigInteger.ZERO);
     told.accept(
-        "tests of owners may cost %s base units more now: %d %% of what your jobs cost, a hundred ahead"
+        "the audit budget has %s base units left: %d %% of the cost of your jobs, with an advance for 100 jobs"
             .formatted(left, rule.sharePercent()));
     Market market = new ClientMarket(client, limit, progress, told, check);
     return new Auditor(market, file, rule, Seeds::next, told).run(task).ordered().order();

@@ -116,7 +116,7 @@ final class Auditor {
 
   private Optional<Delivered> trust(Task task, Address owner, boolean isShort) {
     if (isShort) {
-      told.accept("what tests may cost is used up: " + owner + " goes untested");
+      told.accept("the audit budget is spent: " + owner + " goes untested");
     }
     Optional<Delivered> delivered = market.order(task.salted(), owner).flatMap(market::delivery);
     delivered.ifPresent(result -> {

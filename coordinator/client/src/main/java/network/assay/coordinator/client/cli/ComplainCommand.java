@@ -67,7 +67,7 @@ final class ComplainCommand implements Callable<Integer> {
     if (found.says() == RevealedResult.Says.RESULT_IS_FINE) {
       return say(
           Map.of("outcome", "RESULT_IS_FINE"),
-          found.why() + ": nothing was sent, for your bond would be lost");
+          found.why() + ": nothing was sent, because you would lose your bond");
     }
     if (!found.says().isFraud()) {
       throw new ConsumerException(
@@ -116,7 +116,7 @@ final class ComplainCommand implements Callable<Integer> {
         out,
         switch (outcome) {
           case "FRAUD" ->
-              "the panel saw it, too: the provider loses stake, you are refunded, your bond is back";
+              "the panel upheld the complaint: the provider loses stake, you are refunded, and your bond is returned";
           case "OPEN" ->
               "the panel may vote until chain time "
                   + standing.last().voteUntil()

@@ -111,7 +111,7 @@ final class DoubtCommand implements Callable<Integer> {
     out.put("transaction", doubt.prove(input, result.product(), one));
     return say(
         out,
-        "entry (%d, %d) is %d, right is %d: proved on chain, the provider loses stake and you are refunded"
+        "entry (%d, %d) is %d instead of %d: proved on chain, the provider loses stake and you are refunded"
             .formatted(one.i(), one.j(), one.got(), one.want()));
   }
 

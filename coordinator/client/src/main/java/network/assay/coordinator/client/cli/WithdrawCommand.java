@@ -74,6 +74,6 @@ final class WithdrawCommand implements Callable<Integer> {
             .orElse("no credit in the vault");
     return done.waits().signum() == 0
         ? line
-        : line + "\n" + done.waits() + " more come once their challenge windows are over";
+        : line + "\n" + done.waits() + " more are credited after their challenge windows";
   }
 }

@@ -109,7 +109,10 @@ public final class SpecValidator {
     JsonNode value = text.tree().at(field);
     if (value.isString() && parser.apply(value.asString()).isEmpty()) {
       out.add(
-          at(text, field, "want " + messages.title(definition) + SchemaMessages.got(field, value)));
+          at(
+              text,
+              field,
+              "expected " + messages.title(definition) + SchemaMessages.got(field, value)));
     }
   }
 
@@ -164,7 +167,7 @@ public final class SpecValidator {
       }
       if (!path.isEmpty()) {
         FileNames.violation(path.replaceFirst("/assay/(in|out)/", ""))
-            .ifPresent(rule -> out.add(at(text, field + "/path", "want " + rule)));
+            .ifPresent(rule -> out.add(at(text, field + "/path", "expected " + rule)));
         paths.add(path);
       }
     }

@@ -167,7 +167,7 @@ public final class ChallengeLoop implements AutoCloseable {
         return;
       } catch (PortException | RuntimeException e) {
         standing = "no result: " + e.getMessage();
-        LOG.warn("a challenge came to nothing: {}", e.getMessage());
+        LOG.warn("a challenge failed: {}", e.getMessage());
         together.clear();
       }
     }

@@ -152,7 +152,7 @@ public final class AgentLoop implements AutoCloseable {
     try {
       Optional<String> left = book.offerAssignment(assignment);
       left.ifPresent(
-          why -> LOG.info("assignment {} left alone: {}", JobIds.text(assignment.jobId()), why));
+          why -> LOG.info("assignment {} ignored: {}", JobIds.text(assignment.jobId()), why));
     } catch (PortException e) {
       // Open assignments are sent again whenever the stream is opened.
       LOG.warn(

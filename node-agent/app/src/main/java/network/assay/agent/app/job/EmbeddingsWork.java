@@ -60,7 +60,7 @@ final class EmbeddingsWork implements JobWork {
     int planned = runtime.plan(ticket.spec(), input).units();
     if (journal.unitCount(jobId) != planned) {
       throw new WorkRefusedException(
-          "want " + planned + " finished units, got " + journal.unitCount(jobId));
+          "expected " + planned + " finished units, got " + journal.unitCount(jobId));
     }
   }
 

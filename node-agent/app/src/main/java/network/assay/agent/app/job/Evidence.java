@@ -64,8 +64,8 @@ final class Evidence {
   byte[] require(Artifact artifact) {
     return journal
         .artifact(ticket.jobId(), artifact)
-        .orElseThrow(
-            () -> new IllegalStateException("want " + artifact + " in the journal, got nothing"));
+        .orElseThrow(() ->
+            new IllegalStateException("expected " + artifact + " in the journal, got nothing"));
   }
 
   /**

@@ -180,7 +180,7 @@ final class JobEffects {
 
   private static Committee committee(AgentJob job) {
     return job.committee()
-        .orElseThrow(() -> new IllegalStateException("want a committee, got none yet"));
+        .orElseThrow(() -> new IllegalStateException("expected a committee, got none yet"));
   }
 
   private Event fetch() throws PortException {

@@ -219,7 +219,7 @@ final class MatrixWork implements JobWork {
   public EntryOpening entry(int round, int i, int j) throws PortException {
     MatrixInput input = input();
     if (round < 0 || round >= input.rounds()) {
-      throw new PortException("want a round below " + input.rounds() + ", got " + round);
+      throw new PortException("expected a round below " + input.rounds() + ", got " + round);
     }
     int[] row = again(input, round, new TreeSet<>(List.of(i))).values().iterator().next();
     return EntryOpening.of(input, roundRoots(), round, rowRoots(round), i, j, row);

@@ -62,7 +62,7 @@ final class GrpcObjects {
       Thread.sleep(PAUSE_MS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("stopped while a large file was sent", e);
+      throw new IOException("stopped while sending a large file", e);
     }
   }
 
@@ -128,7 +128,7 @@ final class GrpcObjects {
           last = new IOException(Wire.failed("coordinator", e).getMessage(), e);
         } catch (InterruptedException e) {
           Thread.currentThread().interrupt();
-          throw new IOException("stopped while a large file arrived", e);
+          throw new IOException("stopped while receiving a large file", e);
         }
         close();
         pause();
@@ -180,7 +180,7 @@ final class GrpcObjects {
         throw new PortException("object " + root + ": " + e.getMessage(), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new PortException("stopped while a large file was sent", e);
+        throw new PortException("stopped while sending a large file", e);
       }
     }
   }

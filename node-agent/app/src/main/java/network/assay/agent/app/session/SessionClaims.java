@@ -63,9 +63,9 @@ final class SessionClaims {
                   market.claimBatch(
                       "voucher/" + name + "/" + owed.cumulative(), java.util.List.of(claim)))
               .get(60, TimeUnit.SECONDS);
-      LOG.info("session {}: its voucher over {} is handed in", name, owed.cumulative());
+      LOG.info("session {}: its voucher for {} is redeemed", name, owed.cumulative());
     } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
-      LOG.warn("session {}: its voucher is not handed in yet: {}", name, e.getMessage());
+      LOG.warn("session {}: its voucher is not redeemed yet: {}", name, e.getMessage());
     }
   }
 }

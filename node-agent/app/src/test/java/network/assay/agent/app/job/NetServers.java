@@ -199,7 +199,7 @@ public final class NetServers implements AutoCloseable {
               out,
               () -> {
                 if (bytes.size() != total) {
-                  throw new PortException("got " + bytes.size() + " bytes, want " + total);
+                  throw new PortException("got " + bytes.size() + " bytes, expected " + total);
                 }
                 return struct(net.bundle(net.committee, self, jobId, bytes.toByteArray()));
               });

@@ -69,7 +69,7 @@ public final class BootLog implements Companion {
       return Arrays.copyOf(area, EventLog.read(area).usedBytes());
     } catch (AttestException e) {
       throw new PortException(
-          "The event log %s is invalid: got %s, want %s".formatted(file, e.got(), e.want()), e);
+          "The event log %s is invalid: got %s, expected %s".formatted(file, e.got(), e.want()), e);
     }
   }
 

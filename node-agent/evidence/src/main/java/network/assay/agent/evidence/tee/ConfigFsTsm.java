@@ -101,7 +101,7 @@ public final class ConfigFsTsm implements ReportSource {
   public Evidence report(byte[] reportData) throws PortException {
     if (reportData.length != REPORT_DATA_BYTES) {
       throw new IllegalArgumentException(
-          "want " + REPORT_DATA_BYTES + " bytes of report data, got " + reportData.length);
+          "expected " + REPORT_DATA_BYTES + " bytes of report data, got " + reportData.length);
     }
     Path entry = root.resolve(name());
     try {

@@ -92,7 +92,7 @@ public final class TpmQuote {
   byte[] command(byte[] qualifying, int pcrs) {
     if (qualifying.length > 64 || (pcrs >>> 24) != 0) {
       throw new IllegalArgumentException(
-          "want at most 64 bytes and PCRs below 24, got " + qualifying.length + " and " + pcrs);
+          "expected at most 64 bytes and PCRs below 24, got " + qualifying.length + " and " + pcrs);
     }
     int length = 10 + 4 + 4 + 9 + 2 + qualifying.length + 2 + 4 + 2 + 1 + 3;
     return ByteBuffer.allocate(length)

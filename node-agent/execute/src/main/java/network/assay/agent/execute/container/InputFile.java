@@ -12,7 +12,7 @@ public record InputFile(String path, long bytes, Bytes32 root) {
   public InputFile {
     Texts.requirePath("an input", path);
     if (bytes < 0) {
-      throw new IllegalArgumentException("want an input of 0 bytes or more, got " + bytes);
+      throw new IllegalArgumentException("expected an input of 0 bytes or more, got " + bytes);
     }
   }
 }

@@ -78,7 +78,7 @@ public interface Sandbox {
     /** For containers without inputs. */
     static InputSource none() {
       return input -> {
-        throw new IOException("want no inputs, got one at " + input.path());
+        throw new IOException("expected no inputs, got one at " + input.path());
       };
     }
   }

@@ -42,7 +42,7 @@ public final class MatrixProver {
   public static MatrixProver prove(MatrixEngine engine, Bytes32 seed, int n, int rounds) {
     if (rounds < 1 || rounds > MatrixDraw.ROUNDS_MAX || !OperandGenerator.isSize(n)) {
       throw new IllegalArgumentException(
-          "want 1 to 2^20 rounds of a multiple of 64 up to 65,536 rows, got "
+          "expected 1 to 2^20 rounds of a multiple of 64 up to 65,536 rows, got "
               + rounds
               + " of "
               + n);

@@ -28,7 +28,7 @@ public record ContainerHome(
     imageFolders = List.copyOf(imageFolders);
     if (!ID.matcher(journalId).matches() || imageBytesMax < 1 || cacheBytesMax < imageBytesMax) {
       throw new IllegalArgumentException(
-          "want a journal id of 16 hexadecimal digits and 1 ≤ imageBytesMax ≤ cacheBytesMax, got "
+          "expected a journal id of 16 hexadecimal digits and 1 ≤ imageBytesMax ≤ cacheBytesMax, got "
               + journalId
               + ", "
               + imageBytesMax

@@ -46,7 +46,8 @@ final class Logs {
     long endNs = System.nanoTime() + DROP_PATIENCE_NS;
     while (!Files.exists(log) || Files.size(log) < bytes) {
       if (System.nanoTime() > endNs) {
-        throw new IOException("want the engine's " + bytes + " bytes in " + log + ", got fewer");
+        throw new IOException(
+            "expected the engine's " + bytes + " bytes in " + log + ", got fewer");
       }
       Thread.sleep(2);
     }

@@ -42,7 +42,7 @@ record Result(
       case Finding.Rejected bad ->
           result(
               "rejected",
-              "got " + bad.got() + ", want " + bad.want(),
+              "got " + bad.got() + ", expected " + bad.want(),
               appraisal,
               notRead,
               REJECTED);
@@ -70,7 +70,7 @@ record Result(
         family,
         "unusable",
         refusal.reason(),
-        "got " + refusal.got() + ", want " + refusal.want(),
+        "got " + refusal.got() + ", expected " + refusal.want(),
         Optional.empty(),
         List.of(),
         UNUSABLE,
@@ -130,7 +130,7 @@ record Result(
             case FAILS -> "FAIL";
             case MISSING -> "open";
           };
-      out.printf("  %s %-28s %s  (want %s)%n", mark, claim.name(), claim.got(), claim.want());
+      out.printf("  %s %-28s %s  (expected %s)%n", mark, claim.name(), claim.got(), claim.want());
     }
     ear.ifPresent(jwt -> out.println("ear " + jwt));
     notRead.forEach(what -> out.println("NOT READ: " + what));

@@ -156,7 +156,7 @@ final class CollateralJudge {
       return result instanceof Chains.Invalid ? null : "a chain that holds";
     }
     if (result instanceof Chains.Invalid bad) {
-      return bad.reason() + ": " + bad.got() + ", want " + bad.want();
+      return bad.reason() + ": " + bad.got() + ", expected " + bad.want();
     }
     Matcher named = CHAINS_TO.matcher(row.expected());
     String issuer = named.find() ? named.group(1) : "";

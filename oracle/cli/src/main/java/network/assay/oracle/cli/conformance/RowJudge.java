@@ -126,7 +126,7 @@ final class RowJudge {
     for (Claim claim : found.claims()) {
       boolean chain = external && claim.name().startsWith("pck.");
       if (claim.outcome() == Outcome.FAILS && !Expected.isPolicy(claim.name()) && !chain) {
-        wrong.add(claim.name() + ": got " + claim.got() + ", want " + claim.want());
+        wrong.add(claim.name() + ": got " + claim.got() + ", expected " + claim.want());
       }
     }
     if (family != Family.EVENTLOG && !holds(found, "signature")) {

@@ -86,6 +86,6 @@ final class ScenarioJudge {
     return want.equals(new TreeSet<>(found.advisories()))
             || String.join(" ", want).equals(found.facts().identity().get("advisories-platform"))
         ? Optional.empty()
-        : Optional.of("advisories " + found.advisories() + ", want " + want);
+        : Optional.of("advisories " + found.advisories() + ", expected " + want);
   }
 }

@@ -18,7 +18,7 @@ public record Backoff(int triesMax, Duration first, Duration waitMax) {
   public Backoff {
     if (triesMax < 1 || triesMax > 16 || first.isNegative() || waitMax.compareTo(first) < 0) {
       throw new IllegalArgumentException(
-          "want 1 to 16 tries and 0 ≤ first ≤ waitMax, got "
+          "expected 1 to 16 tries and 0 ≤ first ≤ waitMax, got "
               + triesMax
               + ", "
               + first

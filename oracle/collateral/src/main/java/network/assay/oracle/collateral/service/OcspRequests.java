@@ -30,7 +30,7 @@ final class OcspRequests {
   static byte[] encode(Certificate certificate, Certificate issuer, byte[] nonce)
       throws IOException {
     if (nonce.length < NONCE_BYTES_MIN || nonce.length > NONCE_BYTES_MAX) {
-      throw new IllegalArgumentException("want a nonce of 8 to 32 bytes, got " + nonce.length);
+      throw new IllegalArgumentException("expected a nonce of 8 to 32 bytes, got " + nonce.length);
     }
     Request one = new Request(id(certificate, issuer), null);
     Extensions extensions =

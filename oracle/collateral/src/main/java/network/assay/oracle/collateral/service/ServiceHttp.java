@@ -184,7 +184,7 @@ public final class ServiceHttp implements AutoCloseable {
       return new Answer(response.statusCode(), response.headers(), body);
     } catch (IOException e) {
       throw new CollateralException(
-          "SERVICE_UNREACHABLE", "an answer that broke off", "a whole answer", e);
+          "SERVICE_UNREACHABLE", "a truncated response", "a whole answer", e);
     }
   }
 

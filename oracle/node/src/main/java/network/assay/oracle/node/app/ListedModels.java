@@ -37,10 +37,11 @@ final class ListedModels {
     switch (found) {
       case CheckResult.Accepted good -> LOG.info("{}: {}", good.check(), good.got());
       case CheckResult.Noted noted -> LOG.info("{}: {}", noted.check(), noted.note());
-      case CheckResult.Inconclusive open -> LOG.warn("{}: want {}", open.check(), open.missing());
+      case CheckResult.Inconclusive open ->
+          LOG.warn("{}: expected {}", open.check(), open.missing());
       case CheckResult.Rejected bad ->
           LOG.warn(
-              "{} is verified here with other settings than registered: got {}, want {}; this oracle may need"
+              "{} is verified here with other settings than registered: got {}, expected {}; this oracle may need"
                   + " an update",
               bad.check(),
               bad.got(),

@@ -35,9 +35,9 @@ public sealed interface BondStep {
       case Add(var amount) -> "add " + Dollars.text(amount) + " to the stake";
       case RequestUnbonding(var amount) -> "unbond " + Dollars.text(amount) + "";
       case CancelUnbonding() -> "take the request back";
-      case Withdraw() -> "take what was unbonding out of the stake";
+      case Withdraw() -> "withdraw the unbonded stake";
       case Collect(var amount) -> "pay " + Dollars.text(amount) + " out to the wallet";
-      case Resign() -> "take the key out of every committee";
+      case Resign() -> "remove the key from every committee";
     };
   }
 }

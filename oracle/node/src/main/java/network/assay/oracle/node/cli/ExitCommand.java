@@ -97,7 +97,7 @@ public final class ExitCommand implements Callable<Integer> {
   static List<String> plan(BondState now) {
     List<String> plan = new ArrayList<>();
     if (now.seated()) {
-      plan.add("leave every committee, for ever");
+      plan.add("leave every committee permanently");
     }
     if (now.isRegistered() && now.bond().active().signum() > 0) {
       plan.add(
@@ -118,7 +118,7 @@ public final class ExitCommand implements Callable<Integer> {
     }
     if (now.credit().signum() > 0 || !plan.isEmpty()) {
       plan.add(
-          "pay what is in the vault out to the wallet "
+          "withdraw the vault credit to the wallet "
               + now.operator()
               + (now.credit().signum() > 0 ? ": " + Dollars.text(now.credit()) + " so far" : ""));
     }

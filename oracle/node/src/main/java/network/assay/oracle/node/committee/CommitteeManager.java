@@ -137,7 +137,7 @@ public final class CommitteeManager {
     }
     Seat seat = new Seat(new CommitteeView(committee, self), parts, turn, this::outward);
     seats.put(committee.epoch(), seat);
-    LOG.info("sitting in epoch {} as {} of {}", committee.epoch(), self, committee.n());
+    LOG.info("serving in epoch {} as member {} of {}", committee.epoch(), self, committee.n());
     seat.start(turn, parts.chain().head().timestampS());
     shown();
   }
@@ -169,7 +169,7 @@ public final class CommitteeManager {
   public void block(Turn turn, long blockTimeS) {
     for (long ended : seats.keySet().stream().filter(this::isOver).toList()) {
       Objects.requireNonNull(seats.remove(ended)).end();
-      LOG.info("epoch {} is over: its committee has answered for its jobs", ended);
+      LOG.info("epoch {} is over: its committee has no jobs left", ended);
     }
     seats.values().forEach(seat -> seat.block(turn, blockTimeS));
     shown();
@@ -236,7 +236,7 @@ public final class CommitteeManager {
       case Effect.StoreIsOld(long seqMax) -> {
         parts.metrics().count("store_older");
         LOG.warn(
-            "an older copy of this oracle's store was put back: in epoch {} it votes again above"
+            "an older copy of this oracle's store was restored: in epoch {} it votes again above"
                 + " height {}",
             ofEpoch,
             seqMax);
@@ -246,7 +246,7 @@ public final class CommitteeManager {
         if (!committee.keys().get(from).equals(parts.key().address())) {
           parts.metrics().fault(committee.keys().get(from));
         }
-        LOG.debug("epoch {}: refused of member {}: {}", ofEpoch, from, reason);
+        LOG.debug("epoch {}: rejected a message from member {}: {}", ofEpoch, from, reason);
       }
       case Effect.Alarm(String what) -> {
         alarm = what;
@@ -277,7 +277,7 @@ public final class CommitteeManager {
     Address signer = committee.keys().get(evidence.signer());
     CommitteeStore.putEquivocation(turn.tx(), signer, evidence, parts.chain().head().timestampS());
     parts.metrics().count("equivocation_seen");
-    LOG.warn("oracle {} contradicted itself: {}", signer, evidence.kind());
+    LOG.warn("oracle {} equivocated: {}", signer, evidence.kind());
   }
 
   private void ask(Committee committee, int from, long seq) {

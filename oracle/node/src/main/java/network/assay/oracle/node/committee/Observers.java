@@ -40,7 +40,7 @@ public final class Observers {
     try {
       return ObservationLists.parseFrom(kept);
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("observations that were kept cannot be read", e);
+      throw new IllegalStateException("stored observations cannot be read", e);
     }
   }
 

@@ -128,7 +128,7 @@ final class OracleHealth {
           : HealthReading.down(
               "peers of epoch "
                   + committee.epoch()
-                  + " connected: want "
+                  + " connected: expected "
                   + want
                   + ", got "
                   + connected);

@@ -278,7 +278,7 @@ public final class EvidenceIntake {
               ? opening(message.getOpening(), false)
               : reveal(message.getDrawReveal());
     } catch (Refusal | ProtocolException e) {
-      LOG.debug("kept {} turned out refused: {}", message.getBodyCase(), e.getMessage());
+      LOG.debug("stored {} was rejected: {}", message.getBodyCase(), e.getMessage());
     }
   }
 

@@ -41,7 +41,7 @@ public final class JobViews {
                 JobView.newBuilder()
                     .setJobId(jobId)
                     .setPhase(Phase.UNKNOWN.name())
-                    .setNote("no evidence of this job came here")
+                    .setNote("this oracle received no evidence for this job")
                     .build()));
   }
 

@@ -69,7 +69,7 @@ final class MetricNames {
           "peer_refused",
           "messages of members that the committee's rules refused",
           "peer_sends_failed",
-          "messages that this machine could not send, for want of memory mostly; sent again",
+          "messages that this machine could not send, mostly for lack of memory; they are retried",
           "peer_too_busy",
           "calls of a peer beyond what one may have under way",
           "peer_unknown",

@@ -124,7 +124,7 @@ public final class AccountMonitor implements Purse {
                   eye.params(),
                   eye.removed()));
     } catch (RuntimeException e) {
-      LOG.debug("this node's account could not be looked at: {}", e.getMessage());
+      LOG.debug("this node's account could not be read: {}", e.getMessage());
     }
     senderTroubles = sender.get().isUp() ? 0 : senderTroubles + 1;
   }

@@ -18,7 +18,7 @@ public final class AttestException extends RuntimeException {
    * @param reason UPPER_CASE, stable for programs
    */
   public AttestException(String reason, String got, String want) {
-    super(reason + ": got " + cut(got) + ", want " + cut(want), null, false, false);
+    super(reason + ": got " + cut(got) + ", expected " + cut(want), null, false, false);
     this.reason = reason;
     this.got = cut(got);
     this.want = cut(want);

@@ -27,7 +27,7 @@ public record AttestationSlot(Finding finding, Bytes32 digest) {
   public static AttestationSlot of(Finding accepted, int family, byte[] evidence) {
     if (!accepted.holds() || family == NONE) {
       throw new IllegalArgumentException(
-          "want accepted evidence of a family, got " + accepted + " for family " + family);
+          "expected accepted evidence of a family, got " + accepted + " for family " + family);
     }
     return new AttestationSlot(accepted, digest(family, evidence));
   }

@@ -26,7 +26,7 @@ public record Claim(String name, Outcome outcome, String got, String want) {
   public Claim {
     if (!named(name)) {
       throw new IllegalArgumentException(
-          "claim name: got \"" + name + "\", want lower-case dotted, at most 64 characters");
+          "claim name: got \"" + name + "\", expected lower-case dotted, at most 64 characters");
     }
     got = line(got);
     want = line(want);

@@ -96,7 +96,7 @@ public final class TrustAnchors {
       Cert root = Cert.parseAll(resource(pinned.file), 1).getFirst();
       if (!root.sha256().equals(pinned.sha256)) {
         throw new IllegalStateException(
-            pinned.file + ": got SHA-256 " + root.sha256() + ", want " + pinned.sha256);
+            pinned.file + ": got SHA-256 " + root.sha256() + ", expected " + pinned.sha256);
       }
       builder.trust(pinned.anchor, root);
     }

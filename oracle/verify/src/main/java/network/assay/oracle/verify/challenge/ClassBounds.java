@@ -21,7 +21,7 @@ public enum ClassBounds {
   /** The median; of an even number the higher one of the two. */
   public static long median(List<Long> timesMs) {
     if (timesMs.isEmpty()) {
-      throw new IllegalArgumentException("want at least one clock");
+      throw new IllegalArgumentException("expected at least one clock");
     }
     long[] sorted = timesMs.stream().mapToLong(Long::longValue).sorted().toArray();
     return Arrays.stream(sorted).skip(sorted.length / 2).findFirst().orElseThrow();

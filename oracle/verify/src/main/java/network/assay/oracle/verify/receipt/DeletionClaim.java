@@ -33,14 +33,14 @@ final class DeletionClaim {
       return Optional.empty();
     }
     if (at == null || by == null) {
-      return Optional.of(failed("want a time and a signature, got one of them"));
+      return Optional.of(failed("expected a time and a signature, got one of them"));
     }
     try {
       long atS = Long.parseLong(at);
       return Optional.of(
           Long.toString(atS).equals(at)
               ? check(receipt, atS, Signature.fromHex(by))
-              : failed("want a time in plain digits, got " + at));
+              : failed("expected a time in plain digits, got " + at));
     } catch (ProtocolException | NumberFormatException e) {
       return Optional.of(failed(String.valueOf(e.getMessage())));
     }
@@ -54,7 +54,7 @@ final class DeletionClaim {
     Optional<Address> signer = new Deletion(order, atS).signer(signature);
     if (!signer.equals(Optional.of(matcher))) {
       return failed(
-          "want the signature of the order's matcher %s, got one of %s"
+          "expected the signature of the order's matcher %s, got one of %s"
               .formatted(matcher, signer.map(Address::hex).orElse("nobody")));
     }
     long reportedAtS = Long.parseLong(part.report().message().getOrDefault("observedAt", "0"));

@@ -67,7 +67,7 @@ public final class ReceiptVerifier {
     private static final long serialVersionUID = 1L;
 
     Failed(String what, @Nullable Object got, @Nullable Object want) {
-      super(what + ": got " + got + ", want " + want);
+      super(what + ": got " + got + ", expected " + want);
     }
   }
 

@@ -28,7 +28,7 @@ public record ReportedJob(long jobId, Bytes32 committee, JobCard card, JobOutcom
     if (leaf.jobId() != jobId
         || !JobCard.termsOf(leaf.orderHash(), leaf.offerHash()).equals(card.terms())) {
       return Optional.of(
-          "it is of job " + JobIds.text(leaf.jobId()) + ", want " + JobIds.text(jobId));
+          "it is of job " + JobIds.text(leaf.jobId()) + ", expected " + JobIds.text(jobId));
     }
     return leaf.resultHash().equals(outcome.resultHash())
         ? Optional.empty()

@@ -121,7 +121,7 @@ public record RevealedResult(Says says, String why) {
   }
 
   private static RevealedResult differs(Says says, String what, Object got, Object want) {
-    return new RevealedResult(says, what + " is " + got + ", want " + want);
+    return new RevealedResult(says, what + " is " + got + ", expected " + want);
   }
 
   /** The plaintextRoot that belongs to an opened result; refuses by name what can be none. */

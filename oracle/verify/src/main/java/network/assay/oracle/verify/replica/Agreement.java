@@ -121,7 +121,7 @@ public final class Agreement {
   private static <T> T answer(Map<Address, T> answers, Address of) {
     T answer = answers.get(of);
     if (answer == null) {
-      throw new IllegalArgumentException("want an answer of " + of + ", got none");
+      throw new IllegalArgumentException("expected an answer of " + of + ", got none");
     }
     return answer;
   }

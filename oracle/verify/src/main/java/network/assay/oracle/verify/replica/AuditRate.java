@@ -27,7 +27,7 @@ public final class AuditRate {
   public static int ppm(BigInteger price, BigInteger bond, int detectionPpm) {
     if (price.signum() <= 0 || detectionPpm <= 0 || detectionPpm > PPM) {
       throw new IllegalArgumentException(
-          "want a price above 0 and a detection of 1 to 1,000,000 ppm, got "
+          "expected a price above 0 and a detection of 1 to 1,000,000 ppm, got "
               + price
               + " and "
               + detectionPpm);

@@ -11,7 +11,7 @@ public record Credibility(double faulty, int passed) {
   public Credibility {
     if (!(faulty >= 0 && faulty < 1) || passed < 0) {
       throw new IllegalArgumentException(
-          "want a share from 0 to below 1 and tests ≥ 0, got " + faulty + " and " + passed);
+          "expected a share from 0 to below 1 and tests ≥ 0, got " + faulty + " and " + passed);
     }
   }
 

@@ -23,7 +23,7 @@ public record Frame(int width, int height, float[] luma) {
   public Frame {
     if (width < 1 || height < 1 || luma.length != width * height) {
       throw new IllegalArgumentException(
-          "want width × height values, got " + width + " × " + height + " and " + luma.length);
+          "expected width × height values, got " + width + " × " + height + " and " + luma.length);
     }
   }
 

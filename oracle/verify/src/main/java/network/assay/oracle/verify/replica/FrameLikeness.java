@@ -21,7 +21,8 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
   /** Both from 0 to 1,000. */
   public FrameLikeness {
     if (meanMin < 0 || meanMin > 1_000 || worstMin < 0 || worstMin > 1_000) {
-      throw new IllegalArgumentException("want thousandths, got " + meanMin + " and " + worstMin);
+      throw new IllegalArgumentException(
+          "expected thousandths, got " + meanMin + " and " + worstMin);
     }
   }
 
@@ -42,7 +43,7 @@ public record FrameLikeness(int meanMin, int worstMin) implements BiPredicate<Fr
     int across = (one.width() - WINDOW) / STEP + 1;
     int down = (one.height() - WINDOW) / STEP + 1;
     if (one.width() < WINDOW || one.height() < WINDOW) {
-      throw new IllegalArgumentException("want at least 8 × 8 pixels");
+      throw new IllegalArgumentException("expected at least 8 × 8 pixels");
     }
     double[] each = new double[across * down];
     double sum = 0;

@@ -59,7 +59,7 @@ public final class OpenedRows {
       List<SignedOpening> openings) {
     if (openings.size() > OPENINGS_MAX) {
       throw new IllegalArgumentException(
-          "want at most " + OPENINGS_MAX + " openings, got " + openings.size());
+          "expected at most " + OPENINGS_MAX + " openings, got " + openings.size());
     }
     OpenedRows rows = new OpenedRows(commit, rowMap);
     SortedSet<Integer> drawn = new TreeSet<>();

@@ -24,7 +24,7 @@ public final class Pooling {
   public static float[] embedding(float[][] rows) {
     if (rows.length == 0 || rows[0].length == 0) {
       throw new IllegalArgumentException(
-          "want at least one row with one dimension to pool, got none");
+          "expected at least one row with one dimension to pool, got none");
     }
     double[] mean = mean(rows);
     double squares = 0;
@@ -34,7 +34,7 @@ public final class Pooling {
     double norm = Math.sqrt(squares);
     if (!(norm > 0) || Double.isInfinite(norm)) {
       throw new IllegalArgumentException(
-          "want a mean with a finite length above zero, got length " + norm);
+          "expected a mean with a finite length above zero, got length " + norm);
     }
     float[] embedding = new float[mean.length];
     for (int d = 0; d < mean.length; d++) {
@@ -48,7 +48,7 @@ public final class Pooling {
     for (float[] row : rows) {
       if (row.length != mean.length) {
         throw new IllegalArgumentException(
-            "want rows of " + mean.length + " dimensions, got one of " + row.length);
+            "expected rows of " + mean.length + " dimensions, got one of " + row.length);
       }
       for (int d = 0; d < mean.length; d++) {
         mean[d] += row[d];

@@ -26,7 +26,8 @@ public final class RelativeL2 {
   /** ‖got − want‖₂ alone, for vectors whose length should be one. */
   public static double difference(float[] got, float[] want) {
     if (got.length != want.length) {
-      throw new IllegalArgumentException("want " + want.length + " dimensions, got " + got.length);
+      throw new IllegalArgumentException(
+          "expected " + want.length + " dimensions, got " + got.length);
     }
     double squares = 0;
     for (int d = 0; d < want.length; d++) {

@@ -45,7 +45,7 @@ public final class RowMap {
    */
   public Place place(long row) {
     if (row < 0 || row >= rows()) {
-      throw new IndexOutOfBoundsException("want a row below " + rows() + ", got " + row);
+      throw new IndexOutOfBoundsException("expected a row below " + rows() + ", got " + row);
     }
     int found = Arrays.binarySearch(firstRow, row);
     int unit = found >= 0 ? found : -found - 2;

@@ -16,7 +16,7 @@ class PoolingTest {
   @Test
   void refusesRowsOfDifferentLength() {
     assertThatThrownBy(() -> Pooling.embedding(new float[][] {{1, 2}, {1}}))
-        .hasMessage("want rows of 2 dimensions, got one of 1");
+        .hasMessage("expected rows of 2 dimensions, got one of 1");
   }
 
   @Test

@@ -11,7 +11,7 @@ class RelativeL2Test {
   @Test
   void refusesAnotherNumberOfDimensions() {
     assertThatThrownBy(() -> RelativeL2.between(new float[3], new float[2]))
-        .hasMessage("want 2 dimensions, got 3");
+        .hasMessage("expected 2 dimensions, got 3");
   }
 
   @Test

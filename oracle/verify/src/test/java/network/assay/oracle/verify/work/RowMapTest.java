@@ -14,7 +14,7 @@ class RowMapTest {
 
   @Test
   void refusesARowThatIsNotThere() {
-    assertThatThrownBy(() -> map.place(12)).hasMessage("want a row below 12, got 12");
+    assertThatThrownBy(() -> map.place(12)).hasMessage("expected a row below 12, got 12");
     assertThatThrownBy(() -> map.place(-1)).isInstanceOf(IndexOutOfBoundsException.class);
   }
 

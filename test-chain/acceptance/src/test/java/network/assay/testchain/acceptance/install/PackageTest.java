@@ -95,6 +95,18 @@ class PackageTest {
         .contains("assay-oracle-node", "spring-boot", "openjdk", "postgresql", "anvil", "viem");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"oracle", "coordinator", "agent"})
+  void systemdAcceptsTheUnit(String role) throws Exception {
+    assumeTrue(onPath("systemd-analyze").isPresent(), "Install systemd.");
+    String name = "assay-" + role + ".service";
+    String unit = Files.readString(installed().resolve("share/systemd").resolve(name));
+    Path moved =
+        Files.writeString(folder.resolve(name), unit.replace("/opt/assay", folder.toString()));
+    assertThat(run(List.of("sh", "-c", "systemd-analyze verify \"$0\" 2>&1", moved.toString())))
+        .doesNotContain(name);
+  }
+
   @Test
   void bashCompletesASubcommand() throws Exception {
     assumeTrue(onPath("bash").isPresent(), "Install bash.");

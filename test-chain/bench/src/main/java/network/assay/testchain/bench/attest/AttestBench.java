@@ -115,7 +115,7 @@ final class AttestBench {
   }
 
   private static Map<String, String> machine() {
-    return BenchReport.machine(Map.of("measured", "processor time of one thread"));
+    return BenchReport.machine(Map.of("measured", "CPU time of one thread"));
   }
 
   private static Map<String, String> versions() {

@@ -68,7 +68,7 @@ public class AttestBenchmark {
     while (System.nanoTime() < end && THREADS.getCurrentThreadCpuTime() < enough) {
       long spent = timed(measured.once()) + timed(measured.floor());
       if (spent < 0) {
-        throw new IllegalStateException("a thread's processor time ran backwards");
+        throw new IllegalStateException("a thread's CPU time ran backwards");
       }
     }
   }

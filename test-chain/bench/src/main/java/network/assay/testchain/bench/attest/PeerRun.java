@@ -164,7 +164,7 @@ final class PeerRun {
     int from = text.indexOf(':', text.indexOf("\"" + name + "\"")) + 1;
     int to = text.lastIndexOf(",\"signature\"");
     if (to < 0) {
-      throw new IllegalStateException("want a signature after " + name + " in " + file);
+      throw new IllegalStateException("expected a signature after " + name + " in " + file);
     }
     return text.substring(from, to);
   }

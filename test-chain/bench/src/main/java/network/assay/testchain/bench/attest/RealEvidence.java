@@ -81,7 +81,7 @@ final class RealEvidence {
             Comparator.comparing((Scenario s) -> !s.status().equals("UpToDate"))
                 .thenComparing(s -> !text(s.tcbInfo()).contains("\"version\":3")))
         .orElseThrow(
-            () -> new IllegalStateException("want a scenario of " + namePart + ", got none"));
+            () -> new IllegalStateException("expected a scenario of " + namePart + ", got none"));
   }
 
   Collateral collateral(Scenario scenario) {
@@ -121,7 +121,7 @@ final class RealEvidence {
   Instant nitroAt() {
     Matcher window = WINDOW.matcher(nitroRow());
     if (!window.find()) {
-      throw new IllegalStateException("want a time in the manifest's row, got " + nitroRow());
+      throw new IllegalStateException("expected a time in the manifest's row, got " + nitroRow());
     }
     return Instant.parse(window.group(1) + "T" + window.group(2) + "Z").plusSeconds(5_400);
   }
@@ -131,7 +131,7 @@ final class RealEvidence {
         .lines()
         .filter(line -> line.contains(",nitro,") && WINDOW.matcher(line).find())
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("want a valid Nitro document, got none"));
+        .orElseThrow(() -> new IllegalStateException("expected a valid Nitro document, got none"));
   }
 
   /** A Hopper GPU's report with its certificates. */

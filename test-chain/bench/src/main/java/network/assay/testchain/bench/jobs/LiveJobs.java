@@ -87,7 +87,7 @@ final class LiveJobs {
     JobStatus status = consumer.status(order);
     while (status.attempts().size() < attempt || !states.contains(status.newest().state())) {
       if (System.nanoTime() > until) {
-        throw new DevnetException("want " + states + " within " + LIMIT + ", got " + status);
+        throw new DevnetException("expected " + states + " within " + LIMIT + ", got " + status);
       }
       Sleep.millis(3);
       status = consumer.status(order);

@@ -103,7 +103,7 @@ final class Transitions {
                 .query(Long.class)
                 .single());
     if (reported != want) {
-      throw new DevnetException("want " + want + " jobs reported and paid, got " + reported);
+      throw new DevnetException("expected " + want + " jobs reported and paid, got " + reported);
     }
   }
 

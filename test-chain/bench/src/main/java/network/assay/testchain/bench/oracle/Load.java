@@ -142,7 +142,7 @@ final class Load {
       }
       if (!job.isSigned(market)) {
         failed = true;
-        throw new IllegalStateException("a signature of the provider is not his");
+        throw new IllegalStateException("a signature of the provider is invalid");
       }
       while (!engine.observe(
           committee.epoch(), lies ? job.wrongVerdict() : job.verdict(), job.leaf())) {

@@ -75,7 +75,7 @@ final class OracleBench {
             "whole nodes in one process, each with TLS to all others, a durable file, the chain"
                 + " followed and written by itself; evidence is replaced by one signature of the"
                 + " provider a verdict, which every node checks; Anvil on the same machine with a"
-                + " block a second; processor times include all of the process, from an idle committee"
+                + " block a second; CPU times include all of the process, from an idle committee"
                 + " to the last verdict, after at least as many that warm it up and pauses in which Java"
                 + " compiles; 31 nodes share the cores, and wait several times as"
                 + " long for each other as elsewhere");

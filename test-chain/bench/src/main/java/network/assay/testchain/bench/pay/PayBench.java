@@ -133,7 +133,7 @@ final class PayBench {
 
   private static HttpResponse<String> served(HttpResponse<String> answer) {
     if (answer.statusCode() != 200) {
-      throw new DevnetException("want 200, got " + answer.statusCode() + ": " + answer.body());
+      throw new DevnetException("expected 200, got " + answer.statusCode() + ": " + answer.body());
     }
     return answer;
   }

@@ -50,7 +50,7 @@ final class Wallet {
         priced
             .headers()
             .firstValue("PAYMENT-REQUIRED")
-            .orElseThrow(() -> new DevnetException("want a price, got " + priced.body()));
+            .orElseThrow(() -> new DevnetException("expected a price, got " + priced.body()));
     for (JsonNode way : JSON.readTree(Base64.getDecoder().decode(header)).path("accepts")) {
       if (way.path("scheme").asString("").equals("assay-session")) {
         return new Wallet(http, url, at, key, (ObjectNode) way, requests);

@@ -105,7 +105,7 @@ final class SchedulerBench {
     return BenchReport.machine(
         Map.of(
             "measured",
-            "one thread; cpu_s are seconds of its processor time, all else wall clock; fleets and"
+            "one thread; cpu_s are seconds of its CPU time, all else wall clock; fleets and"
                 + " jobs are synthetic, seed "
                 + SEED));
   }

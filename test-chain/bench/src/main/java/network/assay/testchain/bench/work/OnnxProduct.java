@@ -71,7 +71,7 @@ final class OnnxProduct implements AutoCloseable {
       session.run(Map.of("a", a, "b", b, "zero", zero), Map.of("c", c)).close();
       int got = entries.get(0);
       if (got != firstEntry) {
-        throw new IllegalStateException("want " + firstEntry + " first, got " + got);
+        throw new IllegalStateException("expected " + firstEntry + " first, got " + got);
       }
     } catch (OrtException e) {
       throw new IllegalStateException(NAME + " cannot multiply " + n + " rows", e);

@@ -126,7 +126,7 @@ class ManifestTest {
 
     stored.put(id.digest(), batch("[2]").encode());
     assertThatThrownBy(() -> inputs.forEachDevice(source, DOMAIN, (_, _) -> {}))
-        .hasMessageStartingWith("INPUT_UNAVAILABLE: want the batch " + id.digest());
+        .hasMessageStartingWith("INPUT_UNAVAILABLE: expected the batch " + id.digest());
   }
 
   @Test

@@ -103,7 +103,7 @@ public record ChatRequest(
             "WRONG_TYPE", "This model reads only content parts of type text.");
       }
       if (part.text == null) {
-        throw RefusedException.malformed("MISSING_FIELD", "want messages.content.text");
+        throw RefusedException.malformed("MISSING_FIELD", "expected messages.content.text");
       }
       return part.text;
     }

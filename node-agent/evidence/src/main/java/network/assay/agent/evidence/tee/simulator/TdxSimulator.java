@@ -120,7 +120,7 @@ public final class TdxSimulator {
   private static byte[] report(byte[] reportData) {
     if (reportData.length > 64) {
       throw new IllegalArgumentException(
-          "want at most 64 bytes of report data, got " + reportData.length);
+          "expected at most 64 bytes of report data, got " + reportData.length);
     }
     ByteBuffer out = little(REPORT_BYTES);
     out.put(0, new byte[] {3, 1, 2});

@@ -36,7 +36,7 @@ class SimulatedTdxTest {
     for (String sentence : new String[] {"", "true", "yes", Simulator.SENTENCE + "."}) {
       assertThatThrownBy(() -> SimulatedTdx.start(SECRET, sentence, DEVELOPMENT))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("want simulator = \"I run a development network");
+          .hasMessageContaining("expected simulator = \"I run a development network");
     }
     for (long production : new long[] {1, 10, 8453, 42_161, 11_155_111}) {
       assertThatThrownBy(() -> SimulatedTdx.start(SECRET, Simulator.SENTENCE, production))

@@ -144,7 +144,7 @@ public final class CborReader {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw new AttestException("CBOR_TEXT", "bytes that are no UTF-8", "UTF-8");
+      throw new AttestException("CBOR_TEXT", "bytes that are not UTF-8", "UTF-8");
     }
   }
 

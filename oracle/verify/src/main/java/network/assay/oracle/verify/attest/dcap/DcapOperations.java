@@ -52,7 +52,7 @@ public final class DcapOperations {
   public static List<MeasuredOperation> of(byte[] raw, Collateral collateral, Instant at) {
     Family family =
         Quote.detect(raw)
-            .orElseThrow(() -> new IllegalArgumentException("got other bytes, want a quote"));
+            .orElseThrow(() -> new IllegalArgumentException("got other bytes, expected a quote"));
     String name = "dcap." + family.label() + "-v" + LittleEndian.u16(raw, 0);
     return new DcapOperations(Evidence.of(family, raw), collateral, at, name).all();
   }
@@ -80,8 +80,8 @@ public final class DcapOperations {
             evidence, collateral, TrustAnchors.production(), Expectations.none(), POLICY, at);
     return appraisal
         .tcbStatus()
-        .orElseThrow(
-            () -> new IllegalArgumentException("got " + appraisal.finding() + ", want a status"));
+        .orElseThrow(() ->
+            new IllegalArgumentException("got " + appraisal.finding() + ", expected a status"));
   }
 
   /** Everything that is signed, parsed, and the signatures alone over it. */
@@ -150,7 +150,7 @@ public final class DcapOperations {
   private byte[] item(Kind kind, String key) {
     List<Item> found = collateral.find(kind, key);
     if (found.isEmpty()) {
-      throw new IllegalArgumentException("got no " + kind + " " + key + ", want one");
+      throw new IllegalArgumentException("got no " + kind + " " + key + ", expected one");
     }
     return found.getFirst().raw();
   }

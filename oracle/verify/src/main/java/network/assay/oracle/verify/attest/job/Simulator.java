@@ -23,7 +23,7 @@ public final class Simulator {
   public static void require(String given, long chainId) {
     if (!given.equals(SENTENCE)) {
       throw new IllegalArgumentException(
-          "a simulated TEE proves nothing: want simulator = \""
+          "a simulated TEE proves nothing: expected simulator = \""
               + SENTENCE
               + "\", got \""
               + given
@@ -31,7 +31,7 @@ public final class Simulator {
     }
     if (chainId != DEVELOPMENT_CHAIN) {
       throw new IllegalArgumentException(
-          "a simulated TEE proves nothing: want it on chain "
+          "a simulated TEE proves nothing: expected it on chain "
               + DEVELOPMENT_CHAIN
               + " only, got chain "
               + chainId);

@@ -66,7 +66,8 @@ public record Reference(String name, Map<String, Expected> facts) {
   /** Refuses a reference that expects nothing: it would match everything. */
   public Reference {
     if (facts.isEmpty()) {
-      throw new IllegalArgumentException("reference " + name + ": got no facts, want at least one");
+      throw new IllegalArgumentException(
+          "reference " + name + ": got no facts, expected at least one");
     }
     facts = Collections.unmodifiableMap(new LinkedHashMap<>(facts));
   }

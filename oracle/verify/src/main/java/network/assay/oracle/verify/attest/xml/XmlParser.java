@@ -69,7 +69,7 @@ public final class XmlParser {
               .toString();
       return text.startsWith("\uFEFF") ? text.substring(1) : text;
     } catch (CharacterCodingException e) {
-      throw new AttestException("MALFORMED_XML", "bytes that are no UTF-8", "UTF-8");
+      throw new AttestException("MALFORMED_XML", "bytes that are not UTF-8", "UTF-8");
     }
   }
 
