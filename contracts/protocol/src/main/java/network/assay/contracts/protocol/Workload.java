@@ -24,8 +24,12 @@ public enum Workload {
 
   private final String text;
 
+  @SuppressWarnings("ImmutableEnumChecker") // Bytes32 is immutable.
+  private final Bytes32 capability;
+
   Workload(String text) {
     this.text = text;
+    this.capability = Keccak.hashUtf8("assay/workload/" + text + "/v1");
   }
 
   /** As specifications write it. */
@@ -64,7 +68,7 @@ public enum Workload {
    * ready.
    */
   public Bytes32 capability() {
-    return Keccak.hashUtf8("assay/workload/" + text + "/v1");
+    return capability;
   }
 
   /**

@@ -2,6 +2,7 @@ package network.assay.coordinator.app.json;
 
 import io.swagger.v3.oas.annotations.media.ArraySchema;
 import java.lang.reflect.RecordComponent;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -100,8 +101,19 @@ final class StrictModule extends SimpleModule {
     return RefusedException.malformed("WRONG_TYPE", path + " must be " + expected + ".");
   }
 
+  /** What a component's annotations demand. Java parses type annotations anew on every call. */
+  private record Rule(RecordComponent component, boolean required, @Nullable ArraySchema bounds) {
+    static Rule of(RecordComponent component) {
+      return new Rule(
+          component,
+          !component.getAnnotatedType().isAnnotationPresent(Nullable.class),
+          component.getAccessor().getAnnotation(ArraySchema.class));
+    }
+  }
+
   private static final class RecordReader extends DelegatingDeserializer {
-    private final RecordComponent[] components = handledType().getRecordComponents();
+    private final List<Rule> rules =
+        Arrays.stream(handledType().getRecordComponents()).map(Rule::of).toList();
 
     RecordReader(ValueDeserializer<?> standard) {
       super(standard);
@@ -118,16 +130,16 @@ final class StrictModule extends SimpleModule {
         throw notAnObject(in);
       }
       Object value = super.deserialize(in, context);
-      for (RecordComponent component : components) {
-        check(component, ReflectionUtils.invokeMethod(component.getAccessor(), value), in);
+      for (Rule rule : rules) {
+        check(rule, ReflectionUtils.invokeMethod(rule.component().getAccessor(), value), in);
       }
       return value;
     }
 
-    private static void check(RecordComponent component, @Nullable Object value, JsonParser in) {
-      boolean missing =
-          value == null && !component.getAnnotatedType().isAnnotationPresent(Nullable.class);
-      ArraySchema bounds = component.getAccessor().getAnnotation(ArraySchema.class);
+    private static void check(Rule rule, @Nullable Object value, JsonParser in) {
+      RecordComponent component = rule.component();
+      boolean missing = value == null && rule.required();
+      ArraySchema bounds = rule.bounds();
       if (bounds != null
           && (missing || (value instanceof List<?> list && list.size() > bounds.maxItems()))) {
         throw wrongType(path(in, component), "an array of at most " + bounds.maxItems() + " items");

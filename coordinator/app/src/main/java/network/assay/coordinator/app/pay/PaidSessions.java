@@ -1,12 +1,13 @@
 package network.assay.coordinator.app.pay;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
+import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.Outbox;
@@ -17,6 +18,7 @@ import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.SessionPayment;
 import network.assay.coordinator.pay.SettlementResponse;
 import network.assay.coordinator.pay.X402;
+import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 
 /** Answers requests that are paid by a session's vouchers. */
@@ -72,16 +74,25 @@ public final class PaidSessions {
     SessionCounter.Sold sold = counter.serve(paid, work);
     long payNs = System.nanoTime() - beganNs - sold.deviceNs();
     PaidRequests.Proof proof = PaidRequests.Proof.ofSession(paid.jobId(), paid.cumulative());
+    // A body of known length leaves in one write; a streamed one takes two.
+    byte[] body =
+        ApiJson.MAPPER.writeValueAsBytes(
+            answer.of(sold.done().plaintext(), sold.done().tokens(), proof));
     return ResponseEntity.ok()
         .header(X402.RESPONSE, response(sold.session(), transaction))
         .header("Server-Timing", timing(payNs, sold.deviceNs()))
         .header("Cache-Control", "no-store")
-        .body(answer.of(sold.done().plaintext(), sold.done().tokens(), proof));
+        .contentType(MediaType.APPLICATION_JSON)
+        .body(body);
   }
 
   /** What of the time was for the payment, and what for the work. */
   private static String timing(long payNs, long deviceNs) {
-    return String.format(Locale.ROOT, "pay;dur=%.3f, device;dur=%.3f", payNs / 1e6, deviceNs / 1e6);
+    return "pay;dur=" + millis(payNs) + ", device;dur=" + millis(deviceNs);
+  }
+
+  private static String millis(long nanos) {
+    return BigDecimal.valueOf(nanos / 1_000, 3).toPlainString();
   }
 
   private String response(Session session, String transaction) {

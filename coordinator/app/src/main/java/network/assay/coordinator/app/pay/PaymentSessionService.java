@@ -42,6 +42,7 @@ import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.SessionPayment;
 import network.assay.coordinator.pay.Tickets;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Opens sessions: one wallet signature puts money into the RateMarket's escrow for one provider,
@@ -64,6 +65,7 @@ public final class PaymentSessionService {
   private final BiConsumer<SessionPayment.Opening, Bytes32> deposits;
   private final LongSupplier clockMs;
   private final Runnable wake;
+  private final SingletonSupplier<Eip712Domain> domain;
   private final SecureRandom random = new SecureRandom();
 
   /**
@@ -87,10 +89,12 @@ public final class PaymentSessionService {
     this.depositMin = depositMin;
     this.clockMs = clockMs;
     this.wake = wake;
+    // Lazy, because a deployment without a RateMarket has no such domain.
+    this.domain = SingletonSupplier.of(() -> Sessions.domain(chain.deployment().markets()));
   }
 
   Eip712Domain domain() {
-    return Sessions.domain(chain.deployment().markets());
+    return domain.obtain();
   }
 
   String network() {

@@ -36,6 +36,7 @@ public record Work(
     byte[] spec,
     byte[] input,
     int passages,
+    boolean hasLongPassages,
     Grade grade,
     Optional<Bytes32> resultKey) {
   /** The width of every built-in embedding model. */
@@ -99,7 +100,15 @@ public record Work(
                 input.length,
                 RESULT_BYTES_MAX)
             .withLongPassages(longPassages);
-    return new Work(model, hash, spec.toBytes(), input, passages, Grade.SAMPLED, Optional.empty());
+    return new Work(
+        model,
+        hash,
+        spec.toBytes(),
+        input,
+        passages,
+        longPassages,
+        Grade.SAMPLED,
+        Optional.empty());
   }
 
   /**
@@ -124,7 +133,14 @@ public record Work(
           "NOT_SOLD_SO", "This endpoint does not sell replicated or GPU containers. Use the SDK.");
     }
     return new Work(
-        "", parsed.model(), spec, input, Passages.PASSAGES_MAX, grade, Optional.of(key));
+        "",
+        parsed.model(),
+        spec,
+        input,
+        Passages.PASSAGES_MAX,
+        parsed.longPassages(),
+        grade,
+        Optional.of(key));
   }
 
   /**
@@ -170,10 +186,6 @@ public record Work(
                 "No model has this name. GET /v1/models lists the models on offer; the built-in ones are "
                     + ModelNames.all()
                     + "."));
-  }
-
-  boolean hasLongPassages() {
-    return JobSpec.parse(spec).longPassages();
   }
 
   /** A text as one passage. The model reads 256 tokens, so the end of a long text is dropped. */

@@ -15,6 +15,7 @@ public final class SecurityHeaders extends OncePerRequestFilter {
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; "
           + "connect-src 'self'%s; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+  private static final String DEFAULT_POLICY = POLICY.formatted("");
 
   /** The same for a page that may also ask this origin, which its reader named. */
   static String policyWith(String origin) {
@@ -25,7 +26,7 @@ public final class SecurityHeaders extends OncePerRequestFilter {
   protected void doFilterInternal(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws ServletException, IOException {
-    response.setHeader("Content-Security-Policy", POLICY.formatted(""));
+    response.setHeader("Content-Security-Policy", DEFAULT_POLICY);
     response.setHeader("X-Content-Type-Options", "nosniff");
     response.setHeader("Referrer-Policy", "no-referrer");
     // Some wallets sign in a window that they open.
