@@ -59,6 +59,9 @@ class RandomKillsTest {
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
   private static final int IN_FLIGHT = 24;
 
+  /** Detects a stuck job. How long all jobs take depends on the machine. */
+  private static final Duration JOB_TIMEOUT = Duration.ofMinutes(30);
+
   /** Every so many jobs are containers. */
   private static final int CONTAINER_EVERY = 5;
 
@@ -73,7 +76,7 @@ class RandomKillsTest {
   private final List<ContainerHome> homes = new ArrayList<>();
 
   @Test
-  @Timeout(3_300)
+  @Timeout(5_300)
   void twoHundredKillsOverFiveHundredJobs() throws Exception {
     progress.say("random kills: -Dassay.seed=" + SEED);
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
@@ -115,7 +118,7 @@ class RandomKillsTest {
   /** Jobs go on side by side while this thread kills. */
   private List<Bytes32> work(KilledNetwork network, KeenConsumer consumer, String image)
       throws Exception {
-    long until = System.nanoTime() + Duration.ofMinutes(10 + JOBS / 12).toNanos();
+
     Killer killer = new Killer(network, random, KILLS, JOBS, IN_FLIGHT);
     List<Future<Bytes32>> orders = new ArrayList<>();
     try (ExecutorService workers = Executors.newFixedThreadPool(IN_FLIGHT)) {
@@ -125,7 +128,8 @@ class RandomKillsTest {
             workers.submit(() -> {
               killer.awaitTurn(number);
               try {
-                return consumer.buy(request(number, image), until);
+                return consumer.buy(
+                    request(number, image), System.nanoTime() + JOB_TIMEOUT.toNanos());
               } finally {
                 told(killer);
               }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.List;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.TestChain;
@@ -54,11 +56,26 @@ public final class StoryChain {
         .until(() -> nowS(devnet) >= timestampS);
   }
 
-  /** Calls a method that only Anvil has. See {@link NeedsAnvil}. */
+  /**
+   * Calls a method that only Anvil has; see {@link NeedsAnvil}. The call is never retried, because
+   * a second reorganisation would overlap a slow first one.
+   */
   public static void anvil(Devnet devnet, String method, Object... parameters) {
-    var _ =
-        devnet
-            .rpc()
-            .read(method, node -> node.callOptional(method, List.of(parameters), answer -> answer));
+    RpcConfig usual = RpcConfig.of(List.of(devnet.chain().rpc()), TestChain.CHAIN_ID);
+    RpcConfig once =
+        new RpcConfig(
+            usual.urls(),
+            usual.chainId(),
+            MAX_WAIT,
+            MAX_WAIT,
+            1,
+            usual.backoffFirst(),
+            usual.backoffMax(),
+            usual.answerBytesMax());
+    try (RpcEndpoints rpc = RpcEndpoints.open(once)) {
+      var _ =
+          rpc.read(
+              method, node -> node.callOptional(method, List.of(parameters), answer -> answer));
+    }
   }
 }
