@@ -16,6 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class RecentLogs {
   private static final int BLOCKS_MAX = 64;
 
+  /**
+   * About 3 MB. A busy chain keeps fewer blocks, but always enough for followers that lag a little.
+   */
+  private static final int LOGS_MAX = 4_096;
+
+  private static final int BLOCKS_MIN = 4;
+
   private record Block(BlockHeader header, Set<String> addresses, List<ChainLog> logs) {}
 
   private final Set<String> followed = ConcurrentHashMap.newKeySet();
@@ -67,8 +74,12 @@ public final class RecentLogs {
 
   private synchronized void keep(Block block) {
     byHash.putLast(block.header().hash(), block);
-    if (byHash.size() > BLOCKS_MAX) {
+    while (byHash.size() > BLOCKS_MAX || (byHash.size() > BLOCKS_MIN && logCount() > LOGS_MAX)) {
       var _ = byHash.pollFirstEntry();
     }
+  }
+
+  private int logCount() {
+    return byHash.values().stream().mapToInt(block -> block.logs().size()).sum();
   }
 }

@@ -9,10 +9,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.Await;
@@ -87,6 +90,33 @@ class HeadSourceTest {
       anvil.sendMined(Map.of("to", emitter.hex(), "data", EmitterContract.emit(7, 1)));
       var _ = rpc.heads().poll();
       assertThat(state.get()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aBusyChainCachesFewerBlocksAndTheOthersAreReadAgain() {
+    try (AnvilProcess anvil = AnvilProcess.start();
+        FaultProxy proxy = new FaultProxy(anvil.url());
+        RpcEndpoints rpc = open(proxy.url())) {
+      String emitter = "0x" + "11".repeat(20);
+      anvil.ask("anvil_setCode", emitter, "0x" + "5f5fa0".repeat(1_100)); // PUSH0 PUSH0 LOG0
+      Consumer<BlockHeader> read =
+          block -> {
+            List<ChainLog> logs =
+                rpc.read("logs", node -> rpc.recentLogs().of(node, block, Set.of(emitter)));
+            assertThat(logs).hasSize(1_100);
+          };
+      List<BlockHeader> blocks = new ArrayList<>();
+      for (int i = 0; i < 5; i++) {
+        anvil.sendMined(Map.of("to", emitter));
+        blocks.add(rpc.heads().poll());
+      }
+      blocks.forEach(read);
+
+      blocks.subList(1, 5).forEach(read);
+      assertThat(proxy.calls("eth_getLogs")).as("the newest four are cached").isEqualTo(5);
+      read.accept(blocks.getFirst());
+      assertThat(proxy.calls("eth_getLogs")).isEqualTo(6);
     }
   }
 

@@ -80,7 +80,7 @@ final class Seat {
     Turn turn = current;
     if (turn == null) {
       throw new IllegalStateException(
-          "the store was accessed while this node is not the active one");
+          "the store was accessed outside the event loop's transaction");
     }
     return turn;
   }
