@@ -30,7 +30,7 @@ function contracts() {
 /** What OpenZeppelin's sources leave unsaid. */
 const FOREIGN = {
   "CloneArgumentsTooLong()": "OpenZeppelin: the arguments of a minimal proxy are too long; cannot happen with the one byte of a feed.",
-  "InvalidShortString()": "OpenZeppelin: a short string that is none; cannot happen with the names that we give.",
+  "InvalidShortString()": "OpenZeppelin: a short string is invalid; cannot happen with the names of these contracts.",
   "StringTooLong(string)": "OpenZeppelin: a name or version of an EIP-712 domain does not fit; cannot happen with ours.",
 };
 

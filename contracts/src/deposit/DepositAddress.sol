@@ -10,7 +10,7 @@ import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 contract DepositAddress {
     using SafeERC20 for IERC20;
 
-    /// @notice Only the factory moves what waits here.
+    /// @notice Only the factory may transfer this deposit.
     error NotFactory(address got, address want);
 
     address public immutable factory;

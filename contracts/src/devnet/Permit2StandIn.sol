@@ -13,13 +13,13 @@ import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/Signa
 contract Permit2StandIn is IPermit2 {
     using SafeERC20 for IERC20;
 
-    /// @notice The permit held until this time (chain time, seconds): sign a new one.
+    /// @notice The permit expired at this time (chain time, seconds). Sign a new one.
     error SignatureExpired(uint256 signatureDeadline);
-    /// @notice More is asked for than the permit allows.
+    /// @notice The amount exceeds what the permit allows.
     error InvalidAmount(uint256 maxAmount);
     /// @notice The permit's nonce was used: sign another one.
     error InvalidNonce();
-    /// @notice Not signed by the owner over these values, this spender and this chain.
+    /// @notice The owner did not sign these values for this spender and chain.
     error InvalidSigner();
 
     bytes32 private constant DOMAIN_TYPEHASH =

@@ -12,13 +12,13 @@ contract TestDollar is ERC20Permit {
     error FaucetCapExceeded(uint256 got, uint256 want);
     /// @notice This nonce was used or cancelled: sign with another one.
     error AuthorizationAlreadyUsed(address authorizer, bytes32 nonce);
-    /// @notice The authorization holds only after `want` (chain time, seconds): wait, or sign an earlier validAfter.
+    /// @notice The authorization is valid only after `want` (chain time, seconds). Wait, or sign an earlier validAfter.
     error AuthorizationNotYetValid(uint256 got, uint256 want);
-    /// @notice The authorization held until before `want` (chain time, seconds): sign a new one.
+    /// @notice The authorization expired at `want` (chain time, seconds). Sign a new one.
     error AuthorizationExpired(uint256 got, uint256 want);
-    /// @notice Not signed by `authorizer` over these values, this token and this chain: sign again.
+    /// @notice `authorizer` did not sign these values for this token and chain.
     error InvalidAuthorization(address authorizer);
-    /// @notice `receiveWithAuthorization` works for its receiver only, so that nobody overtakes him: let `want` call.
+    /// @notice Only the payee may call `receiveWithAuthorization`, which prevents front-running.
     error CallerMustBePayee(address got, address want);
 
     event AuthorizationUsed(address indexed authorizer, bytes32 indexed nonce);

@@ -23,11 +23,11 @@ contract UptoProxyStandIn {
         uint8 v;
     }
 
-    /// @notice Only the facilitator that the payer signed for moves his money.
+    /// @notice Only the facilitator named in the payer's signature may transfer the funds.
     error UnauthorizedFacilitator();
-    /// @notice The payment holds only after its validAfter (chain time, seconds).
+    /// @notice The payment is valid only after its validAfter (chain time, seconds).
     error PaymentTooEarly();
-    /// @notice The token's permit must be for just what the payment allows.
+    /// @notice The token permit's amount must equal the payment's maximum.
     error Permit2612AmountMismatch();
 
     event Settled();

@@ -27,7 +27,7 @@ contract InferenceFeed is AggregatorFeed, IAssayCallback {
     error NotSteward(address got, address want);
     /// @notice Only the router delivers results.
     error NotRouter(address got, address want);
-    /// @notice An order serves one round.
+    /// @notice This order was already used for a round.
     error OrderAlreadyUsed(bytes32 orderHash);
     /// @notice No round was opened for this order.
     error NoRoundForOrder(bytes32 orderHash);

@@ -28,7 +28,7 @@ contract TopicGrant is IAssayCallback {
         bool decided;
     }
 
-    /// @notice Only the steward orders.
+    /// @notice Only the steward may place orders.
     error NotSteward(address got, address want);
     /// @notice Only the router delivers results.
     error NotRouter(address got, address want);
@@ -38,9 +38,9 @@ contract TopicGrant is IAssayCallback {
     error UnknownApplication(uint64 jobId);
     /// @notice The result is not FINAL, or not delivered yet.
     error NoResultYet(uint64 jobId);
-    /// @notice An application is decided once.
+    /// @notice This application was already decided.
     error AlreadyDecided(uint64 jobId);
-    /// @notice The leaf has not the topic's dimensions.
+    /// @notice The leaf's dimensions do not match the topic's.
     error WrongLeaf(uint256 got, uint256 want);
     /// @notice The leaf is not unit 0 of the result.
     error NotUnderRoot(bytes32 root);

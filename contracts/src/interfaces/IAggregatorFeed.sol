@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 /// @title A feed with the functions of Chainlink's AggregatorV3Interface, and a read that checks the age
 interface IAggregatorFeed {
-    /// @notice The feed has no value in this round. Round 0 means that it never had one.
+    /// @notice The feed has no value for `roundId`. Round 0 means that it never had one.
     error NoData(uint80 roundId);
     /// @notice The latest value is older than the reader accepts, in seconds.
     error StaleAnswer(uint256 ageS, uint256 maxAgeS);

@@ -50,23 +50,23 @@ interface ICallbackRouter {
         bytes32 plaintextRoot;
     }
 
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice The Order asks for no delivery.
+    /// @notice The Order has no callback.
     error NoCallback();
-    /// @notice The Order names more gas than anybody could be asked to give.
+    /// @notice The Order's callback gas exceeds the limit.
     error CallbackGasTooHigh(uint32 got, uint32 max);
-    /// @notice A call to nothing would succeed, and the result be gone.
+    /// @notice The callback address has no code, so the result would be lost.
     error CallbackIsNoContract(address callback);
-    /// @notice A result is delivered once.
+    /// @notice The result was already delivered.
     error AlreadyDelivered(uint64 jobId);
-    /// @notice Delivered is what nobody can change any more.
+    /// @notice A result can be delivered only once its job is final.
     error NotFinal(uint64 jobId, JobState got);
-    /// @notice Card or outcome are not the job's, or not of this Order and offer.
+    /// @notice The card or outcome does not match the job, its Order or its Offer.
     error WrongJob(uint64 jobId);
     /// @notice The roots are not those of the result that was reported.
     error WrongRoots(bytes32 got, bytes32 want);
-    /// @notice Send at least `want` gas from here on.
+    /// @notice At least `want` gas must remain at this point. Raise the gas limit.
     error NotEnoughGas(uint256 got, uint256 want);
 
     event ResultDelivered(uint64 indexed jobId, bytes32 indexed orderHash, address indexed callback);

@@ -13,9 +13,9 @@ interface IContractFactory {
     /// @notice `deployer` made `made` with this salt.
     event ContractDeployed(address indexed deployer, bytes32 indexed salt, address made);
 
-    /// @notice There is a contract already; nothing was changed. A deployment that goes on skips this step.
+    /// @notice A contract already exists at this address. A resumed deployment skips this step.
     error AlreadyDeployed(address made);
-    /// @notice Constructor reverted without data, ran out of gas, or left no code.
+    /// @notice The constructor reverted without data, ran out of gas, or left no code.
     error CreationFailed(bytes32 salt);
 
     /// @notice Effects: a contract of this init code at `addressOf(msg.sender, salt)`. The constructor sees no value

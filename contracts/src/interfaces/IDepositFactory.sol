@@ -11,15 +11,15 @@ pragma solidity 0.8.37;
 ///
 /// Constructor: `DepositFactory(address vault)`.
 interface IDepositFactory {
-    /// @notice Only the vault takes.
+    /// @notice Only the vault may collect a deposit.
     error NotVault(address got, address want);
-    /// @notice A zero address where a contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice Only the payer himself may have the vault's token sent back so early.
+    /// @notice Before `want`, only the payer may request a refund of the vault's token.
     error RefundTooEarly(uint256 got, uint256 want);
-    /// @notice Less waits there than is to be taken.
+    /// @notice The deposit address holds less than the required amount.
     error DepositTooSmall(address deposit, uint256 got, uint256 want);
-    /// @notice Nothing of the token waits there.
+    /// @notice The deposit address holds none of this token.
     error NothingToRefund(address deposit, address token);
 
     /// @notice An Order's money went from its deposit address to the vault.

@@ -15,23 +15,23 @@ import {DeviceRegistration, Payment} from "./AssayTypes.sol";
 interface IDeviceRegistry {
     /// @notice The caller is not the provider named.
     error NotProvider(address got, address want);
-    /// @notice A key belongs to one provider for ever.
+    /// @notice The device key is already registered, and cannot move to another provider.
     error DeviceTaken(address device, address provider);
     /// @notice No such key is registered.
     error UnknownDevice(address device);
-    /// @notice The key is not in service (any more).
+    /// @notice The device is not active.
     error AlreadyDeactivated(address device);
-    /// @notice The device's signature names another key.
+    /// @notice The signature was not made with the device's key.
     error WrongDeviceSignature(address got, address want);
-    /// @notice The device's signature was good until then.
+    /// @notice The registration's signature expired at `want`.
     error RegistrationExpired(uint256 got, uint40 want);
-    /// @notice A device has a class.
+    /// @notice The device class must not be zero.
     error ZeroClass();
-    /// @notice A zero address where a contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice A platform has an id.
+    /// @notice The platform id must not be zero.
     error ZeroPlatform();
-    /// @notice Only the attester confirms.
+    /// @notice Only the attester may confirm a device.
     error NotAttester(address got, address want);
     /// @notice Another active key is bound to the platform, or this key to a confirmed one.
     error PlatformTaken(bytes32 platformId, address device);

@@ -33,7 +33,7 @@ struct Ruling {
 /// What the court assumes. Breaks safety: a DisputedJob that is not the job's. Breaks liveness: `resolveDispute` that
 /// reverts for a ruling whose code and pay fit the job.
 interface IDisputable {
-    /// @notice Not the court.
+    /// @notice Only the dispute court may call this function.
     error NotCourt(address got, address want);
 
     /// @notice `resolveUntil` is the dispute's own deadline.

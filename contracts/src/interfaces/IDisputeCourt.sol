@@ -128,29 +128,29 @@ interface IDisputeCourt {
         Panel panel;
     }
 
-    /// @notice A zero address where an account or contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice `what` names the parameter.
+    /// @notice The parameter `what` is outside its range.
     error ParamOutOfRange(string what, uint256 got, uint256 min, uint256 max);
-    /// @notice Only the governor.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice The job is neither reported nor disputed: nothing to challenge.
+    /// @notice Only a reported or disputed job can be challenged.
     error NotDisputable(uint64 jobId);
     /// @notice The verdict may no longer be challenged.
     error WindowClosed(uint256 got, uint40 want);
     /// @notice A new verdict ended this job's dispute.
     error DisputeEnded(uint64 jobId);
-    /// @notice Openings are demanded of verdicts that pay.
+    /// @notice An opening can be demanded only if the verdict pays the provider.
     error VerdictPaysNothing(uint64 jobId, uint8 code);
-    /// @notice The signed commitment is of no matrix work: no seed, or a size that no matrix has.
+    /// @notice The commitment is not for a matrix job: it has no seed or an invalid size.
     error NotMatrixWork(bytes32 seed, uint256 rows);
     /// @notice The WorkCommit is another job's.
     error WrongJob(uint64 got, uint64 want);
     /// @notice The WorkCommit is not signed by the job's device.
     error WrongDevice(address signer, uint40 got, uint40 want);
-    /// @notice No such round, row or column.
+    /// @notice The round, row or column is out of range.
     error EntryOutOfRange(uint256 got, uint256 max);
-    /// @notice The job had all its demands.
+    /// @notice The job has reached its limit of opening demands.
     error TooManyDemands(uint64 jobId, uint256 max);
     /// @notice The demand is not open.
     error WrongDemandStatus(uint64 jobId, uint8 number, DemandStatus got);
@@ -162,16 +162,16 @@ interface IDisputeCourt {
     error WrongChunkBytes(uint256 got, uint256 want);
     /// @notice A packed row has n/2 bytes.
     error WrongOperandBytes(uint256 got, uint256 want);
-    /// @notice Nothing to prove: the committed entry is the right one.
+    /// @notice The committed entry is correct, so there is no fraud to prove.
     error EntryIsRight(int256 entry);
-    /// @notice The regular move came after its deadline.
+    /// @notice The deadline for this call has passed.
     error DeadlinePassed(uint256 got, uint40 want);
-    /// @notice The default move came before its time.
+    /// @notice This call is possible only after the deadline.
     error DeadlineNotPassed(uint256 got, uint40 want);
-    /// @notice The bond is still at stake.
+    /// @notice The bond stays locked until the dispute ends.
     error StillDisputed(uint64 jobId);
 
-    /// @notice Too few members could vote: there is no way (b).
+    /// @notice Too few members are eligible to form a panel for this challenge.
     error NoPanel(uint256 eligible, uint256 want);
     /// @notice The case waits for its panel to be drawn.
     error AwaitsPanel(uint64 jobId);
@@ -187,27 +187,27 @@ interface IDisputeCourt {
     error NoCaseOpen(uint64 jobId);
     /// @notice A note has at most 512 bytes.
     error NoteTooLong(uint256 got, uint256 max);
-    /// @notice Who must produce evidence does not gain by its absence; and a ruling must fit the job.
+    /// @notice The ruling does not fit the job, or would reward the party that failed to provide evidence.
     error RulingNotAllowed(uint8 from, uint8 to, uint96 paid);
-    /// @notice A bit without a member.
+    /// @notice The bitmask selects a member that the panel does not have.
     error NotMember(uint256 bitmask, uint256 members);
-    /// @notice Who sits in the job's committee does not judge it again.
+    /// @notice A member of the job's committee may not vote on its appeal.
     error MemberOfTheCommittee(address member);
     /// @notice The member has not paid its deposit. Call `takeSeat`.
     error NotSeated(address member, uint96 got, uint96 want);
-    /// @notice One vote a member and case.
+    /// @notice The member has already voted on this case.
     error AlreadyVoted(address member);
     /// @notice The vote is not signed by this member, or not for the newest challenge of the case.
     error WrongSigner(uint256 index, address got, address want);
-    /// @notice 65 bytes for each voter.
+    /// @notice The signatures must have 65 bytes for each voter.
     error WrongSignatureLength(uint256 got, uint256 want);
     /// @notice A panel has at most 31 members.
     error WrongPanelSize(uint256 got, uint256 max);
-    /// @notice A member named twice.
+    /// @notice The list names a member twice.
     error RepeatedMember(address member);
-    /// @notice No deposit to give back.
+    /// @notice The member has no deposit to withdraw.
     error NothingDeposited(address member);
-    /// @notice The member may still have to answer for a case.
+    /// @notice The deposit stays locked while the member may still be liable for a case.
     error StillAnswerable(address member, uint256 got, uint256 want);
 
     /// @notice The bond is the challenger's vault credit.

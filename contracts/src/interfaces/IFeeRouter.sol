@@ -16,17 +16,17 @@ interface IFeeRouter {
         uint16 treasuryBps; // at most TREASURY_BPS_MAX
     }
 
-    /// @notice Only the governor sets the split.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice A zero address where a receiver is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice An epoch has a length.
+    /// @notice The epoch length must not be zero.
     error ZeroEpoch();
-    /// @notice The shares together are not 10,000.
+    /// @notice The shares must add up to 10,000.
     error WrongSum(uint256 got, uint256 want);
-    /// @notice A share outside of its constant bounds, in 1/10,000.
+    /// @notice A share is outside its fixed bounds, in basis points.
     error ShareOutOfRange(string what, uint16 got, uint16 min, uint16 max);
-    /// @notice No fees have come since the last time.
+    /// @notice No fees have accrued since the last call.
     error NothingToRoute();
 
     event FeesRouted(uint64 indexed epoch, uint256 toOracles, uint256 toInsurance, uint256 toTreasury);

@@ -34,13 +34,13 @@ interface IGovernance {
         address rewards;
     }
 
-    /// @notice Decisions must wait.
+    /// @notice The governance delay must not be zero.
     error ZeroDelay();
-    /// @notice Nobody could ever decide anything.
+    /// @notice Governance needs at least one proposer.
     error NoProposer();
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice The set-up would have kept administrator rights.
+    /// @notice This account would keep administrator rights after the setup.
     error StillAdmin(address account);
 
     function ROTATOR_ROLE() external view returns (uint64);

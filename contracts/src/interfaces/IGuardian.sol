@@ -8,17 +8,17 @@ pragma solidity 0.8.37;
 ///
 /// Constructor: `Guardian(address governor, address keeper, address[] markets)`.
 interface IGuardian {
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice Only the governor may do this.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice Only the keeper stops new jobs.
+    /// @notice Only the keeper may pause new jobs.
     error NotKeeper(address got, address want);
-    /// @notice Governance did not name this market.
+    /// @notice Governance has not added this market.
     error UnknownMarket(address got);
-    /// @notice It is so already.
+    /// @notice The call would not change this address's status.
     error NothingToChange(address got);
-    /// @notice No further market can be named.
+    /// @notice The list of markets is full.
     error TooManyMarkets(uint256 got, uint256 max);
 
     event KeeperChanged(address indexed keeper);

@@ -92,7 +92,7 @@ interface IInferenceMarket {
 
     /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice A parameter is outside its range.
+    /// @notice The parameter `what` is outside its range.
     error ParamOutOfRange(string what, uint256 got, uint256 min, uint256 max);
     /// @notice Sessions are paid from credit, by EIP-3009 or from a deposit address.
     error UnsupportedLane(uint8 got);
@@ -130,7 +130,7 @@ interface IInferenceMarket {
     error AlreadyFailed(bytes32 request);
     /// @notice The responses are equal, answer different requests, or were not signed by the session's device.
     error NoContradiction();
-    /// @notice Only the governor may do this.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
     /// @notice Only the governor or the guardian may pause new sessions.
     error MayNotPause(address got);

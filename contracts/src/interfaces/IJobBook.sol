@@ -53,100 +53,99 @@ interface IJobBook {
         bool slashed; // and slashed
     }
 
-    /// @notice Only the governor may do this: propose it to governance.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice Only the Settlement moves jobs by verdicts: bring it the report.
+    /// @notice Only the Settlement contract may call this function.
     error NotSettlement(address got, address want);
     /// @notice Only the consumer of the job may do this.
     error NotConsumer(address got, address want);
-    /// @notice The Order lets only its matcher `want` join an offer: let it call, or sign an Order for that offer.
+    /// @notice Only the Order's matcher may assign an Offer to it.
     error NotMatcher(address got, address want);
-    /// @notice Only the OracleCommittee tells the market of a new epoch.
+    /// @notice Only the OracleCommittee may announce a new epoch.
     error NotCommittee(address got, address want);
-    /// @notice Neither the governor nor the guardian.
+    /// @notice Only the governor or the guardian may pause new jobs.
     error MayNotPause(address got);
-    /// @notice The guardian's pauses leave as long a time between them as they last.
+    /// @notice The guardian must wait after a pause for as long as a pause lasts.
     error PausedTooRecently(uint256 got, uint256 want);
-    /// @notice An epoch that is not later than the one that new jobs take, or does not fit.
+    /// @notice The epoch is not later than the current one, or is too large.
     error WrongEpoch(uint64 got, uint64 want);
-    /// @notice Only the device or its provider may raise its floor; a device that was never registered has neither.
+    /// @notice Only a registered device or its provider may call this function.
     error NotDeviceOwner(address got);
-    /// @notice A zero address where an account or contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice `what` names the parameter.
+    /// @notice The parameter `what` is outside its range.
     error ParamOutOfRange(string what, uint256 got, uint256 min, uint256 max);
-    /// @notice The guardian or governance stopped new jobs for some time; running jobs and exits go on. Try again
-    /// later.
+    /// @notice New jobs are paused. Running jobs and exits continue. Try again later.
     error NewJobsArePaused();
-    /// @notice This Order opened job `jobId` before: sign a new Order, with another salt.
+    /// @notice This Order already opened job `jobId`. Sign a new Order with another salt.
     error OrderConsumed(uint64 jobId);
-    /// @notice No such payment lane here (a batch is paid from prior balances only): choose another.
+    /// @notice This payment lane is not supported here. A batch can be paid only from existing credit.
     error UnsupportedLane(uint8 got);
-    /// @notice This market takes offers for a whole job only: bring metered offers to the RateMarket.
+    /// @notice This market accepts only fixed-price offers. Use the RateMarket for metered offers.
     error UnsupportedUnit(uint8 got);
-    /// @notice No such verification grade; they count from 1 (attested) to 5 (accepted).
+    /// @notice The verification grade must be from 1 (attested) to 5 (accepted).
     error UnknownGrade(uint8 got);
-    /// @notice Neither an offerHash nor a matcher.
+    /// @notice The Order names neither an offer nor a matcher.
     error NobodyMayJoin();
     /// @notice attemptsMax must be 1 to `max`.
     error WrongAttempts(uint8 got, uint8 max);
-    /// @notice The market takes `got`/10,000 of the pay, the Order allows `max`: sign a higher feeBpsMax.
+    /// @notice The market's fee exceeds the Order's limit, in basis points. Sign a higher feeBpsMax.
     error FeeAboveBound(uint16 got, uint16 max);
-    /// @notice An Order without an amount, or an Offer without a price.
+    /// @notice The Order's amount or the Offer's price is zero.
     error ZeroAmount();
     /// @notice One of the Order's windows, in seconds, is outside of the market's bounds.
     error WindowOutOfRange(uint32 got, uint32 min, uint32 max);
-    /// @notice The Order's deadline is later than `max` (chain time, seconds): sign an earlier one.
+    /// @notice The Order's deadline is later than `max` (chain time, seconds). Sign an earlier one.
     error DeadlineTooFar(uint40 got, uint256 max);
-    /// @notice The regular move came after the deadline.
+    /// @notice The deadline for this call has passed.
     error DeadlinePassed(uint256 got, uint40 want);
-    /// @notice The default move came before its time.
+    /// @notice This call is possible only after the deadline.
     error DeadlineNotPassed(uint256 got, uint256 want);
-    /// @notice The job is in state `got`, in which this is not done; 0 means that there is no such job.
+    /// @notice The job's state does not allow this call. State 0 means that the job does not exist.
     error WrongState(uint64 jobId, JobState got);
-    /// @notice The card, or card and outcome, are not those of the job, or not of this Order and offer.
+    /// @notice The card or outcome does not match the job, its Order or its Offer.
     error WrongBinding(uint64 jobId);
-    /// @notice The Order is not signed by `consumer`, neither by its key nor, for a contract, by its ERC-1271 answer.
+    /// @notice The Order has no valid ECDSA or ERC-1271 signature of `consumer`.
     error WrongConsumerSignature(address consumer);
-    /// @notice The signature recovers to `got`: another key signed, or other values, another contract or another chain.
+    /// @notice The signature recovers to `got`. Check the key, the values, the contract and the chain.
     error WrongSigner(address got, address want);
-    /// @notice The Order is for the offer with hash `want`: bring that one.
+    /// @notice The Order requires the Offer with hash `want`.
     error WrongOffer(bytes32 got, bytes32 want);
-    /// @notice The Offer held until `want` (chain time, seconds): ask the provider for a new one.
+    /// @notice The Offer expired at `want` (chain time, seconds). Ask the provider for a new one.
     error OfferExpired(uint256 got, uint40 want);
-    /// @notice The device raised its nonce floor above this Offer: ask for a new one.
+    /// @notice The Offer's nonce is below the device's nonce floor. Ask for a new Offer.
     error OfferWithdrawn(uint64 got, uint64 floor);
-    /// @notice The Offer costs more than the Order's priceMax or than what was paid in for it.
+    /// @notice The Offer's price exceeds the Order's priceMax or its amount.
     error PriceTooHigh(uint96 got, uint96 max);
-    /// @notice The device is of class `got`: take an offer of the class that the Order names, or correct the Offer.
+    /// @notice The device's class is not the one that the Order or Offer names.
     error WrongDeviceClass(bytes32 got, bytes32 want);
-    /// @notice The Offer is for none of the regions of the Order (bit sets).
+    /// @notice The Order and the Offer have no region in common. Both arguments are bit sets.
     error NoCommonRegion(uint32 offered, uint32 ordered);
-    /// @notice The device does not offer this grade; `grades` is the set that it offers.
+    /// @notice The device does not offer this grade. `grades` is the set that it offers.
     error GradeNotOffered(uint8 grade, uint8 grades);
-    /// @notice The Order's runWindowS is not within the durations, in seconds, that the Offer takes.
+    /// @notice The Order's runWindowS is outside the durations that the Offer allows, in seconds.
     error RunWindowNotOffered(uint32 got, uint32 min, uint32 max);
     /// @notice The device's cumulative volume would pass the offer's ceiling.
     error OfferVolumeExceeded(uint256 got, uint96 max);
-    /// @notice The device would run `got` jobs at once, its Offer allows `max`: wait, or take another device.
+    /// @notice The device would run more jobs at once than its Offer allows. Wait, or use another device.
     error DeviceBusy(uint256 got, uint16 max);
-    /// @notice The device was taken out of service, or never registered.
+    /// @notice The device is not registered, or was deactivated.
     error DeviceNotActive(address device);
     /// @notice The signer is not the job's device.
     error WrongDevice(address signer, uint40 got, uint40 want);
     /// @notice The commitment is for another spec than the Order's.
     error WrongSpec(bytes32 got, bytes32 want);
-    /// @notice A nonce floor only rises: the new one must be above `floor`.
+    /// @notice The new nonce floor must be above the current one.
     error FloorNotRaised(uint64 got, uint64 floor);
-    /// @notice All attempts of the Order are used, or it names one offer: let it be refunded.
+    /// @notice The Order has used all its attempts, or names a single Offer. It can only be refunded.
     error NoAttemptLeft(uint64 jobId);
-    /// @notice The last verdict of the job is not FRAUD: there is nothing to slash.
+    /// @notice The job's last verdict is not FRAUD, so there is nothing to slash.
     error NotFraud(uint64 jobId);
-    /// @notice The stake for this fraud was taken before.
+    /// @notice The provider was already slashed for this job.
     error AlreadySlashed(uint64 jobId);
     /// @notice A dispute's deadline must lie after the challenge window.
     error ResolveTooEarly(uint40 got, uint40 challengeUntil);
-    /// @notice No verdict of a fixed-price job has this code with this pay.
+    /// @notice This verdict code cannot be combined with this payment.
     error WrongRuling(uint8 code, uint96 paid);
 
     /// @notice Attempt `attempt` of an Order is paid. deadline = orderDeadline.

@@ -56,7 +56,7 @@ interface ILens {
         OracleView[] oracles;
     }
 
-    /// @notice Ask for less at a time.
+    /// @notice The page size exceeds the limit.
     error PageTooLong(uint256 got, uint256 max);
 
     /// @notice Greatest length of every list asked for.

@@ -24,23 +24,23 @@ interface IModelRegistry {
         string profile; // precision profile, such as "fp32"
     }
 
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice Weights and tokenizer need their hashes.
+    /// @notice The hashes of the weights and the tokenizer must not be zero.
     error ZeroHash();
-    /// @notice Only the governor may do this.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
     /// @notice A precision profile has 1 to `max` bytes.
     error WrongProfileLength(uint256 got, uint256 max);
-    /// @notice A band accepts something, and not anything.
+    /// @notice The tolerance band is zero or above its limit.
     error BandOutOfRange(uint32 got, uint32 max);
-    /// @notice The margin is at least 1.
+    /// @notice The margin must be at least 1.
     error WrongMargin(uint8 got);
-    /// @notice The registrar has this model.
+    /// @notice The registrar has already registered this model.
     error AlreadyRegistered(address registrar, bytes32 id);
     /// @notice The registrar has no such model or version.
     error UnknownModel(address registrar, bytes32 id);
-    /// @notice The entry was revoked before.
+    /// @notice The entry is already revoked.
     error AlreadyRevoked(address registrar, bytes32 id);
     /// @notice No bond is held for this entry.
     error NoBond(address registrar, bytes32 id);

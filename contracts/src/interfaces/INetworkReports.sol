@@ -63,9 +63,9 @@ interface INetworkReports {
         FeedSpec[] feeds;
     }
 
-    /// @notice Only the governor publishes classes.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice A zero address where a contract is expected.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
     /// @notice An hour must be a whole, positive number of slots.
     error WrongSchedule(uint32 slotS, uint32 hourS);
@@ -79,7 +79,7 @@ interface INetworkReports {
     error FeedDecimalsChanged(string name, uint8 got, uint8 want);
     /// @notice No feed has this name.
     error UnknownFeed(string name);
-    /// @notice No report has this round number.
+    /// @notice No report has this number.
     error UnknownRound(uint32 got, uint32 max);
     /// @notice The class file is empty or too long, in bytes.
     error WrongClassFileSize(uint256 got, uint256 max);

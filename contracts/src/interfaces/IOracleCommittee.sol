@@ -27,51 +27,51 @@ interface IOracleCommittee {
         uint32 overlapS;
     }
 
-    /// @notice Only the governor may do this.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice Neither the governor nor the OracleStake.
+    /// @notice Only the governor or the OracleStake contract may remove a key.
     error MayNotRemove(address got);
-    /// @notice Only a Settlement counts reports.
+    /// @notice Only a Settlement contract may record reports.
     error NotReporter(address got);
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice A committee must answer for some time after its rotation.
+    /// @notice A committee must stay valid for some time after its rotation.
     error ZeroOverlap();
-    /// @notice No such signature scheme; 1 is ECDSA over secp256k1.
+    /// @notice The signature scheme is unknown. Scheme 1 is ECDSA over secp256k1.
     error UnknownScheme(uint8 got);
     /// @notice n must be 3f+1, 4 to 31.
     error WrongCommitteeSize(uint256 got);
     /// @notice Keys take 20 bytes each in scheme 1.
     error WrongKeyBytes(uint256 got);
-    /// @notice One TLS pin for each key.
+    /// @notice Each key needs exactly one TLS pin.
     error WrongPinCount(uint256 got, uint256 want);
     /// @notice Key number `index` is the zero address.
     error ZeroKey(uint256 index);
-    /// @notice A key has one seat.
+    /// @notice The committee lists a key twice.
     error RepeatedKey(address key);
-    /// @notice The key was removed and signs, or sits, no more.
+    /// @notice The key was removed, so it can neither sign nor join a committee.
     error RemovedKey(address key);
-    /// @notice The key was removed before.
+    /// @notice The key is already removed.
     error AlreadyRemoved(address key);
-    /// @notice The list of removed keys is full: a new committee contract is due.
+    /// @notice The list of removed keys is full. Deploy a new committee contract.
     error TooManyRemovals(uint256 got, uint256 max);
-    /// @notice No such epoch; they count from 1 to `current`.
+    /// @notice The epoch must be from 1 to `current`.
     error UnknownEpoch(uint64 got, uint64 current);
-    /// @notice The epoch's committee no longer answers.
+    /// @notice The epoch's committee is retired and can no longer sign reports.
     error EpochRetired(uint64 epoch, uint256 got, uint40 want);
-    /// @notice Another rotation would cut `epoch` off from jobs that it still answers for until `until`.
+    /// @notice Another rotation would retire `epoch`, which is responsible for its jobs until `until`.
     error TooManyEpochs(uint64 epoch, uint40 until);
     /// @notice The bitmask must have exactly q bits, all below n.
     error WrongSignerCount(uint256 got, uint256 want);
     /// @notice The bitmask names a signer that the committee of `n` does not have.
     error SignerOutOfRange(uint256 bitmask, uint256 n);
-    /// @notice 64 bytes for each signer.
+    /// @notice The signatures must have 64 bytes for each signer.
     error WrongSignatureLength(uint256 got, uint256 want);
     /// @notice Signature number `index` of the bitmask's keys recovers to another address.
     error WrongSigner(uint256 index, address got, address want);
-    /// @notice No further market can be told of rotations.
+    /// @notice The list of markets that are notified of rotations is full.
     error TooManyListeners(uint256 got, uint256 max);
-    /// @notice An address that is already what it should become, or is not what it should cease to be.
+    /// @notice The call would not change this address's status.
     error NothingToChange(address got);
 
     /// @notice Epoch `epoch` began. Its keys, pins and scheme are the code of `blob` after its first byte, for ever. The

@@ -50,63 +50,63 @@ interface IOracleStake {
         bytes signature; // r‖s‖v over the report's digest
     }
 
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice An amount of nothing.
+    /// @notice The amount is zero.
     error ZeroAmount();
-    /// @notice Stake would leave before what it answers for is over.
+    /// @notice The unbonding delay is shorter than the time for which stake can be slashed.
     error UnbondingTooShort(uint256 got, uint256 min);
     /// @notice Only the key's operator may do this.
     error NotOperator(address got, address want);
-    /// @notice The key consented until `want` only.
+    /// @notice The registration's signature expired at `want`.
     error RegistrationExpired(uint256 got, uint40 want);
     /// @notice The key itself must sign the registration.
     error WrongKeySignature(address got, address want);
-    /// @notice The key has an operator.
+    /// @notice The key is already registered.
     error AlreadyRegistered(address key);
-    /// @notice The key has no operator.
+    /// @notice The key is not registered.
     error NotRegistered(address key);
     /// @notice No further key can be registered.
     error TooManyOracles(uint256 got, uint256 max);
-    /// @notice The stake is less than what is wanted of it.
+    /// @notice The stake is below the required amount.
     error StakeTooSmall(uint256 got, uint256 min);
-    /// @notice More stake than an account can hold.
+    /// @notice The stake exceeds the maximum for one account.
     error StakeTooLarge(uint256 got, uint256 max);
-    /// @notice A key of the current committee keeps bondMin. `resign` first.
+    /// @notice A member of the current committee must keep bondMin staked. Call `resign` first.
     error StillSeated(address key, uint256 left, uint256 min);
-    /// @notice The key is in the current committee no more, or never was.
+    /// @notice The key is not in the current committee.
     error NotSeated(address key);
-    /// @notice The key has the least stake: it cannot be dropped.
+    /// @notice The key has the minimum stake, so it cannot be dropped.
     error EnoughStake(address key, uint256 got, uint256 min);
-    /// @notice Not before `want`.
+    /// @notice This call is not possible before `want`.
     error TooEarly(uint256 got, uint256 want);
-    /// @notice One request at a time: withdraw or cancel the one that waits.
+    /// @notice An unbonding request is pending. Withdraw or cancel it first.
     error UnbondingPending(address key, uint96 amount, uint40 availableAt);
-    /// @notice Nothing was asked back.
+    /// @notice The key has no unbonding request.
     error NothingUnbonding(address key);
-    /// @notice The key contradicted itself and is out for ever.
+    /// @notice The key equivocated and is permanently excluded.
     error Punished(address key);
-    /// @notice The signer has no stake here and sat in none of the reports' committees.
+    /// @notice The signer has no stake and was in none of the reports' committees.
     error UnknownOracle(address key);
-    /// @notice Reports are signed for a Settlement that this committee knows.
+    /// @notice The reports must be signed for a Settlement contract that this committee knows.
     error NotReporter(address got);
-    /// @notice 65 bytes r‖s‖v.
+    /// @notice A signature must have 65 bytes: r, s and v.
     error WrongSignatureLength(uint256 got, uint256 want);
-    /// @notice Two keys that disagree contradict nothing.
+    /// @notice Both reports must be signed by the same key.
     error SignersDiffer(address first, address second);
-    /// @notice Both say the same.
+    /// @notice The two signed statements do not conflict.
     error NoContradiction();
-    /// @notice Both reports must be of one epoch and seq.
+    /// @notice Both reports must have the same epoch and sequence number.
     error HeightsDiffer(uint64 firstEpoch, uint64 firstSeq, uint64 secondEpoch, uint64 secondSeq);
     /// @notice These are not the verdicts of the signed report.
     error WrongVerdictsHash(bytes32 got, bytes32 want);
-    /// @notice Both verdicts must be of one job.
+    /// @notice Both verdicts must be for the same job.
     error JobsDiffer(uint64 first, uint64 second);
-    /// @notice CHECKPOINT, or a code that is none.
+    /// @notice The verdict code is CHECKPOINT or unknown.
     error NotTerminal(uint8 code);
     /// @notice Only the contract that draws panels penalises their silent members.
     error NotPanelDraw(address got, address want);
-    /// @notice No points, or less than one base unit for each.
+    /// @notice There are no points, or less than one base unit for each point.
     error NothingToPay(uint256 funds, uint256 points);
 
     event OracleRegistered(address indexed key, address indexed operator);

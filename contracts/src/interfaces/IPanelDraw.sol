@@ -51,15 +51,15 @@ interface IPanelDraw {
         address challenger; // the first
     }
 
-    /// @notice A zero address where a contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice `what` names the parameter.
+    /// @notice The parameter `what` is outside its range.
     error ParamOutOfRange(string what, uint256 got, uint256 min, uint256 max);
-    /// @notice The block is not there yet, or the chain does not know it any more.
+    /// @notice The block does not exist yet, or its hash is no longer available.
     error BlockUnknown(uint64 anchor);
-    /// @notice Only the court.
+    /// @notice Only the dispute court may call this function.
     error NotCourt(address got, address want);
-    /// @notice No panel of this job's waits to be drawn.
+    /// @notice The job has no pending panel draw.
     error NothingToDraw(uint64 jobId);
     /// @notice The member was removed or punished since it was drawn.
     error MayNotVote(address member);

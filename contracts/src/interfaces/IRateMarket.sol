@@ -66,92 +66,92 @@ interface IRateBook {
         uint96 locked; // stake still locked by this job
     }
 
-    /// @notice Only the governor.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice Only the Settlement.
+    /// @notice Only the Settlement contract may call this function.
     error NotSettlement(address got, address want);
-    /// @notice Neither the governor nor the guardian.
+    /// @notice Only the governor or the guardian may pause new jobs.
     error MayNotPause(address got);
-    /// @notice The Order names another matcher.
+    /// @notice Only the Order's matcher may assign an Offer to it.
     error NotMatcher(address got, address want);
-    /// @notice Neither the job's consumer nor its provider.
+    /// @notice Only the job's consumer or provider may call this function.
     error NotParty(address got);
-    /// @notice Neither the device nor its provider.
+    /// @notice Only a registered device or its provider may call this function.
     error NotDeviceOwner(address got);
-    /// @notice A zero address where an account or contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice An amount or price of nothing.
+    /// @notice The amount or price is zero.
     error ZeroAmount();
-    /// @notice `what` names the parameter.
+    /// @notice The parameter `what` is outside its range.
     error ParamOutOfRange(string what, uint256 got, uint256 min, uint256 max);
-    /// @notice No new jobs while paused; exits work.
+    /// @notice New jobs are paused. Running jobs and exits continue. Try again later.
     error NewJobsArePaused();
-    /// @notice The guardian's pauses leave as long a time between them as they last.
+    /// @notice The guardian must wait after a pause for as long as a pause lasts.
     error PausedTooRecently(uint256 got, uint256 want);
-    /// @notice This Order opened a job before.
+    /// @notice This Order already opened job `jobId`. Sign a new Order with another salt.
     error OrderConsumed(uint64 jobId);
-    /// @notice No such payment lane.
+    /// @notice This payment lane is not supported.
     error UnsupportedLane(uint8 got);
     /// @notice The Offer is not by the second or by the request.
     error UnsupportedUnit(uint8 got);
-    /// @notice Metered jobs call nobody back.
+    /// @notice Metered jobs do not support callbacks.
     error UnsupportedCallback(address got);
     /// @notice The Order names neither an offer nor a matcher.
     error NobodyMayJoin();
-    /// @notice The fee is above what the Order allows.
+    /// @notice The market's fee exceeds the Order's limit, in basis points. Sign a higher feeBpsMax.
     error FeeAboveBound(uint16 got, uint16 max);
-    /// @notice The Order's deadline lies too far ahead.
+    /// @notice The Order's deadline is later than `max` (chain time, seconds). Sign an earlier one.
     error DeadlineTooFar(uint40 got, uint256 max);
-    /// @notice The regular move came after its deadline.
+    /// @notice The deadline for this call has passed.
     error DeadlinePassed(uint256 got, uint256 want);
-    /// @notice The default move came before its time.
+    /// @notice This call is possible only after the deadline.
     error DeadlineNotPassed(uint256 got, uint256 want);
-    /// @notice The job is in another state, or there is none.
+    /// @notice The job's state does not allow this call. State 0 means that the job does not exist.
     error WrongState(uint64 jobId, JobState got);
-    /// @notice The card, or the outcome, is not the job's.
+    /// @notice The card or outcome does not match the job, its Order or its Offer.
     error WrongBinding(uint64 jobId);
-    /// @notice Not signed by the consumer.
+    /// @notice The consumer's signature is invalid.
     error WrongConsumerSignature(address consumer);
     /// @notice The Accept is not signed by the offer's device.
     error WrongSigner(address got, address want);
-    /// @notice The Order names another offer.
+    /// @notice The Order requires the Offer with hash `want`.
     error WrongOffer(bytes32 got, bytes32 want);
-    /// @notice The offer ran out.
+    /// @notice The Offer expired at `want` (chain time, seconds). Ask the provider for a new one.
     error OfferExpired(uint256 got, uint40 want);
-    /// @notice The offer's nonce is below the device's floor.
+    /// @notice The Offer's nonce is below the device's nonce floor. Ask for a new Offer.
     error OfferWithdrawn(uint64 got, uint64 floor);
-    /// @notice The price is above the Order's bound or its amount.
+    /// @notice The Offer's price exceeds the Order's priceMax or its amount.
     error PriceTooHigh(uint96 got, uint96 max);
-    /// @notice The device is of another class.
+    /// @notice The device's class is not the one that the Order or Offer names.
     error WrongDeviceClass(bytes32 got, bytes32 want);
-    /// @notice Order and offer have no region in common.
+    /// @notice The Order and the Offer have no region in common. Both arguments are bit sets.
     error NoCommonRegion(uint32 offered, uint32 ordered);
-    /// @notice The offer is not for this grade.
+    /// @notice The device does not offer this grade. `grades` is the set that it offers.
     error GradeNotOffered(uint8 grade, uint8 grades);
-    /// @notice The job's time, in seconds, is not one that the offer or the market takes.
+    /// @notice The job's duration, in seconds, is outside the bounds of the Offer or the market.
     error DurationOutOfRange(uint256 got, uint256 min, uint256 max);
     /// @notice The device's cumulative escrow would pass the offer's ceiling.
     error OfferVolumeExceeded(uint256 got, uint96 max);
-    /// @notice The device would run more jobs than the offer allows.
+    /// @notice The device would run more jobs at once than its Offer allows. Wait, or use another device.
     error DeviceBusy(uint256 got, uint16 max);
-    /// @notice The device is out of service.
+    /// @notice The device is not registered, or was deactivated.
     error DeviceNotActive(address device);
-    /// @notice A nonce floor only rises.
+    /// @notice The new nonce floor must be above the current one.
     error FloorNotRaised(uint64 got, uint64 floor);
-    /// @notice Nothing of a voucher can be paid: another card, signature or acceptor than the job's, no more than was
-    /// paid before, or the job is over.
+    /// @notice The voucher pays nothing: its card, signature or acceptor does not match the job, its amount was already
+    /// paid, or the job has ended.
     error NothingToClaim(uint64 jobId, uint96 got, uint96 paid);
-    /// @notice The job was stopped before.
+    /// @notice The job is already stopping.
     error AlreadyStopping(uint64 jobId);
     /// @notice The top-up was signed for another amount of funds.
     error WrongFunded(uint96 got, uint96 want);
-    /// @notice The last verdict is no fraud.
+    /// @notice The job's last verdict is not FRAUD, so there is nothing to slash.
     error NotFraud(uint64 jobId);
-    /// @notice This fraud's lock was taken before.
+    /// @notice The provider was already slashed for this job.
     error AlreadySlashed(uint64 jobId);
-    /// @notice No verdict has this code with this pay.
+    /// @notice This verdict code cannot be combined with this payment.
     error WrongRuling(uint8 code, uint96 paid);
-    /// @notice What is shown has another length than id, card and outcome.
+    /// @notice The job data does not have the length of an id, a card and an outcome.
     error WrongShownBytes(uint256 got, uint256 want);
     /// @notice A dispute's deadline must lie after the challenge window.
     error ResolveTooEarly(uint40 got, uint40 challengeUntil);

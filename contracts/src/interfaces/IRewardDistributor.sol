@@ -16,21 +16,21 @@ pragma solidity 0.8.37;
 /// A module of the vault. Constructor: `RewardDistributor(address vault, address governor, address feeRouter, address
 /// publisher, uint16 emissionBps, uint32 rootDelayS)`.
 interface IRewardDistributor {
-    /// @notice Only the governor may.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
     /// @notice Only the publisher posts roots.
     error NotPublisher(address got, address want);
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice An amount of nothing.
+    /// @notice The amount is zero.
     error ZeroAmount();
-    /// @notice k outside of its constant bound, in 1/10,000.
+    /// @notice The share k is outside its fixed bounds, in basis points.
     error ShareOutOfRange(uint16 got, uint16 min, uint16 max);
-    /// @notice An epoch that is not over, was published, or is too many ahead for one call.
+    /// @notice The epoch has not ended, is already published, or is too far ahead for one call.
     error WrongEpoch(uint64 got, uint64 min, uint64 max);
-    /// @notice A root still waits for its time or a veto.
+    /// @notice The previous root is still in its veto period.
     error RootPending(uint64 epoch, uint40 claimableFrom);
-    /// @notice No root waits for its time.
+    /// @notice No root is in its veto period.
     error NothingPending();
     /// @notice The total falls below an earlier one, or above what fees or funds allow.
     error TotalOutOfRange(uint256 got, uint256 min, uint256 max);
@@ -38,9 +38,9 @@ interface IRewardDistributor {
     error WrongProof(address account, uint256 amount);
     /// @notice The leaf's amount is above its part of the leaf's fees.
     error AboveFees(uint256 got, uint256 max);
-    /// @notice All that the account earned was paid.
+    /// @notice The account has already claimed all its rewards.
     error NothingToClaim(address account);
-    /// @notice The root's leaves come to more than its total.
+    /// @notice The root's leaves add up to more than its total.
     error TotalExceeded(uint256 got, uint256 max);
 
     event RewardsFunded(address indexed from, uint256 amount);

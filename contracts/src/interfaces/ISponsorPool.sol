@@ -22,11 +22,11 @@ interface ISponsorPool {
         address[] providers;
     }
 
-    /// @notice Only the governor may do this.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
     /// @notice Only the governor, or an account that may veto fee rewards at once, may veto.
     error MayNotVeto(address account);
-    /// @notice A zero address where a contract is expected.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
     /// @notice The amount is below the minimum, in token base units.
     error BudgetTooSmall(uint256 got, uint256 min);

@@ -29,41 +29,41 @@ enum StakeRole {
 /// unbondingDelayMinS, address governor, uint96 challengerRewardMax, address[] markets)`: markets beside the first that may lock
 /// from the beginning.
 interface IStakeManager {
-    /// @notice Only the governor may.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice The caller is no market, or one that may lock no more; want names the first.
+    /// @notice The caller is not a market that may lock stake. `want` is the first market.
     error NotMarket(address got, address want);
-    /// @notice The caller is no settlement; want names the first.
+    /// @notice The caller is not a Settlement contract. `want` is the first one.
     error NotSettlement(address got, address want);
-    /// @notice Neither JobMarket nor Settlement.
+    /// @notice Only a market or a Settlement contract may call this function.
     error NotMarketOrSettlement(address got);
     /// @notice The provider has too little free stake.
     error FreeStakeTooSmall(address provider, uint256 got, uint256 want);
-    /// @notice More is to be freed than is locked: a defect of a module.
+    /// @notice A module tried to release more stake than is locked. This is a bug in the module.
     error LockTooSmall(address provider, uint256 got, uint256 want);
     /// @notice The account has nothing unbonding.
     error NothingUnbonding(address account);
     /// @notice The unbonding delay has not passed yet.
     error StillUnbonding(uint256 got, uint256 want);
-    /// @notice An amount, or a number of shares, of nothing.
+    /// @notice The amount or number of shares is zero.
     error ZeroAmount();
     /// @notice An account's stake must fit 96 bits.
     error StakeTooLarge(uint256 got, uint256 want);
-    /// @notice A zero address where a contract is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
-    /// @notice A module that has, or cannot have, this role.
+    /// @notice The module already has this role, or cannot have it.
     error ModuleKnown(address module);
-    /// @notice Seconds outside of the bounds.
+    /// @notice The delay is outside its bounds, in seconds.
     error DelayOutOfRange(uint256 got, uint256 min, uint256 max);
-    /// @notice In 1/10,000.
+    /// @notice The rate exceeds its limit, in basis points.
     error RateOutOfRange(uint256 got, uint256 max);
-    /// @notice More than DELEGATION_MULTIPLE times the provider's own stake.
+    /// @notice Delegations would exceed DELEGATION_MULTIPLE times the provider's own stake.
     error DelegationTooLarge(address provider, uint256 got, uint256 max);
-    /// @notice A provider's own stake is staked, not delegated.
+    /// @notice Providers cannot delegate to themselves. Stake instead.
     error SelfDelegation(address provider);
-    /// @notice The delegator has fewer shares.
+    /// @notice The delegator has too few shares.
     error SharesTooFew(address provider, address delegator, uint256 got, uint256 want);
-    /// @notice Nobody has shares that a reward could raise.
+    /// @notice The provider has no delegators to reward.
     error NoDelegators(address provider);
 
     /// @notice `staked` is the provider's stake after the deposit.

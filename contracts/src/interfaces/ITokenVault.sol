@@ -31,29 +31,29 @@ enum ModuleState {
 /// receiveWithAuthorization that moves money without `from`'s signature. Breaks liveness: a token that pauses or
 /// refuses the vault. A transfer that delivers less than asked is noticed and refused.
 interface ITokenVault {
-    /// @notice No module, or one whose time has not come.
+    /// @notice The address is not a module, or is not active yet.
     error NotModule(address got);
-    /// @notice Only the governor announces and retires modules.
+    /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
-    /// @notice The module was announced before; a retired one never comes back.
+    /// @notice The module was already announced. A retired module cannot be added again.
     error ModuleKnown(address module);
-    /// @notice A retired module takes nothing new from outside.
+    /// @notice A retired module cannot accept new funds.
     error ModuleIsRetired(address module);
-    /// @notice No such payment lane, or none on this chain.
+    /// @notice The payment lane is unknown, or not available on this chain.
     error UnsupportedLane(uint8 got);
     /// @notice Neither the permit nor an older approval covers the payment.
     error AllowanceTooSmall(address owner, uint256 got, uint256 want);
     /// @notice An account's credit is too small.
     error CreditTooSmall(address account, uint256 got, uint256 want);
-    /// @notice A module's ledger is too small: a defect of the module.
+    /// @notice A module's ledger balance is too small. This is a bug in the module.
     error LedgerTooSmall(address module, uint256 got, uint256 want);
-    /// @notice The vault's balance did not grow by exactly what was to be received.
+    /// @notice The vault's balance did not grow by exactly the expected amount.
     error WrongAmountReceived(uint256 got, uint256 want);
     /// @notice A permit's signature has 65 bytes.
     error WrongSignatureLength(uint256 got, uint256 want);
-    /// @notice An amount of nothing.
+    /// @notice The amount is zero.
     error NothingToMove();
-    /// @notice A zero address where an account is wanted.
+    /// @notice A contract or account is the zero address.
     error ZeroAddress();
 
     /// @notice A module was announced; it works from activeFrom on.

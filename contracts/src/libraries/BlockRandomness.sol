@@ -12,9 +12,9 @@ library BlockRandomness {
     uint256 private constant FIELDS_BEFORE_MIX = 6; // difficulty, number, two of gas, time, extra data
     uint256 private constant HASH_FIELD = 0xa0;
 
-    /// @notice The header is not block `number`'s.
+    /// @notice The header does not match the block's hash.
     error HeaderNotOfBlock(bytes32 got, bytes32 want);
-    /// @notice Bytes that are no header with a mixHash.
+    /// @notice The bytes are not a block header with a mixHash.
     error NoMixHash();
 
     /// @return 0 where the chain does not know, or not any more

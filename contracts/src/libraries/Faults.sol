@@ -8,7 +8,7 @@ library Faults {
     /// @dev Far more than the pool needs. An insurance contract that uses up this much is at fault itself.
     uint256 private constant AMPLE_GAS = 2_000_000;
 
-    /// @notice Send at least `want` gas from here on.
+    /// @notice At least `want` gas must remain at this point. Raise the gas limit.
     error NotEnoughGas(uint256 got, uint256 want);
 
     /// @dev Insurance may be a plain account, and whatever it is, it stops no slash and no refund. But the caller must

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 /// @title IEEE 754 single precision, as results carry it, big-endian
 library Float32 {
-    /// @notice Infinite, not a number, or too large for what it is used for.
+    /// @notice The value is infinite, NaN or too large.
     error NotFinite(uint32 bits);
 
     /// @dev 2^e stands for one.
