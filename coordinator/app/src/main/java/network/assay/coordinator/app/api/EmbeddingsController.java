@@ -9,11 +9,13 @@ import network.assay.contracts.protocol.work.Passages;
 import network.assay.coordinator.app.api.openai.EmbeddingsRequest;
 import network.assay.coordinator.app.api.openai.EmbeddingsResponse;
 import network.assay.coordinator.app.api.openai.PaidRoute;
+import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.PaidRequests;
 import network.assay.coordinator.app.pay.PaidSessions;
 import network.assay.coordinator.app.pay.Work;
+import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -58,6 +60,13 @@ public class EmbeddingsController {
         RequestBodies.bind(RequestBodies.removeEmpty(json), EmbeddingsRequest.class);
     Work work = body.toWork();
     PaidRequests.Answer writer = EmbeddingsResponse.writer(work.model(), body.wantsBase64());
-    return paid.serveOpenAi(PaidRequests.Asked.of(request, work), writer);
+    ResponseEntity<?> response = paid.serveOpenAi(PaidRequests.Asked.of(request, work), writer);
+    // A body of known length takes one socket write, and a chunked one takes two.
+    return response.getBody() instanceof EmbeddingsResponse result
+        ? ResponseEntity.ok()
+            .headers(response.getHeaders())
+            .contentType(MediaType.APPLICATION_JSON)
+            .body(ApiJson.MAPPER.writeValueAsBytes(result))
+        : response;
   }
 }

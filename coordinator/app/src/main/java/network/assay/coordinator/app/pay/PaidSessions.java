@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
-import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.Outbox;
@@ -18,7 +17,6 @@ import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.SessionPayment;
 import network.assay.coordinator.pay.SettlementResponse;
 import network.assay.coordinator.pay.X402;
-import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 
 /** Answers requests that are paid by a session's vouchers. */
@@ -74,16 +72,11 @@ public final class PaidSessions {
     SessionCounter.Sold sold = counter.serve(paid, work);
     long payNs = System.nanoTime() - beganNs - sold.deviceNs();
     PaidRequests.Proof proof = PaidRequests.Proof.ofSession(paid.jobId(), paid.cumulative());
-    // A body of known length leaves in one write; a streamed one takes two.
-    byte[] body =
-        ApiJson.MAPPER.writeValueAsBytes(
-            answer.of(sold.done().plaintext(), sold.done().tokens(), proof));
     return ResponseEntity.ok()
         .header(X402.RESPONSE, response(sold.session(), transaction))
         .header("Server-Timing", timing(payNs, sold.deviceNs()))
         .header("Cache-Control", "no-store")
-        .contentType(MediaType.APPLICATION_JSON)
-        .body(body);
+        .body(answer.of(sold.done().plaintext(), sold.done().tokens(), proof));
   }
 
   /** What of the time was for the payment, and what for the work. */
