@@ -34,9 +34,10 @@ public sealed interface BondStep {
       case Register(var amount) -> "register the key with " + Dollars.text(amount);
       case Add(var amount) -> "add " + Dollars.text(amount) + " to the stake";
       case RequestUnbonding(var amount) -> "unbond " + Dollars.text(amount) + "";
-      case CancelUnbonding() -> "take the request back";
+      case CancelUnbonding() -> "cancel the unbonding request";
       case Withdraw() -> "withdraw the unbonded stake";
-      case Collect(var amount) -> "pay " + Dollars.text(amount) + " out to the wallet";
+      case Collect(var amount) ->
+          "withdraw " + Dollars.text(amount) + " of vault credit to the wallet";
       case Resign() -> "remove the key from every committee";
     };
   }
