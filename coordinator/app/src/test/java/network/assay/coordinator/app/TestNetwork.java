@@ -90,14 +90,13 @@ final class TestNetwork implements AutoCloseable {
   TestNetwork(Path folder, List<Bytes32> pins, MarketParams params) throws Exception {
     this.folder = folder;
     this.anvil = AnvilProcess.start();
+    // Tests deploy wallets from Anvil's first account, which would compete for nonces.
+    Secp256k1.PrivateKey deployer = key("deployer");
+    anvil.fund(deployer.address());
     this.store = SqliteStore.open(folder.resolve("deployer.db"));
     this.sender =
         new TransactionSender(
-            anvil.rpc(),
-            KeySigner.of(AnvilProcess.FUNDED_KEY),
-            store,
-            quick(),
-            AssayErrors.reasons());
+            anvil.rpc(), KeySigner.of(deployer), store, quick(), AssayErrors.reasons());
     sender.start();
     this.at = new Deployer(anvil.rpc(), sender).deploy(plan(pins, params));
     this.contracts = new AssayContracts(anvil.rpc(), at);
