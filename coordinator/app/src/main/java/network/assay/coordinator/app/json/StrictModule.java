@@ -101,7 +101,7 @@ final class StrictModule extends SimpleModule {
     return RefusedException.malformed("WRONG_TYPE", path + " must be " + expected + ".");
   }
 
-  /** What a component's annotations demand. Java parses type annotations anew on every call. */
+  /** What a component's annotations demand. Java parses type annotations on every call. */
   private record Rule(RecordComponent component, boolean required, @Nullable ArraySchema bounds) {
     static Rule of(RecordComponent component) {
       return new Rule(
