@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.37;
 
-import {Test} from "../Test.sol";
 import {CourtHandler} from "./CourtHandler.sol";
+import {InvariantTest} from "./InvariantTest.sol";
 
 /// @title docs/INVARIANTS.md, the court
-contract CourtInvariantsTest is Test {
+contract CourtInvariantsTest is InvariantTest {
     CourtHandler private handler;
 
     function setUp() public {
@@ -30,39 +30,50 @@ contract CourtInvariantsTest is Test {
         targetSelector(address(handler), moves);
     }
 
-    function invariant_theCourtHoldsExactlyBondsAndDeposits() public view {
+    function invariant_court() public view {
+        check("holds_theCourtHoldsExactlyBondsAndDeposits");
+        check("holds_noBondIsLostOnTheWay");
+        check("holds_arithmeticDecidesAnOpening");
+        check("holds_aJobIsDisputedOnlyWhileSomebodyDoubts");
+        check("holds_nobodyChoosesADrawnPanel");
+        check("holds_aDrawnPanelWasBondedInTimeAndIsOutsideTheCommittee");
+        check("holds_noChallengeUnseatsThePanelOrBlocksAnother");
+        check("holds_withoutARulingOnlyAMajorityTakesOrFreesABond");
+    }
+
+    function holds_theCourtHoldsExactlyBondsAndDeposits() public view {
         assertEq(handler.courtsLedger(), handler.openBonds() + handler.deposits());
     }
 
-    function invariant_noBondIsLostOnTheWay() public view {
+    function holds_noBondIsLostOnTheWay() public view {
         assertEq(handler.allMoney(), handler.moneyIn());
     }
 
-    function invariant_arithmeticDecidesAnOpening() public view {
+    function holds_arithmeticDecidesAnOpening() public view {
         assertEq(handler.wrongVerdicts(), 0);
     }
 
-    function invariant_aJobIsDisputedOnlyWhileSomebodyDoubts() public view {
+    function holds_aJobIsDisputedOnlyWhileSomebodyDoubts() public view {
         for (uint256 k = 0; k < handler.countOfJobs(); ++k) {
             (bool disputed, bool doubts) = handler.doubted(k);
             if (disputed) assertTrue(doubts);
         }
     }
 
-    function invariant_nobodyChoosesADrawnPanel() public view {
+    function holds_nobodyChoosesADrawnPanel() public view {
         assertEq(handler.drawnOtherwise(), 0);
     }
 
-    function invariant_aDrawnPanelWasBondedInTimeAndIsOutsideTheCommittee() public view {
+    function holds_aDrawnPanelWasBondedInTimeAndIsOutsideTheCommittee() public view {
         assertEq(handler.wrongMembers(), 0);
     }
 
     /// @dev The handler also challenges whenever the window is open, and any revert fails the run.
-    function invariant_noChallengeUnseatsThePanelOrBlocksAnother() public view {
+    function holds_noChallengeUnseatsThePanelOrBlocksAnother() public view {
         assertEq(handler.seatedMembers(), 3);
     }
 
-    function invariant_withoutARulingOnlyAMajorityTakesOrFreesABond() public view {
+    function holds_withoutARulingOnlyAMajorityTakesOrFreesABond() public view {
         assertEq(handler.wrongBondOutcomes(), 0);
     }
 

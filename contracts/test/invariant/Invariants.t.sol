@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.37;
 
-import {Test} from "../Test.sol";
 import {
     IJobBook,
     IJobMarket,
@@ -13,9 +12,10 @@ import {
     JobState
 } from "../World.sol";
 import {Handler} from "./Handler.sol";
+import {InvariantTest} from "./InvariantTest.sol";
 
 /// @title docs/INVARIANTS.md, one function each
-contract InvariantsTest is Test {
+contract InvariantsTest is InvariantTest {
     Handler private _handler;
     ITestDollar private _dollar;
     ITokenVault private _vault;
@@ -60,8 +60,20 @@ contract InvariantsTest is Test {
         targetSelector(address(_handler), moves);
     }
 
+    function invariant_jobs() public view {
+        check("holds_moneyIsConserved");
+        check("holds_escrowCoversEveryOpenJobAndEveryClaim");
+        check("holds_aWrongCardMovesNothing");
+        check("holds_stakeLedgerIsTheSumOfStakes");
+        check("holds_lockedAndUnbondingNeverExceedTheStake");
+        check("holds_everyLockHasAReason");
+        check("holds_fraudIsAcceptedExactlyWhileTheProviderIsLiable");
+        check("holds_aJobEndsOnce");
+        check("holds_aSlashNeverExceedsTheStakeOrTouchesAnothersLock");
+    }
+
     /// @dev Credits + ledgers + burned = what the vault holds, less what was sent to it unasked.
-    function invariant_moneyIsConserved() public view {
+    function holds_moneyIsConserved() public view {
         uint256 sum = _vault.burned() + _vault.ledgerOf(address(_stake)) + _vault.ledgerOf(address(_market))
             + _vault.ledgerOf(address(_settlement));
         for (uint256 i = 0; i < _handler.accountCount(); ++i) {
@@ -71,7 +83,7 @@ contract InvariantsTest is Test {
     }
 
     /// @dev The market's ledger is the sum of the amounts of unfinished jobs, of disputed ones, and of all buckets.
-    function invariant_escrowCoversEveryOpenJobAndEveryClaim() public view {
+    function holds_escrowCoversEveryOpenJobAndEveryClaim() public view {
         uint256 open;
         uint256 owed;
         for (uint256 i = 0; i < _handler.jobCount(); ++i) {
@@ -92,12 +104,12 @@ contract InvariantsTest is Test {
         assertEq(_vault.ledgerOf(address(_settlement)), 0, "it holds nothing");
     }
 
-    function invariant_aWrongCardMovesNothing() public view {
+    function holds_aWrongCardMovesNothing() public view {
         assertEq(_handler.ghostMovesByAWrongCard(), 0);
     }
 
     /// @dev The IStakeManager's ledger is the sum of all stakes, unbonding included.
-    function invariant_stakeLedgerIsTheSumOfStakes() public view {
+    function holds_stakeLedgerIsTheSumOfStakes() public view {
         uint256 sum;
         for (uint256 i = 0; i < 2; ++i) {
             (uint96 staked,,,) = _stake.stakeOf(_handler.providerAt(i));
@@ -107,7 +119,7 @@ contract InvariantsTest is Test {
         assertEq(_vault.ledgerOf(address(_stake)), sum + toBurn + toInsurance);
     }
 
-    function invariant_lockedAndUnbondingNeverExceedTheStake() public view {
+    function holds_lockedAndUnbondingNeverExceedTheStake() public view {
         for (uint256 i = 0; i < 2; ++i) {
             (uint96 staked, uint96 locked, uint96 unbonding,) = _stake.stakeOf(_handler.providerAt(i));
             assertLe(uint256(locked) + unbonding, staked);
@@ -115,7 +127,7 @@ contract InvariantsTest is Test {
     }
 
     /// @dev Locked stake is exactly that of running, committed, still liable and unslashed fraudulent jobs, and of buckets.
-    function invariant_everyLockHasAReason() public view {
+    function holds_everyLockHasAReason() public view {
         for (uint256 p = 0; p < 2; ++p) {
             address provider = _handler.providerAt(p);
             (, uint256 reasons) = _settlement.pendingOf(provider);
@@ -135,15 +147,15 @@ contract InvariantsTest is Test {
         }
     }
 
-    function invariant_fraudIsAcceptedExactlyWhileTheProviderIsLiable() public view {
+    function holds_fraudIsAcceptedExactlyWhileTheProviderIsLiable() public view {
         assertEq(_handler.ghostMisjudgedFrauds(), 0);
     }
 
-    function invariant_aJobEndsOnce() public view {
+    function holds_aJobEndsOnce() public view {
         assertEq(_handler.ghostMovesAfterTheEnd(), 0);
     }
 
-    function invariant_aSlashNeverExceedsTheStakeOrTouchesAnothersLock() public view {
+    function holds_aSlashNeverExceedsTheStakeOrTouchesAnothersLock() public view {
         assertEq(_handler.ghostSlashesAboveStake(), 0);
     }
 
@@ -159,8 +171,8 @@ contract InvariantsTest is Test {
             (, uint96 locked,,) = _stake.stakeOf(_handler.providerAt(i));
             assertEq(locked, 0, "locks left");
         }
-        invariant_moneyIsConserved();
-        invariant_aJobEndsOnce();
-        invariant_aSlashNeverExceedsTheStakeOrTouchesAnothersLock();
+        holds_moneyIsConserved();
+        holds_aJobEndsOnce();
+        holds_aSlashNeverExceedsTheStakeOrTouchesAnothersLock();
     }
 }

@@ -2,12 +2,12 @@
 pragma solidity 0.8.37;
 
 import {IOracleStake} from "../../src/interfaces/IOracleStake.sol";
-import {Test} from "../Test.sol";
 import {IOracleCommittee, ITestDollar, ITokenVault} from "../World.sol";
+import {InvariantTest} from "./InvariantTest.sol";
 import {OracleHandler} from "./OracleHandler.sol";
 
 /// @title What stays true of committees and their stake (docs/INVARIANTS.md)
-contract OracleInvariantsTest is Test {
+contract OracleInvariantsTest is InvariantTest {
     OracleHandler private handler;
     ITokenVault private vault;
     IOracleCommittee private committee;
@@ -40,7 +40,17 @@ contract OracleInvariantsTest is Test {
         targetSelector(address(handler), moves);
     }
 
-    function invariant_oracleLedgerIsTheSumOfStakes() public view {
+    function invariant_oracles() public view {
+        check("holds_oracleLedgerIsTheSumOfStakes");
+        check("holds_oracleUnbondingNeverExceedsTheStake");
+        check("holds_aPunishedKeyHasNoStakeAndSignsNothing");
+        check("holds_noRemovedKeySigns");
+        check("holds_everyPointIsOfOneReport");
+        check("holds_oraclePayNeverTouchesStake");
+        check("holds_oracleMoneyIsConserved");
+    }
+
+    function holds_oracleLedgerIsTheSumOfStakes() public view {
         uint256 sum = 0;
         for (uint256 i = 0; i < handler.keyCount(); ++i) {
             (, uint96 staked,,,) = oracleStake.bondOf(handler.keyAt(i));
@@ -49,7 +59,7 @@ contract OracleInvariantsTest is Test {
         assertEq(vault.ledgerOf(address(oracleStake)), sum);
     }
 
-    function invariant_oracleUnbondingNeverExceedsTheStake() public view {
+    function holds_oracleUnbondingNeverExceedsTheStake() public view {
         for (uint256 i = 0; i < handler.keyCount(); ++i) {
             (, uint96 staked, uint96 unbonding, uint40 availableAt,) = oracleStake.bondOf(handler.keyAt(i));
             assertLe(unbonding, staked);
@@ -57,7 +67,7 @@ contract OracleInvariantsTest is Test {
         }
     }
 
-    function invariant_aPunishedKeyHasNoStakeAndSignsNothing() public view {
+    function holds_aPunishedKeyHasNoStakeAndSignsNothing() public view {
         for (uint256 i = 0; i < handler.keyCount(); ++i) {
             address key = handler.keyAt(i);
             (address owner, uint96 staked,,, bool punished) = oracleStake.bondOf(key);
@@ -68,7 +78,7 @@ contract OracleInvariantsTest is Test {
     }
 
     /// @dev Every quorum of the current committee passes exactly when it has three of four and no removed key.
-    function invariant_noRemovedKeySigns() public view {
+    function holds_noRemovedKeySigns() public view {
         uint64 epoch = committee.currentEpoch();
         for (uint256 mask = 7; mask < 16; ++mask) {
             uint256 signers = 0;
@@ -83,7 +93,7 @@ contract OracleInvariantsTest is Test {
     }
 
     /// @dev Each report that was new gave three points, whatever was submitted again.
-    function invariant_everyPointIsOfOneReport() public view {
+    function holds_everyPointIsOfOneReport() public view {
         for (uint64 epoch = committee.oldestEpoch(); epoch <= committee.currentEpoch(); ++epoch) {
             uint64[] memory points = committee.pointsOf(epoch);
             uint256 sum = 0;
@@ -95,12 +105,12 @@ contract OracleInvariantsTest is Test {
         }
     }
 
-    function invariant_oraclePayNeverTouchesStake() public view {
+    function holds_oraclePayNeverTouchesStake() public view {
         uint256 left = vault.creditOf(address(oracleStake));
         assertLe(left, handler.ghostFunds());
     }
 
-    function invariant_oracleMoneyIsConserved() public view {
+    function holds_oracleMoneyIsConserved() public view {
         address[] memory others = new address[](5);
         (,,,, others[0]) = handler.world();
         others[1] = address(oracleStake);

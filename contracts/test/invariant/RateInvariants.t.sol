@@ -2,13 +2,13 @@
 pragma solidity 0.8.37;
 
 import {IRateBook, IRateMarket, JobCard, JobState, RateOutcome} from "../RateWorld.sol";
-import {Test} from "../Test.sol";
 import {IJobMarket, ISettlement, IStakeManager, ITestDollar, ITokenVault} from "../World.sol";
+import {InvariantTest} from "./InvariantTest.sol";
 import {RateHandler} from "./RateHandler.sol";
 
 /// @title The part of docs/INVARIANTS.md on metered jobs
 /// forge-config: deep.invariant.runs = 200
-contract RateInvariantsTest is Test {
+contract RateInvariantsTest is InvariantTest {
     uint8 private constant FRAUD = 4;
 
     RateHandler private _handler;
@@ -47,7 +47,18 @@ contract RateInvariantsTest is Test {
         targetSelector(address(_handler), moves);
     }
 
-    function invariant_meteredMoneyIsConserved() public view {
+    function invariant_meteredJobs() public view {
+        check("holds_meteredMoneyIsConserved");
+        check("holds_theRateMarketHoldsExactlyEveryEscrow");
+        check("holds_whatVerdictsMovedCoversEveryClaim");
+        check("holds_everyMeteredLockHasAReason");
+        check("holds_noJobIsChargedMoreThanWasSignedOrReported");
+        check("holds_noFlawedVoucherIsPaid");
+        check("holds_aMeteredJobEndsOnce");
+        check("holds_aMeteredSlashTakesItsOwnLockAndNoOther");
+    }
+
+    function holds_meteredMoneyIsConserved() public view {
         uint256 sum = _vault.burned() + _vault.ledgerOf(address(_stake)) + _vault.ledgerOf(address(_market))
             + _vault.ledgerOf(address(_settlement)) + _vault.ledgerOf(address(_rate)) + _vault.ledgerOf(_court);
         for (uint256 i = 0; i < _handler.accountCount(); ++i) {
@@ -56,7 +67,7 @@ contract RateInvariantsTest is Test {
         assertEq(sum, _dollar.balanceOf(address(_vault)));
     }
 
-    function invariant_theRateMarketHoldsExactlyEveryEscrow() public view {
+    function holds_theRateMarketHoldsExactlyEveryEscrow() public view {
         uint256 escrow;
         for (uint256 i = 0; i < _handler.jobCount(); ++i) {
             (uint64 id,,) = _handler.jobAt(i);
@@ -67,7 +78,7 @@ contract RateInvariantsTest is Test {
     }
 
     /// @dev What verdicts moved lies in the JobMarket's ledger until it is claimed.
-    function invariant_whatVerdictsMovedCoversEveryClaim() public view {
+    function holds_whatVerdictsMovedCoversEveryClaim() public view {
         uint256 owed;
         for (uint256 i = 0; i < _handler.accountCount(); ++i) {
             (uint256 waiting,) = _settlement.pendingOf(_handler.accounts(i));
@@ -81,7 +92,7 @@ contract RateInvariantsTest is Test {
         assertEq(_vault.ledgerOf(address(_market)), owed);
     }
 
-    function invariant_everyMeteredLockHasAReason() public view {
+    function holds_everyMeteredLockHasAReason() public view {
         for (uint256 p = 0; p < 2; ++p) {
             address provider = _handler.providerAt(p);
             (, uint256 reasons) = _settlement.pendingOf(provider);
@@ -102,7 +113,7 @@ contract RateInvariantsTest is Test {
     }
 
     /// @dev A consumer is charged no more than he funded, nor than his vouchers and the verdicts say.
-    function invariant_noJobIsChargedMoreThanWasSignedOrReported() public view {
+    function holds_noJobIsChargedMoreThanWasSignedOrReported() public view {
         for (uint256 i = 0; i < _handler.jobCount(); ++i) {
             (uint64 id,,) = _handler.jobAt(i);
             uint96 paid = _rate.job(id).paid;
@@ -111,15 +122,15 @@ contract RateInvariantsTest is Test {
         }
     }
 
-    function invariant_noFlawedVoucherIsPaid() public view {
+    function holds_noFlawedVoucherIsPaid() public view {
         assertEq(_handler.ghostBadVouchersPaid(), 0);
     }
 
-    function invariant_aMeteredJobEndsOnce() public view {
+    function holds_aMeteredJobEndsOnce() public view {
         assertEq(_handler.ghostMovesAfterTheEnd(), 0);
     }
 
-    function invariant_aMeteredSlashTakesItsOwnLockAndNoOther() public view {
+    function holds_aMeteredSlashTakesItsOwnLockAndNoOther() public view {
         assertEq(_handler.ghostSlashesUnsound(), 0);
     }
 
@@ -136,8 +147,8 @@ contract RateInvariantsTest is Test {
             (, uint96 locked,,) = _stake.stakeOf(_handler.providerAt(p));
             assertEq(locked, 0, "locks left");
         }
-        invariant_meteredMoneyIsConserved();
-        invariant_aMeteredJobEndsOnce();
-        invariant_aMeteredSlashTakesItsOwnLockAndNoOther();
+        holds_meteredMoneyIsConserved();
+        holds_aMeteredJobEndsOnce();
+        holds_aMeteredSlashTakesItsOwnLockAndNoOther();
     }
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.37;
 
-import {Test} from "../Test.sol";
 import {IStakeManager, ITestDollar, ITokenVault} from "../World.sol";
+import {InvariantTest} from "./InvariantTest.sol";
 import {StakeHandler} from "./StakeHandler.sol";
 
 /// @title What must stay true of stake; docs/INVARIANTS.md lists these sentences
-contract StakeInvariantsTest is Test {
+contract StakeInvariantsTest is InvariantTest {
     StakeHandler private _handler;
     ITestDollar private _dollar;
     ITokenVault private _vault;
@@ -36,7 +36,18 @@ contract StakeInvariantsTest is Test {
         targetSelector(address(_handler), moves);
     }
 
-    function invariant_creditsLedgersAndBurnedAreAllTheMoney() public view {
+    function invariant_stake() public view {
+        check("holds_creditsLedgersAndBurnedAreAllTheMoney");
+        check("holds_stakeLedgerIsAllStakesAndWhatWasSlashed");
+        check("holds_sharesAreNeverWorthMoreThanTheirPool");
+        check("holds_bondIsCoveredByOwnStakeAndDelegators");
+        check("holds_locksAreThoseOfOpenJobs");
+        check("holds_aSlashReachesAllThatHasNotLeft");
+        check("holds_slashesPayOutLessThanTheProvidersOwnLoss");
+        check("holds_whoPlaysSeveralPartsNeverGains");
+    }
+
+    function holds_creditsLedgersAndBurnedAreAllTheMoney() public view {
         uint256 sum = _vault.burned() + _vault.ledgerOf(address(_stake));
         for (uint256 i = 0; i < _handler.accountCount(); ++i) {
             sum += _vault.creditOf(_handler.accounts(i));
@@ -44,7 +55,7 @@ contract StakeInvariantsTest is Test {
         assertEq(sum, _dollar.balanceOf(address(_vault)));
     }
 
-    function invariant_stakeLedgerIsAllStakesAndWhatWasSlashed() public view {
+    function holds_stakeLedgerIsAllStakesAndWhatWasSlashed() public view {
         (uint256 sum, uint256 toInsurance) = _stake.slashedNotFlushed();
         sum += toInsurance;
         for (uint256 i = 0; i < 2; ++i) {
@@ -55,7 +66,7 @@ contract StakeInvariantsTest is Test {
         assertEq(_vault.ledgerOf(address(_stake)), sum);
     }
 
-    function invariant_sharesAreNeverWorthMoreThanTheirPool() public view {
+    function holds_sharesAreNeverWorthMoreThanTheirPool() public view {
         for (uint256 i = 0; i < 2; ++i) {
             address provider = _handler.providers(i);
             (, uint96 delegated, uint96 leaving,) = _stake.backingOf(provider);
@@ -72,7 +83,7 @@ contract StakeInvariantsTest is Test {
     }
 
     /// @dev Nothing counts twice as bond, and delegators' money only beside the provider's own.
-    function invariant_bondIsCoveredByOwnStakeAndDelegators() public view {
+    function holds_bondIsCoveredByOwnStakeAndDelegators() public view {
         for (uint256 i = 0; i < 2; ++i) {
             (uint96 self, uint96 delegated,, uint96 bond) = _stake.backingOf(_handler.providers(i));
             uint256 counted = delegated < 4 * uint256(self) ? delegated : 4 * uint256(self);
@@ -80,7 +91,7 @@ contract StakeInvariantsTest is Test {
         }
     }
 
-    function invariant_locksAreThoseOfOpenJobs() public view {
+    function holds_locksAreThoseOfOpenJobs() public view {
         for (uint256 i = 0; i < 2; ++i) {
             address provider = _handler.providers(i);
             (, uint96 locked,,) = _stake.stakeOf(provider);
@@ -89,18 +100,18 @@ contract StakeInvariantsTest is Test {
     }
 
     /// @dev Unbonding, matured, delegated, leaving: it takes what was asked, or all but other jobs' locks.
-    function invariant_aSlashReachesAllThatHasNotLeft() public view {
+    function holds_aSlashReachesAllThatHasNotLeft() public view {
         assertEq(_handler.ghostSlashesTooSmall(), 0);
     }
 
-    function invariant_slashesPayOutLessThanTheProvidersOwnLoss() public view {
+    function holds_slashesPayOutLessThanTheProvidersOwnLoss() public view {
         uint256 paid = _handler.ghostPaidOutOfSlashes();
         assertLe(4 * paid, 3 * _handler.ghostOwnStakeSlashed() + 4 * _handler.moves());
     }
 
     /// @dev Provider, victim, challenger and delegator in one person, among honest ones, with every verdict he likes. A
     /// unit of rounding a move is not his to keep, but may pass through.
-    function invariant_whoPlaysSeveralPartsNeverGains() public view {
+    function holds_whoPlaysSeveralPartsNeverGains() public view {
         (uint256 putIn, uint256 has) = _handler.cheat();
         assertLe(has, putIn + _handler.moves());
     }
@@ -111,7 +122,7 @@ contract StakeInvariantsTest is Test {
         _handler.endEverything();
         uint256 most = 20 * _handler.moves() + _handler.ghostRewards() / 1e5;
         assertLe(_vault.ledgerOf(address(_stake)), most, "left behind");
-        invariant_creditsLedgersAndBurnedAreAllTheMoney();
-        invariant_whoPlaysSeveralPartsNeverGains();
+        holds_creditsLedgersAndBurnedAreAllTheMoney();
+        holds_whoPlaysSeveralPartsNeverGains();
     }
 }
