@@ -23,7 +23,7 @@ function check() {
   if (mode === "deep") timed("mutation sample", mutate);
 }
 
-/** The deep suite has 25 minutes in all; so it says where they go. */
+/** Prints how long each step of the deep run takes. */
 function timed(what, step) {
   const start = Date.now();
   step();

@@ -76,7 +76,8 @@ export function spliced(bytes, edits) {
  * compiled again.
  */
 export function makeCopy(name) {
-  const copy = join(root, "out", name);
+  // Not under out/, where a build would find every contract twice.
+  const copy = join(root, "target", name);
   rmSync(copy, { recursive: true, force: true });
   mkdirSync(copy, { recursive: true });
   for (const each of ["src", "test", "vectors", "foundry.toml", "solc", "package.json", "cache"]) {
