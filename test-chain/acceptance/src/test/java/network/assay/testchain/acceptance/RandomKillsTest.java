@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.container.TestImage;
+import network.assay.contracts.client.assay.CourtParams;
+import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -62,6 +65,13 @@ class RandomKillsTest {
   /** Detects a stuck job. How long all jobs take depends on the machine. */
   private static final Duration JOB_TIMEOUT = Duration.ofMinutes(30);
 
+  /**
+   * A provider that leaves a sample unopened for half of this is slashed. The development network
+   * allows one minute, which an agent's restart can exceed on a busy machine. Public networks allow
+   * 30 minutes.
+   */
+  private static final long LIABILITY_WINDOW_S = 600;
+
   /** Every so many jobs are containers. */
   private static final int CONTAINER_EVERY = 5;
 
@@ -72,13 +82,15 @@ class RandomKillsTest {
   private final Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
   private final Random random = new Random(SEED);
 
-  @TempDir Path folder;
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder;
+
   private final List<ContainerHome> homes = new ArrayList<>();
 
   @Test
   @Timeout(5_300)
   void twoHundredKillsOverFiveHundredJobs() throws Exception {
-    progress.say("random kills: -Dassay.seed=" + SEED);
+    progress.say("random kills: -Dassay.seed=" + SEED + " in " + folder);
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     Path images = folder.resolve("images");
     String image = TestImage.busybox(images.resolve("busybox")).text();
@@ -88,14 +100,24 @@ class RandomKillsTest {
             boxed("podman", images),
             boxed("bubblewrap", images));
     try (Devnet devnet =
-        Devnet.prepare(TestChain.Kind.ANVIL, folder.resolve("net"), providers, progress)) {
+        Devnet.prepare(
+            TestChain.Kind.ANVIL,
+            folder.resolve("net"),
+            providers,
+            progress,
+            MarketParams.development().liableFor(LIABILITY_WINDOW_S),
+            CourtParams.development())) {
       List<Path> boxes = homes.stream().map(ContainerHome::state).toList();
       BigInteger before = wealth(devnet);
       try (KilledNetwork network = new KilledNetwork(devnet, boxes, random);
           ConsumerClient client = devnet.consumerClient()) {
         List<Bytes32> orders = work(network, new KeenConsumer(client), image);
         eachEndedOnce(devnet, orders, before);
+        StoryChain.passTime(devnet, LIABILITY_WINDOW_S);
         nothingIsLocked(devnet);
+        assertThat(ChainStory.read(devnet.rpc(), devnet.contracts()).slashes())
+            .as("slashes by the end of the liability window")
+            .isEmpty();
         noContainerIsLeft(network);
       }
     } finally {
