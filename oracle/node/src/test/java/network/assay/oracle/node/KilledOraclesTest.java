@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.Await;
+import network.assay.contracts.client.testing.ClassArchive;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
@@ -51,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Four oracles, each a process, over the real contracts; one after the other is killed as by {@code
- * kill -9}, at random moments, while jobs go through. 100 kills take some 12 minutes.
+ * kill -9}, at random moments, while jobs go through.
  */
 @Tag("deep")
 class KilledOraclesTest {
@@ -135,14 +136,17 @@ class KilledOraclesTest {
         OnnxModelRunner models = new OnnxModelRunner();
         ExecutorService killer = Executors.newSingleThreadExecutor()) {
       keys.forEach(anvil::fund);
+      ClassArchive classes = new ClassArchive(folder);
       for (int oracle : ALL) {
         Path config = home(oracle).resolve("oracle.json");
         Files.writeString(config, config(oracle, keys, anvil));
-        oracles.add(new OracleProcess(config, folder.resolve("oracle-" + oracle + ".log")));
+        oracles.add(
+            new OracleProcess(config, folder.resolve("oracle-" + oracle + ".log"), classes));
       }
       for (int oracle : ALL) {
         patiently("up", () -> onDuty(oracle));
       }
+      classes.create();
       Future<List<Long>> away = killer.submit(() -> kill(new Random(seed)));
       int number = 0;
       while (!away.isDone()) {

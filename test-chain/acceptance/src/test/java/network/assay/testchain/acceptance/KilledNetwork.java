@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import network.assay.contracts.client.testing.ClassArchive;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.ProviderSetup;
 
@@ -95,25 +96,28 @@ final class KilledNetwork implements AutoCloseable {
     this.boxes = List.copyOf(boxes);
     this.random = random;
     this.chain = new RestartedChain(devnet);
-    this.roles = new SeparateRoles(devnet, true);
+    ClassArchive coordinatorClasses = new ClassArchive(devnet.layout().folder());
+    ClassArchive agentClasses = new ClassArchive(devnet.layout().folder());
+    this.roles = new SeparateRoles(devnet, coordinatorClasses::nextOptions);
     List<Role> all = new ArrayList<>();
     for (ProviderSetup provider : devnet.providers()) {
-      all.add(roles.agent(provider.name()));
+      all.add(roles.agent(provider.name(), agentClasses::nextOptions));
     }
     awaitUp(all);
-    all.getFirst().renew();
-    roles.coordinator().renew();
+    awaitUp(List.of(roles.coordinator()));
+    agentClasses.create();
+    coordinatorClasses.create();
     this.coordinator = new Life(roles.coordinator());
     all.forEach(agent -> agents.add(new Life(agent)));
     Thread _ = Thread.ofVirtual().start(this::supervise);
   }
 
-  private static void awaitUp(List<Role> agents) throws IOException, InterruptedException {
-    for (Role agent : agents) {
-      Steps.polling("an agent to start")
+  private static void awaitUp(List<Role> started) throws IOException, InterruptedException {
+    for (Role role : started) {
+      Steps.polling("a service to start")
           .until(() -> {
-            agent.requireAlive();
-            return agent.said(UP).isPresent();
+            role.requireAlive();
+            return role.said(UP).isPresent();
           });
     }
   }

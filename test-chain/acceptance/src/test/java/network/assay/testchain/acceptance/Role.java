@@ -2,19 +2,16 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import network.assay.testchain.devnet.JavaCommand;
 
 /**
@@ -25,36 +22,27 @@ final class Role implements AutoCloseable {
   private final String main;
   private final String word;
   private final Path config;
-  private final boolean quick;
+  private final Supplier<List<String>> jvmOptions;
   private long saidBefore;
   private Process process;
 
   Role(String main, String word, Path config) throws IOException {
-    this(main, word, config, false);
+    this(main, word, config, List::of);
   }
 
-  /**
-   * Starts it.
-   *
-   * @param quick whether a life that ends well leaves what later ones start faster with, as {@code
-   *     ./assay} does
-   */
-  Role(String main, String word, Path config, boolean quick) throws IOException {
+  /** Starts the process, and asks for additional JVM options at every start. */
+  Role(String main, String word, Path config, Supplier<List<String>> jvmOptions)
+      throws IOException {
     this.main = main;
     this.word = word;
     this.config = config;
-    this.quick = quick;
+    this.jvmOptions = jvmOptions;
     this.process = spawn();
   }
 
   private Process spawn() throws IOException {
     List<String> command = new ArrayList<>(JavaCommand.same());
-    if (quick) {
-      Path classes = Objects.requireNonNull(config.getParent()).resolveSibling(word + ".jsa");
-      command.addAll(List.of("-XX:SharedArchiveFile=" + classes, "-XX:+AutoCreateSharedArchive"));
-      command.addAll(List.of("-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
-      command.addAll(List.of("-cp", withoutTests()));
-    }
+    command.addAll(jvmOptions.get());
     Path out = config.resolveSibling("process.out");
     saidBefore = Files.exists(out) ? Files.size(out) : 0;
     command.add("-Dassay.log=" + config.resolveSibling("process.log"));
@@ -64,14 +52,6 @@ final class Role implements AutoCloseable {
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(out.toFile()))
         .start();
-  }
-
-  /** Of a class path with folders nothing can be kept; these tests' own are the only ones. */
-  private static String withoutTests() {
-    String path = System.getProperty("java.class.path");
-    return Arrays.stream(path.split(File.pathSeparator, -1))
-        .filter(entry -> !entry.contains("/test-chain/acceptance/target/"))
-        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** The first part of what it printed since it began that looks so; empty where none does yet. */
@@ -121,15 +101,6 @@ final class Role implements AutoCloseable {
       Thread.currentThread().interrupt();
       return false;
     }
-  }
-
-  /** Ends as its operator would, and begins again. */
-  void renew() throws IOException {
-    process.destroy();
-    if (!ended(90)) {
-      throw new IllegalStateException(word + " does not end");
-    }
-    restart();
   }
 
   void restart() throws IOException {

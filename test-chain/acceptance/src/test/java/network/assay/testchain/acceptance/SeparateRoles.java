@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.testchain.devnet.Devnet;
@@ -18,27 +19,22 @@ final class SeparateRoles implements AutoCloseable {
   private final List<OracleNode> oracles = new ArrayList<>();
   private final List<Role> agents = new ArrayList<>();
   private final Role coordinator;
-  private final boolean quick;
 
   /** Starts the coordinator and all oracles. */
   SeparateRoles(Devnet devnet) throws IOException {
-    this(devnet, false);
+    this(devnet, List::of);
   }
 
-  /**
-   * Starts the coordinator and all oracles.
-   *
-   * @param quick for roles that will begin again many times
-   */
-  SeparateRoles(Devnet devnet, boolean quick) throws IOException {
+  /** Starts the coordinator with additional JVM options, and all oracles. */
+  SeparateRoles(Devnet devnet, Supplier<List<String>> jvmOptions) throws IOException {
     this.layout = devnet.layout();
-    this.quick = quick;
+
     this.coordinator =
         new Role(
             "network.assay.coordinator.app.CoordinatorCommand",
             "coordinator",
             layout.coordinatorConfig(),
-            quick);
+            jvmOptions);
     try {
       for (int i = 0; i < devnet.oracleCount(); i++) {
         oracles.add(OracleNode.start(OracleConfig.read(layout.oracleConfig(i), Map.of())));
@@ -51,8 +47,13 @@ final class SeparateRoles implements AutoCloseable {
 
   /** Starts a provider's agent. */
   Role agent(String name) throws IOException {
+    return agent(name, List::of);
+  }
+
+  Role agent(String name, Supplier<List<String>> jvmOptions) throws IOException {
     Role agent =
-        new Role("network.assay.agent.app.AgentCommand", "agent", layout.agentConfig(name), quick);
+        new Role(
+            "network.assay.agent.app.AgentCommand", "agent", layout.agentConfig(name), jvmOptions);
     agents.add(agent);
     return agent;
   }
