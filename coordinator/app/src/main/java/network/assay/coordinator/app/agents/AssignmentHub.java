@@ -23,12 +23,16 @@ import network.assay.coordinator.app.store.Jobs.Attempt;
 import network.assay.coordinator.app.store.Offers;
 import network.assay.coordinator.app.store.Recovery;
 import network.assay.coordinator.app.store.Transaction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Streams to each connected agent what it has to do. A stream begins with all that is open, so an
  * agent that was away misses nothing; within a stream each job is sent once.
  */
 public final class AssignmentHub implements Agents, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AssignmentHub.class);
+
   /** Finished jobs that a stream may remember before they are dropped from its set. */
   private static final int FINISHED_MAX = 256;
 
@@ -46,12 +50,25 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     this.database = database;
   }
 
+  /** One agent's stream. gRPC throws on any use of a stream that the server has ended. */
   private static final class Watch {
     final ServerCallStreamObserver<Assignment> stream;
     final Set<Long> sent = new HashSet<>();
+    private volatile boolean ended;
 
     Watch(ServerCallStreamObserver<Assignment> stream) {
       this.stream = stream;
+    }
+
+    boolean isOpen() {
+      return !ended && !stream.isCancelled();
+    }
+
+    synchronized void end(Status status) {
+      if (isOpen()) {
+        ended = true;
+        stream.onError(status.asRuntimeException());
+      }
     }
   }
 
@@ -79,15 +96,15 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     Watch watch = new Watch(stream);
     Watch earlier = watches.put(device, watch);
     if (earlier != null) {
-      synchronized (earlier) {
-        if (!earlier.stream.isCancelled()) {
-          earlier.stream.onError(
-              Status.ABORTED.withDescription("the device connected again").asRuntimeException());
-        }
-      }
+      earlier.end(Status.ABORTED.withDescription("the device connected again"));
     }
-    here.accept(device);
-    deliver(device, watch);
+    try {
+      here.accept(device);
+      deliver(device, watch);
+    } catch (RuntimeException e) {
+      // The stream is registered now, so the caller must not end it. The next sweep delivers.
+      LOG.info("The assignments of device {} are delayed: {}", device, e.getMessage());
+    }
   }
 
   /** Tells the devices' agents what is new for them. */
@@ -122,7 +139,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
       return;
     }
     synchronized (watch) {
-      if (watch.stream.isCancelled()) {
+      if (!watch.isOpen()) {
         return;
       }
       for (Assignment assignment : open) {
@@ -168,7 +185,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
   @Override
   public boolean isConnected(Address device) {
     Watch watch = watches.get(device);
-    return watch != null && !watch.stream.isCancelled();
+    return watch != null && watch.isOpen();
   }
 
   /** Sent beside the assignments: the same job is assigned once it is on chain. */
@@ -182,7 +199,7 @@ public final class AssignmentHub implements Agents, AutoCloseable {
     }
     Optional<Assignment> asked = database.transaction(tx -> assignment(tx, attempt.orElseThrow()));
     synchronized (watch) {
-      if (!watch.stream.isCancelled()) {
+      if (watch.isOpen()) {
         asked.ifPresent(each -> watch.stream.onNext(each.toBuilder().setAsked(true).build()));
       }
     }
@@ -201,14 +218,9 @@ public final class AssignmentHub implements Agents, AutoCloseable {
   /** Ends all streams; agents come back to whoever serves them next. */
   @Override
   public void close() {
-    watches.forEach((device, watch) -> {
-      synchronized (watch) {
-        if (!watch.stream.isCancelled()) {
-          watch.stream.onError(
-              Status.UNAVAILABLE.withDescription("the coordinator stops").asRuntimeException());
-        }
-      }
-    });
+    for (Watch watch : watches.values()) {
+      watch.end(Status.UNAVAILABLE.withDescription("the coordinator stops"));
+    }
     watches.clear();
   }
 }

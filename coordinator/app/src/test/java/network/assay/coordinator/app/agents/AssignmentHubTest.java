@@ -29,6 +29,7 @@ class AssignmentHubTest {
   /** Records the ids of the jobs that the agent is sent. */
   private static final class Agent extends ServerCallStreamObserver<Assignment> {
     final List<Long> received = new ArrayList<>();
+    boolean ended;
 
     @Override
     public void onNext(Assignment assignment) {
@@ -64,7 +65,9 @@ class AssignmentHubTest {
     public void request(int count) {}
 
     @Override
-    public void onError(Throwable error) {}
+    public void onError(Throwable error) {
+      ended = true;
+    }
 
     @Override
     public void onCompleted() {}
@@ -107,6 +110,48 @@ class AssignmentHubTest {
       hub.sweep();
 
       assertThat(agent.received).containsExactly(2L);
+    }
+  }
+
+  @Test
+  void anAgentThatConnectsWhileTheDatabaseFailsGetsItsJobsLater() {
+    runningJobs();
+    Agent agent = new Agent();
+    try (AssignmentHub hub = new AssignmentHub(database)) {
+      sql("ALTER TABLE attempts RENAME TO unavailable");
+      try {
+        hub.watch(DEVICE, agent);
+      } finally {
+        sql("ALTER TABLE unavailable RENAME TO attempts");
+      }
+      assertThat(agent.received).isEmpty();
+
+      hub.sweep();
+
+      assertThat(agent.ended).isFalse();
+      assertThat(agent.received).hasSize(JOBS);
+    }
+  }
+
+  @Test
+  void aStreamThatIsReplacedDuringDeliveryIsNotWrittenTo() {
+    runningJobs();
+    Agent first = new Agent();
+    Agent second = new Agent();
+    try (AssignmentHub hub = new AssignmentHub(database)) {
+      hub.onPresence(
+          device -> {
+            if (!first.ended) {
+              hub.watch(device, second);
+            }
+          },
+          _ -> {});
+
+      hub.watch(DEVICE, first);
+
+      assertThat(first.ended).isTrue();
+      assertThat(first.received).isEmpty();
+      assertThat(second.received).hasSize(JOBS);
     }
   }
 }
