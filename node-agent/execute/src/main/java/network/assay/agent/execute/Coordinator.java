@@ -78,7 +78,8 @@ public interface Coordinator {
     InputStream from(long offset) throws IOException;
   }
 
-  void deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext) throws PortException;
+  /** Returns false if the result is refused because the verdict names none, or another one. */
+  boolean deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext) throws PortException;
 
   /**
    * The consumer's acceptance of the job's result, as it came; empty before there is one.

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.EvidenceBundle.SignedBatch;
 import network.assay.contracts.protocol.Fail;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultSealing;
@@ -107,12 +108,7 @@ final class JobEffects {
                   ports.oracles().unopened(committee(job), ask.oracle(), ticket.jobId())));
       case Effect.OpenSamples asked -> Optional.of(open(asked, job));
       case Effect.DeliverResult _ -> {
-        // Whoever has work replicated that never comes out twice the same would have it for
-        // nothing.
-        if (ticket.spec().replicas().isEmpty() || ports.chain().isPaid(ticket)) {
-          work.deliver();
-          ports.coordinator().deliver(ticket.jobId(), evidence.commit(), evidence.ciphertext());
-        }
+        deliver(job);
         yield Optional.of(new Event.ResultTaken());
       }
       case Effect.PostCommit _ -> {
@@ -308,6 +304,19 @@ final class JobEffects {
       work.stop();
     } catch (PortException e) {
       LOG.warn("job {}: {}", JobIds.text(ticket.jobId()), e.getMessage());
+    }
+  }
+
+  private void deliver(AgentJob job) throws PortException {
+    // Otherwise a consumer could replicate nondeterministic work and get the result for free.
+    if (ticket.spec().replicas().isPresent() && !ports.chain().isPaid(ticket)) {
+      return;
+    }
+    work.deliver();
+    boolean stored =
+        ports.coordinator().deliver(ticket.jobId(), evidence.commit(), evidence.ciphertext());
+    if (!stored && job.chain().filter(facts -> facts.state() == JobState.FINAL).isEmpty()) {
+      throw new PortException("the verdict does not name this result, but is not final yet");
     }
   }
 }

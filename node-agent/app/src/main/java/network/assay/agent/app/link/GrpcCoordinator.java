@@ -278,7 +278,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   }
 
   @Override
-  public void deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext)
+  public boolean deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext)
       throws PortException {
     try {
       BlockingClientCall<ResultChunk, network.assay.contracts.wire.Accepted> call =
@@ -300,7 +300,11 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
       if (call.read() == null) {
         throw new PortException("coordinator ended the call without taking the result");
       }
+      return true;
     } catch (StatusException e) {
+      if (String.valueOf(e.getStatus().getDescription()).startsWith("NOT_THE_REPORTED_RESULT")) {
+        return false;
+      }
       throw Wire.failed("coordinator", e);
     } catch (StatusRuntimeException e) {
       throw Wire.failed("coordinator", e);

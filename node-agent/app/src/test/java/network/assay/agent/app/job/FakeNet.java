@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import network.assay.agent.execute.Assignment;
@@ -107,6 +108,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   final Set<Long> liveBatches = new HashSet<>();
   final List<String> progress = new ArrayList<>();
   byte[] delivered = new byte[0];
+  final AtomicInteger refusedResults = new AtomicInteger();
   final List<Long> redeemed = new ArrayList<>();
   Fail failed = new Fail(0, Bytes32.ZERO);
 
@@ -116,6 +118,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   // How it misbehaves.
   volatile boolean readsTimeOut;
   volatile boolean vouchersTimeOut;
+  volatile boolean refusesResult;
   volatile byte[] voucher = new byte[0];
   final Map<Address, List<Signed<DrawReveal>>> unopened = new HashMap<>();
   final Set<Address> silent = new HashSet<>();
@@ -539,13 +542,18 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   }
 
   @Override
-  public synchronized void deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext)
+  public synchronized boolean deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext)
       throws PortException {
     noteSigned("WorkCommit", commit);
     if (!ContentRoot.of(ciphertext).equals(commit.message().ciphertextRoot())) {
       throw new PortException("WRONG_CIPHERTEXT");
     }
+    if (refusesResult) {
+      refusedResults.incrementAndGet();
+      return false;
+    }
     delivered = ciphertext.clone();
+    return true;
   }
 
   @Override

@@ -81,7 +81,9 @@ class InputKeyRingTest {
     }
 
     @Override
-    public void deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext) {}
+    public boolean deliver(long jobId, Signed<WorkCommit> commit, byte[] ciphertext) {
+      return true;
+    }
 
     @Override
     public void progress(long jobId, String phase, String message) {}

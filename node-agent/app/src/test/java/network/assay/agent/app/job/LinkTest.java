@@ -90,6 +90,29 @@ class LinkTest {
   }
 
   @Test
+  void aResultThatTheVerdictDoesNotNameIsOfferedUntilTheJobIsFinal() {
+    net.refusesResult = true;
+    try (GrpcCoordinator coordinator = coordinator(certificates.get(4).pin());
+        Agents.Life life =
+            new Agents.Life(
+                net,
+                folder.resolve("agent.db"),
+                runtime,
+                ports -> ports.withCoordinator(coordinator))) {
+      long jobId = net.assignment().jobId();
+      net.assignments.add(net.assignment());
+      Agents.await("a report", () -> net.facts(null).state() == JobState.REPORTED);
+      Agents.await("a second try", () -> net.refusedResults.get() > 1);
+      assertThat(life.journal.unitCount(jobId)).isPositive();
+
+      net.settle();
+
+      Agents.await("the job's data to be deleted", () -> life.journal.unitCount(jobId) == 0);
+      assertThat(net.delivered).isEmpty();
+    }
+  }
+
+  @Test
   void anOracleThatCannotListUnopenedSamplesAsksForNone() throws Exception {
     try (GrpcOracles oracles = oracles(servers.oracles)) {
       assertThat(oracles.unopened(net.committee, net.committee.keys().getFirst(), 1)).isEmpty();

@@ -28,6 +28,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Opening;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TelemetryBatch;
 import network.assay.contracts.protocol.TypedStruct;
@@ -349,8 +350,10 @@ public final class NetServers implements AutoCloseable {
               () -> {
                 WorkCommit commit =
                     WorkCommit.fromWords(first.getWorkCommit().getWords().toByteArray());
-                net.deliver(
-                    first.getJobId(), signed(commit, first.getWorkCommit()), bytes.toByteArray());
+                if (!net.deliver(
+                    first.getJobId(), signed(commit, first.getWorkCommit()), bytes.toByteArray())) {
+                  throw new ProtocolException("NOT_THE_REPORTED_RESULT", Bytes32.ZERO, "a result");
+                }
                 return Accepted.getDefaultInstance();
               });
         }
