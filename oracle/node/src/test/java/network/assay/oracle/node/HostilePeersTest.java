@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -213,13 +214,17 @@ class HostilePeersTest {
     HONEST.forEach(committee::start);
     settles(5);
     long before = usedBytes();
-    AtomicInteger begun = new AtomicInteger();
+
     BundleQuery query =
         BundleQuery.newBuilder().setJobId(7).setBundleHash(Wire.bytes(hash)).build();
     for (int call = 0; call < 60; call++) {
-      hostile().getBundle(query, new Reluctant(begun)); // on one connection one would hold up all
+      // Each call needs its own connection, or one would block the rest. They connect in turn,
+      // because the oracle closes a handshake after 10 s.
+      Reluctant reader = new Reluctant();
+      hostile().getBundle(query, reader);
+      Await.until("the first piece of call " + call, reader.firstPiece::isDone);
+      assertThat(reader.firstPiece.join()).isEqualTo(256 * 1024);
     }
-    Await.until("all begun", () -> begun.get() == 60);
     assertThat(usedBytes() - before).isLessThan(150L * 1024 * 1024);
     settles(6);
   }
@@ -231,11 +236,7 @@ class HostilePeersTest {
 
   /** Takes one piece and then nothing more. */
   private static final class Reluctant implements ClientResponseObserver<BundleQuery, BundleChunk> {
-    private final AtomicInteger begun;
-
-    Reluctant(AtomicInteger begun) {
-      this.begun = begun;
-    }
+    private final CompletableFuture<Integer> firstPiece = new CompletableFuture<>();
 
     @Override
     public void beforeStart(ClientCallStreamObserver<BundleQuery> call) {
@@ -244,11 +245,13 @@ class HostilePeersTest {
 
     @Override
     public void onNext(BundleChunk chunk) {
-      begun.incrementAndGet();
+      firstPiece.complete(chunk.getData().size());
     }
 
     @Override
-    public void onError(Throwable ended) {}
+    public void onError(Throwable ended) {
+      firstPiece.completeExceptionally(ended);
+    }
 
     @Override
     public void onCompleted() {}
