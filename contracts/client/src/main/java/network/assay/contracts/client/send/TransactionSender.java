@@ -13,6 +13,7 @@ import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.HeadSource;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.TxReceipt;
 import network.assay.contracts.client.send.JournalEntry.Mined;
 import network.assay.contracts.client.send.JournalEntry.State;
@@ -184,7 +185,10 @@ public final class TransactionSender implements AutoCloseable {
       } catch (RuntimeException e) {
         views.forget();
         if (!closed) {
-          LOG.warn("sender of {}: {}; trying again", signer.address(), e.getMessage(), e);
+          // An outage repeats at every try, and its stack trace adds nothing to the message.
+          LOG.atWarn()
+              .setCause(e instanceof RpcException.Unavailable ? null : e)
+              .log("sender of {}: {}; trying again", signer.address(), e.getMessage());
         }
         health = HealthReading.down("sender of " + signer.address() + ": " + e.getMessage());
         pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause.multipliedBy(2);
