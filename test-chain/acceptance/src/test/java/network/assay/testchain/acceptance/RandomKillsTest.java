@@ -1,9 +1,11 @@
 package network.assay.testchain.acceptance;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -119,6 +121,7 @@ class RandomKillsTest {
             .as("slashes by the end of the liability window")
             .isEmpty();
         noContainerIsLeft(network);
+        assertThat(internalErrors(devnet)).as("internal errors of the coordinator").isEmpty();
       }
     } finally {
       for (ContainerHome home : homes) {
@@ -245,6 +248,16 @@ class RandomKillsTest {
         .add(devnet.contracts().settlement().pending(who).amount());
   }
 
+  /** Clients retry after an internal error, so only the log shows one. An outage causes none. */
+  private static List<String> internalErrors(Devnet devnet) throws IOException {
+    try (Stream<String> log =
+        Files.lines(devnet.layout().coordinator().resolve("process.log"), ISO_8859_1)) {
+      return log.filter(line -> line.contains(" ERROR "))
+          .filter(line -> line.endsWith("request failed") || line.endsWith("call failed"))
+          .toList();
+    }
+  }
+
   private void nothingIsLocked(Devnet devnet) throws Exception {
     for (ProviderSetup provider : devnet.providers()) {
       String name = provider.name();
@@ -279,7 +292,7 @@ class RandomKillsTest {
   private static boolean isEmpty(ContainerHome home) {
     try (Stream<Path> runs = Files.list(home.state().resolve("runs"))) {
       return runs.findAny().isEmpty() && KilledNetwork.running(home.state()).isEmpty();
-    } catch (java.io.IOException e) {
+    } catch (IOException e) {
       throw new java.io.UncheckedIOException(e);
     }
   }
