@@ -55,6 +55,14 @@ contract RewardDistributorTest is World {
         _rewards.publish(_first, "root", 0);
     }
 
+    function test_publish_announcesTheRootAndWhenItIsClaimable() public {
+        skip(1 days);
+        vm.expectEmit(address(_rewards));
+        emit IRewardDistributor.RootPublished(_first, "root", 0, uint40(_now() + ROOT_DELAY));
+        vm.prank(_publisher);
+        _rewards.publish(_first, "root", 0);
+    }
+
     function test_publish_refusesAnEpochThatIsNotOverOrWasPublished() public {
         vm.prank(_publisher);
         vm.expectRevert(abi.encodeWithSelector(IRewardDistributor.WrongEpoch.selector, _first, _first - 1, _first - 1));
