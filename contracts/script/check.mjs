@@ -30,11 +30,14 @@ function timed(what, step) {
   if (mode === "deep") process.stdout.write(`${what}: ${Math.round((Date.now() - start) / 1_000)} s\n`);
 }
 
-/** Tries a new sample each time. The time limit is generous, so that a slow machine judges the whole sample too. */
+/**
+ * The seed is fixed, so that the result depends only on the sources. The time limit is generous, so that a slow machine
+ * judges the whole sample too.
+ */
 function mutate() {
   const profile = process.env.FOUNDRY_PROFILE;
   delete process.env.FOUNDRY_PROFILE; // Few runs each: 40 times the deep ones would take a day.
-  run("mutate.mjs", ["script/mutate.mjs", "--count", "40", "--minutes", "90", "--least", "85"], { command: process.execPath, show: true });
+  run("mutate.mjs", ["script/mutate.mjs", "--count", "40", "--seed", "829802195", "--minutes", "90", "--least", "85"], { command: process.execPath, show: true });
   process.env.FOUNDRY_PROFILE = profile;
 }
 

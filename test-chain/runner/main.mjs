@@ -102,7 +102,7 @@ async function runTier(tier, folder) {
   const buildOptions = { slots: Math.round(slots / 2), cpuBound: false, env: MAVEN_ENV };
   const build = new Step("build", [...MAVEN, ...goal], buildOptions);
   const check = [process.execPath, join(ROOT, "contracts", "script", "check.mjs"), tier === "deep" ? "deep" : "always"];
-  // The deep check gives its mutants a fixed time, so it needs a normal priority.
+  // The deep check has a time limit for its mutants, so it needs a normal priority.
   const solidityOptions = { estimateS: 3600, isReady: () => isBuilt(BINDINGS), cpuBound: tier !== "deep" };
   const solidity = new Step("Solidity", check, solidityOptions);
   const whole = tier !== "quick" && folder === undefined;
