@@ -69,7 +69,11 @@ record EvidenceFile(Family family, byte[] raw, List<byte[]> beside) {
         boolean whole = depth == 0 && found.get().family() != Family.TPM;
         return whole ? found.get() : found.get().with(QuoteCollateral.parts(bytes));
       }
-      layer = Unwrap.each(layer);
+      List<byte[]> next = Unwrap.each(layer);
+      if (next.equals(layer)) {
+        break; // These are the same arrays, so nothing is left to unwrap.
+      }
+      layer = next;
     }
     if (JSON_START
         .matcher(new String(bytes, 0, Math.min(bytes.length, SHORT_BYTES), ISO_8859_1))
