@@ -116,19 +116,21 @@ async function runTier(tier, folder) {
   await runAll(build, [...steps, ...suites], slots);
 
   const results = [...[build, ...steps, ...suites].flatMap((it) => it.results()), ...parseForgeLog(solidity.output())];
-  report(results, suites, durationsFile);
+  report(results, [build, ...steps], suites, durationsFile);
 }
 
 /**
  * @param {import("./results.mjs").Result[]} results
+ * @param {Step[]} steps
  * @param {Suite[]} suites
  * @param {string} durationsFile
  */
-function report(results, suites, durationsFile) {
+function report(results, steps, suites, durationsFile) {
   const classes = suites.flatMap((suite) => suite.classResults());
   const finished = classes.flatMap(({ seconds, ...each }) => (seconds === undefined ? [] : { ...each, seconds }));
   progress(`${finished.length} of the ${classes.length} test classes of this tier ran\n`);
-  console.log(summary(results, new Map(finished.map(({ label, seconds }) => [label, seconds]))));
+  const cpu = new Map([...steps, ...suites].map((part) => [part.name, part.cpuSeconds()]));
+  console.log(summary(results, new Map(finished.map(({ label, seconds }) => [label, seconds])), cpu));
   process.exitCode = results.some(({ outcome }) => outcome === "failed") ? 1 : 0;
   const measured = Object.fromEntries(finished.map(({ name, seconds }) => [name, seconds]));
   try {

@@ -2,7 +2,8 @@
 
 /**
  * @typedef {{outcome: string, name: string, reason: string}} Result
- * @typedef {{results: Result[], seconds: number | undefined}} ClassResult `seconds` is set once the class has finished.
+ * @typedef {{results: Result[], seconds: number | undefined, cpuSeconds: number}} ClassResult
+ *   `seconds` is set once the class has finished.
  */
 
 const MAX_REASON_LENGTH = 500;
@@ -20,9 +21,19 @@ export function parseClassResult(label, text) {
   const results = rows
     .filter((row) => row !== end)
     .map(([outcome, test, reason = ""]) => ({ outcome, name: test ? `${label}.${test}` : label, reason }));
-  if (end) return { results, seconds: Number(end[1]) / 1000 };
+  if (end) return { results, seconds: Number(end[1]) / 1000, cpuSeconds: Number(end[2]) / 1000 };
   const reason = text === undefined ? "The class was not run." : "The JVM ended or timed out while it ran this class.";
-  return { results: [...results, { outcome: "failed", name: label, reason }], seconds: undefined };
+  return { results: [...results, { outcome: "failed", name: label, reason }], seconds: undefined, cpuSeconds: 0 };
+}
+
+/**
+ * The CPU seconds in the output of the shell's `times`.
+ *
+ * @param {string} text
+ */
+export function parseTimes(text) {
+  const parts = [...text.replaceAll(",", ".").matchAll(/(\d+)m *([\d.]+)s/g)];
+  return parts.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
 }
 
 /**
@@ -57,21 +68,25 @@ export function parseForgeLog(log) {
 /**
  * @param {Result[]} results
  * @param {Map<string, number>} secondsByClass
+ * @param {Map<string, number>} cpuSecondsByPart By module and step.
  * @returns {string}
  */
-export function summary(results, secondsByClass) {
+export function summary(results, secondsByClass, cpuSecondsByPart) {
   /** @param {string} outcome */
   const having = (outcome) => results.filter((result) => result.outcome === outcome);
   /** @param {Result} result */
   const describe = ({ name, reason }) => `  ${name}: ${reason.slice(0, MAX_REASON_LENGTH) || "No reason was given."}`;
   /** @type {(heading: string, lines: string[]) => string[]} */
   const section = (heading, lines) => (lines.length > 0 ? [heading, ...lines, ""] : []);
-  const slowest = [...secondsByClass].sort((a, b) => b[1] - a[1]).slice(0, 10);
-  const slowestLines = slowest.map(([name, seconds]) => `${seconds.toFixed(1).padStart(8)} s  ${name}`);
+  /** @param {Map<string, number>} times */
+  const ranked = (times) =>
+    [...times].sort((a, b) => b[1] - a[1]).map(([name, seconds]) => `${seconds.toFixed(1).padStart(8)} s  ${name}`);
+  const cpuMinutes = [...cpuSecondsByPart.values()].reduce((sum, seconds) => sum + seconds, 0) / 60;
   return [
     ...section("Skipped:", having("skipped").map(describe)),
     ...section("Failed:", having("failed").map(describe)),
-    ...section("Slowest test classes:", slowestLines),
+    ...section("Slowest test classes:", ranked(secondsByClass).slice(0, 10)),
+    ...section(`CPU time, with child processes (${cpuMinutes.toFixed(1)} minutes):`, ranked(cpuSecondsByPart)),
     ["passed", "failed", "skipped"].map((outcome) => `${having(outcome).length} ${outcome}`).join(", "),
   ].join("\n");
 }

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findModules, testEnvironment } from "./modules.mjs";
-import { parseClassResult, parseForgeLog, summary } from "./results.mjs";
+import { parseClassResult, parseForgeLog, parseTimes, summary } from "./results.mjs";
 import { next } from "./scheduler.mjs";
 import { triage } from "./triage.mjs";
 
@@ -20,10 +20,12 @@ test("a class that did not start or did not finish is a failure", () => {
 });
 
 test("the summary gives reasons, the ten slowest classes and the totals", () => {
-  const file = "passed\ta\t\nskipped\t\tno GPU\nfailed\tc\tboom\nfinished\t1500\n";
-  const { results, seconds } = parseClassResult("A", file);
+  const file = "passed\ta\t\nskipped\t\tno GPU\nfailed\tc\tboom\nfinished\t1500\t30000\n";
+  const { results, seconds, cpuSeconds } = parseClassResult("A", file);
   const others = Array.from({ length: 10 }, (_, index) => [`Other${index}`, index / 10]);
-  const text = summary(results, new Map([...others, ["A", seconds]]));
+  const cpu = new Map(Object.entries({ one: cpuSeconds, build: parseTimes("0m0.00s 0m0,50s\n1m20.000s 0m9.5s\n") }));
+  const text = summary(results, new Map([...others, ["A", seconds]]), cpu);
+  assert.match(text, /\(2\.0 minutes\):\n +90\.0 s {2}build\n +30\.0 s {2}one\n/);
   assert.match(text, /Skipped:\n {2}A: no GPU\n\nFailed:\n {2}A\.c: boom\n\nSlowest test classes:\n +1\.5 s {2}A\n/);
   assert.doesNotMatch(text, /Other0/);
   assert.match(text, /\n1 passed, 1 failed, 1 skipped$/);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { OUTPUT, ROOT } from "./paths.mjs";
 import { runLogged } from "./processes.mjs";
-import { skipsInLog } from "./results.mjs";
+import { parseTimes, skipsInLog } from "./results.mjs";
 
 /**
  * @import { Result } from "./results.mjs"
@@ -51,8 +51,9 @@ export class Step {
   async start() {
     this.started = true;
     progress(`${this.name} started`);
+    const timed = ["sh", "-c", '"$@"; status=$?; times >"$0"; exit $status', `${this.log}.times`, ...this.command];
     // Integration tests have deadlines to meet, and these steps have none.
-    this.succeeded = await runLogged(this.command, { log: this.log, env: this.env, lowPriority: this.cpuBound });
+    this.succeeded = await runLogged(timed, { log: this.log, env: this.env, lowPriority: this.cpuBound });
     this.finished = true;
     progress(`${this.name} ${this.succeeded ? "passed" : "FAILED"}`);
     if (this.succeeded) return;
@@ -60,6 +61,10 @@ export class Step {
     // Without Maven's progress, and without forge's passed tests and tables.
     const relevant = lines.filter((line) => !/^(\[INFO\]|\[PASS\]|Suite result: ok|Ran \d|[|+╭╰]|$)/.test(line));
     console.log(relevant.slice(-MAX_LOG_LINES).join("\n"));
+  }
+
+  cpuSeconds() {
+    return existsSync(`${this.log}.times`) ? parseTimes(readFileSync(`${this.log}.times`, "utf8")) : 0;
   }
 
   output() {

@@ -44,10 +44,10 @@ const MAX_TRACE_LINES = 60;
  */
 function compileWorker(classpath) {
   const classes = join(OUTPUT, "worker");
-  const source = join(RUNNER, "src", "worker", "java", "TestWorker.java");
+  const sources = ["TestWorker.java", "CpuTime.java"].map((name) => join(RUNNER, "src", "worker", "java", name));
   const junit = classpath.split(":").filter((jar) => /junit|opentest4j|apiguardian|jspecify/.test(jar));
   const options = ["-J-XX:TieredStopAtLevel=1", "-Xlint:all,-path", "-Werror", "-proc:none", "-cp", junit.join(":")];
-  execFileSync(join(JAVA_HOME, "bin", "javac"), [...options, "-d", classes, source]);
+  execFileSync(join(JAVA_HOME, "bin", "javac"), [...options, "-d", classes, ...sources]);
   execFileSync(join(JAVA_HOME, "bin", "jar"), ["--create", "--file", WORKER_JAR, "-C", classes, "."]);
 }
 
@@ -66,6 +66,7 @@ export class Suite {
    */
   constructor({ path, classes }, tier, previousSeconds) {
     this.path = path;
+    this.name = path;
     this.tier = tier;
     /** @param {TestClass} testClass */
     const guessS = ({ name, tags, hasDeepTests }) =>
@@ -154,6 +155,10 @@ export class Suite {
       ...this.partialSkips,
       ...this.crashes.map((log) => failure(`A test JVM exited abnormally. See ${relative(ROOT, log)}.`)),
     ];
+  }
+
+  cpuSeconds() {
+    return this.classResults().reduce((sum, each) => sum + each.cpuSeconds, 0);
   }
 
   printOutcome() {

@@ -21,9 +21,13 @@ import org.junit.platform.launcher.core.LauncherFactory;
  *
  * <p>Several workers can share one list of classes. A worker claims a class by creating its result
  * file. The file has one tab-separated line for each test (outcome, name, reason) and ends with
- * {@code finished} and the milliseconds taken, so a crash shows as a file without that line.
+ * {@code finished} and the milliseconds of wall and CPU time, so a crash shows as a file without
+ * that line.
  */
 public final class TestWorker implements TestExecutionListener {
+  /** The CPU time that earlier classes have reported. The first also reports the JVM's start. */
+  private static long reportedCpuMs;
+
   private final PrintStream results;
 
   private TestWorker(PrintStream results) {
@@ -66,7 +70,9 @@ public final class TestWorker implements TestExecutionListener {
     }
     // A test that leaves the interrupt flag set must not fail the next class.
     Thread.interrupted();
-    results.println("finished\t" + (System.nanoTime() - start) / 1_000_000);
+    long cpuMs = Math.max(0, CpuTime.millis() - reportedCpuMs);
+    reportedCpuMs += cpuMs;
+    results.println("finished\t" + (System.nanoTime() - start) / 1_000_000 + "\t" + cpuMs);
   }
 
   @Override
