@@ -1,63 +1,81 @@
-// Everything that judges the Solidity: `node script/check.mjs [changed|always|deep]`. Called by Maven (contracts/test).
+// Everything that judges the Solidity: `node script/check.mjs [changed|always|deep [PART...]]`. Called by the test runner
+// and by Maven (contracts/test).
 //
-//   changed   unless nothing changed since the last green run; the default
+//   changed   unless the same files have passed on this machine; the default
 //   always    even then
-//   deep      with long fuzzing from a new random seed, which is printed
+//   deep      with long fuzzing from a new random seed, which is printed. ASSAY_TEST_SCALE multiplies its sizes.
+//             The parts are fuzz, invariants and mutants; the default is all of them.
 import { spawnSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { BUILD, installPackages, run, sources, unlessUnchanged } from "./steps.mjs";
+import { hasPassed, rememberPass } from "../../test-chain/runner/passes.mjs";
+import { checkKeptArtifacts, provideArtifacts } from "./artifacts.mjs";
+import { BUILD, hashOf, installPackages, run, sources } from "./steps.mjs";
 
-const mode = process.argv[2] ?? "changed";
-if (!["changed", "always", "deep"].includes(mode) || process.argv.length > 3) {
-  process.stderr.write(`check.mjs: got "${process.argv.slice(2).join(" ")}", want changed, always or deep\n`);
+const DEEP = { fuzz, invariants, mutants };
+const [mode = "changed", ...parts] = process.argv.slice(2);
+if (!["changed", "always", "deep"].includes(mode) || parts.some((part) => mode !== "deep" || !Object.hasOwn(DEEP, part))) {
+  process.stderr.write(`check.mjs: got "${process.argv.slice(2).join(" ")}", want changed, always or deep [PART...]\n`);
   process.exit(2);
 }
 
-function check() {
+const scaled = (full, least) => String(Math.max(least, Math.round(full * Number(process.env.ASSAY_TEST_SCALE ?? 1))));
+
+function checkBuild() {
   run("forge", ["fmt", "--check"]);
+  checkKeptArtifacts();
   run("forge", [...BUILD, "--sizes"]); // Red above the 24,576 bytes that a chain accepts.
   run("solhint", ["--disc", "--max-warnings", "0", "src/**/*.sol"]);
   run("layout.mjs", ["script/layout.mjs", "check"], { command: process.execPath });
-  timed("forge test", () => run("forge", ["test", "--summary", ...fuzzing()], { show: true }));
-  timed("proofs", prove);
-  if (mode === "deep") timed("mutation sample", mutate);
 }
 
-/** Prints how long each step of the deep run takes. */
-function timed(what, step) {
-  const start = Date.now();
-  step();
-  if (mode === "deep") process.stdout.write(`${what}: ${Math.round((Date.now() - start) / 1_000)} s\n`);
+function check() {
+  const files = [...sources("src", "test", "vectors", "smt", "script"), ".solhint.json", "storage-layout.json", "artifacts.generated.json.br"];
+  const hash = hashOf(files);
+  if (mode === "changed" && hasPassed("solidity", hash)) {
+    process.stdout.write("NOTE: forge's tests were not repeated, because the same files have passed on this machine.\n");
+    return;
+  }
+  checkBuild();
+  // The invariants take most of the time. The deep run gives each of them hundreds of call sequences.
+  run("forge", ["test", "--summary"], { show: true, env: { FOUNDRY_INVARIANT_RUNS: process.env.FOUNDRY_INVARIANT_RUNS ?? "8" } });
+  // Such a variable can select or shorten tests.
+  if (!Object.keys(process.env).some((name) => name.startsWith("FOUNDRY_"))) rememberPass("solidity", hash);
+}
+
+function fuzz() {
+  checkBuild();
+  deepTests("--no-match-path");
+  prove();
+}
+
+function invariants() {
+  run("forge", BUILD);
+  deepTests("--match-path");
+}
+
+function deepTests(pathFilter) {
+  const seed = "0x" + randomBytes(32).toString("hex");
+  process.stdout.write(`NOTE: fuzzing with --fuzz-seed ${seed}\n`);
+  const full = JSON.parse(run("forge", ["config", "--json"], { env: { FOUNDRY_PROFILE: "deep" } }));
+  const env = { FOUNDRY_PROFILE: "deep", FOUNDRY_FUZZ_RUNS: scaled(full.fuzz.runs, 256), FOUNDRY_INVARIANT_RUNS: scaled(full.invariant.runs, 8) };
+  run("forge", ["test", "--summary", pathFilter, "test/invariant/*", "--fuzz-seed", seed], { show: true, env });
 }
 
 /**
  * The seed is fixed, so that the result depends only on the sources. The time limit is generous, so that a slow machine
- * judges the whole sample too.
+ * judges the whole sample too. A smaller sample is the start of the full one, so it may contain all 6 allowed survivors;
+ * it must still kill a mutant.
  */
-function mutate() {
-  const profile = process.env.FOUNDRY_PROFILE;
-  delete process.env.FOUNDRY_PROFILE; // Few runs each: 40 times the deep ones would take a day.
-  run("mutate.mjs", ["script/mutate.mjs", "--count", "40", "--seed", "829802195", "--minutes", "90", "--least", "85"], { command: process.execPath, show: true });
-  process.env.FOUNDRY_PROFILE = profile;
+function mutants() {
+  const count = scaled(40, 3);
+  const least = String(Math.max(1, Math.min(85, Math.floor((100 * (count - 6)) / count))));
+  run("mutate.mjs", ["script/mutate.mjs", "--count", count, "--seed", "829802195", "--minutes", scaled(90, 90), "--least", least], { command: process.execPath, show: true });
 }
 
 /** Two seconds with z3. The deep run demands it, elsewhere its absence is said aloud. */
 function prove() {
   if (mode === "deep" || spawnSync("z3", ["--version"]).status === 0) run("smt.mjs", ["script/smt.mjs"], { command: process.execPath, show: true });
   else process.stdout.write("SKIPPED: the proofs of contracts/smt; there is no z3 (Debian: apt-get install z3)\n");
-}
-
-/** Sets how much is fuzzed, and returns forge's options for it. */
-function fuzzing() {
-  if (mode !== "deep") {
-    // The invariants take most of the time. The deep run gives each of them hundreds of call sequences.
-    process.env.FOUNDRY_INVARIANT_RUNS ??= "8";
-    return [];
-  }
-  process.env.FOUNDRY_PROFILE = "deep";
-  const drawn = "0x" + randomBytes(32).toString("hex");
-  process.stdout.write(`fuzzing with --fuzz-seed ${drawn}\n`);
-  return ["--fuzz-seed", drawn];
 }
 
 /** Pages that say what the sources say; they may change without the sources, so always. Half a second. */
@@ -67,8 +85,11 @@ function documents() {
 }
 
 installPackages();
-if (mode !== "changed") check();
-else if (!unlessUnchanged("check", sources("src", "test", "vectors", "smt"), check)) {
-  process.stdout.write("Solidity unchanged since its last green check\n");
+provideArtifacts();
+if (mode === "deep") {
+  for (const part of parts.length > 0 ? parts : Object.keys(DEEP)) DEEP[part]();
+} else {
+  check();
+  prove();
 }
 documents();

@@ -61,7 +61,7 @@ function typeOf(input) {
 function errors() {
   const all = new Map();
   for (const { name, artifact } of contracts()) {
-    const { userdoc, devdoc } = JSON.parse(artifact.rawMetadata).output;
+    const { userdoc, devdoc } = artifact;
     for (const entry of artifact.abi.filter((each) => each.type === "error")) {
       const signature = `${entry.name}(${entry.inputs.map(typeOf).join(",")})`;
       const words = entry.inputs.map((input) => `${shortType(input)} ${input.name}`.trim());

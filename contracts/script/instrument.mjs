@@ -76,16 +76,11 @@ export function spliced(bytes, edits) {
  * compiled again.
  */
 export function makeCopy(name) {
-  // Not under out/, where a build would find every contract twice.
   const copy = join(root, "target", name);
   rmSync(copy, { recursive: true, force: true });
   mkdirSync(copy, { recursive: true });
   for (const each of ["src", "test", "vectors", "foundry.toml", "solc", "package.json", "cache"]) {
     if (existsSync(join(root, each))) cpSync(join(root, each), join(copy, each), { recursive: true });
-  }
-  mkdirSync(join(copy, "out"));
-  for (const each of readdirSync(join(root, "out")).filter((entry) => entry.endsWith(".sol") || entry === "build-info")) {
-    cpSync(join(root, "out", each), join(copy, "out", each), { recursive: true });
   }
   // Not a link: behind one, forge sees other files than those that it compiled. The solc wrapper finds its own further up.
   cpSync(join(root, "node_modules", "@openzeppelin"), join(copy, "node_modules", "@openzeppelin"), { recursive: true });
@@ -97,7 +92,7 @@ export function makeCopy(name) {
  * pointer whose type says otherwise. `on(n)`: whether this run is about mutant n. `seen`, `enter`: see coverage.mjs.
  */
 const PROBE = `// SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 library Probe {
     address private constant VM = address(uint160(uint256(keccak256("hevm cheat code"))));

@@ -28,9 +28,9 @@ function programOf(tool) {
 }
 
 /** Runs a tool of node_modules. Its output is shown only when it fails or when asked; on failure this process ends. */
-export function run(tool, args, { show = false, command = programOf(tool) } = {}) {
+export function run(tool, args, { show = false, command = programOf(tool), env = {} } = {}) {
   const stdio = show ? "inherit" : "pipe";
-  const done = spawnSync(command, args, { cwd: root, encoding: "utf8", stdio, maxBuffer: 1 << 28 });
+  const done = spawnSync(command, args, { cwd: root, env: { ...process.env, ...env }, encoding: "utf8", stdio, maxBuffer: 1 << 28 });
   if (done.error) fail(`${tool}: ${done.error.message}`);
   if (done.status !== 0) {
     if (!show) process.stderr.write(done.stdout + done.stderr);
@@ -62,13 +62,13 @@ export function sources(...folders) {
   for (const folder of folders.filter((each) => existsSync(join(root, each)))) {
     for (const entry of readdirSync(join(root, folder), { recursive: true, withFileTypes: true })) {
       const file = join(entry.parentPath ?? entry.path, entry.name).slice(root.length + 1);
-      if (entry.isFile() && /\.(sol|json|txt)$/.test(file)) found.push(file);
+      if (entry.isFile() && /\.(sol|json|txt|mjs)$/.test(file)) found.push(file);
     }
   }
   return found.sort();
 }
 
-function hashOf(files) {
+export function hashOf(files) {
   const hash = createHash("sha256");
   for (const file of files) {
     const bytes = readFileSync(join(root, file));
@@ -77,7 +77,7 @@ function hashOf(files) {
   return hash.digest("hex");
 }
 
-/** Runs `step` unless the same files went through it successfully before. The stamp lives beside forge's output. */
+/** Runs `step` unless the same files went through it successfully before. The stamp lives in out/. */
 export function unlessUnchanged(name, files, step) {
   const stamp = join(root, "out", `.assay-${name}`);
   const wanted = hashOf(files);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The arithmetic of money and time, as the solver can read it
 /// @notice Each function asserts one sentence for all inputs. The formulas are those of src/libraries/Bps, src/stake/SharePool

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The layout of a job's word, in multiplications: parts do not touch each other, and come back as they went in
 /// @notice src/job/JobWord shifts and masks. Shifts of 256-bit words are beyond z3 here (every such assertion ends as

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title RFC 9162 trees written from the definition (recursively), to compare src/libraries/Merkle.sol with
 library MerkleTree {

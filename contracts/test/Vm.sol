@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Vm
 /// @notice The part of forge's cheatcodes that the tests here use. The signatures are forge's own; see the Foundry book,

@@ -4,13 +4,13 @@
 // for each compilation. A compilation that has passed with the same sources, dependencies and options is not repeated.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, relative } from "node:path";
 import { argumentFile, buildFolder, classpathFile, JAVA_HOME, LARGE_PAGES } from "./modules.mjs";
-import { CACHE, ROOT, RUNNER } from "./paths.mjs";
+import { hasPassed, rememberPass } from "./passes.mjs";
+import { ROOT, RUNNER } from "./paths.mjs";
 
-const PASSED = join(CACHE, "error-prone");
 const NULLAWAY = "-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true";
 const SOURCE_SETS = [
   { goal: "compile", output: "classes", checks: `-Xep:ArrayRecordComponent:OFF ${NULLAWAY}` },
@@ -68,18 +68,8 @@ function compilationsOf(module) {
   });
 }
 
-/** @param {string} key */
-function rememberPass(key) {
-  try {
-    mkdirSync(PASSED, { recursive: true });
-    writeFileSync(join(PASSED, key), "");
-  } catch {
-    // With a read-only cache the next run checks it again.
-  }
-}
-
 const all = process.argv.slice(2).flatMap(compilationsOf);
-const due = all.filter(({ key }) => !existsSync(join(PASSED, key)));
+const due = all.filter(({ key }) => !hasPassed("error-prone", key));
 console.log(`Checking ${due.length} of ${all.length} compilations. The others have passed before.`);
 if (all.length === 0) throw new Error("Maven's lists of compiled sources were not found. Build the modules first.");
 if (due.length > 0) {
@@ -94,7 +84,7 @@ if (due.length > 0) {
     if (existsSync(join(scratch, key))) {
       console.log(`Error Prone failed for ${name}.`);
       process.exitCode = 1;
-    } else rememberPass(key);
+    } else rememberPass("error-prone", key);
   }
   rmSync(scratch, { recursive: true, force: true });
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title All that a report reads and changes of an epoch, in one storage slot
 /// @notice From the top: epoch 24 | answersUntil 40 | n 5 | removed keys 31 | highest seq 32 | the 16 seqs before it 16 |

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title A feed with the functions of Chainlink's AggregatorV3Interface, and a read that checks the age
 interface IAggregatorFeed {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Creates contracts at addresses that are known before their code is
 /// @notice An address follows from this factory, the caller and a salt, and from nothing else: so contracts may hold

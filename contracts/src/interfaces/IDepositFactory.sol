@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Addresses at which the money for one Order waits
 /// @notice For payers whose wallets can only send a plain transfer, or sign a TransferWithAuthorization with a nonce of

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title What a market does so that it need not ask, at every Accept, which committee answers for new jobs
 interface IEpochListener {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Where fees go
 /// @notice Settlement credits this contract with every report's fees. `route` splits what has come together among the

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Who may stop new jobs, and nothing else
 /// @notice The keeper stops new jobs of a market at once. The market ends the pause by itself after its own bound, and

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The manifests of registered models
 /// @notice The ModelRegistry holds a manifest's SHA-256 as an entry's `weightsHash`. This contract holds its bytes, so

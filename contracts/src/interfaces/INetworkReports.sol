@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Hourly telemetry reports, device classes, feeds and weekly reward roots
 /// @notice Reports and roots need the signatures of a quorum of the oracle committee, and anyone may send them. Both

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The part of the canonical Permit2 (0x000000000022D473030F116dDEE9F6B43aC78BA3) that the vault uses
 interface IPermit2 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Rewards beyond pay, bounded by fees
 /// @notice The publisher posts, epoch by epoch, a Merkle root over what every account has earned *in all* so far. A claim

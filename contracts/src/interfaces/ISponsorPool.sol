@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Budgets that sponsors give to a class of devices
 /// @notice A tenth of each budget is a fee and goes to the FeeRouter. The rest funds a RewardDistributor of its own,

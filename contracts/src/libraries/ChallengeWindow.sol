@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Seconds from report to finality: they grow with what is at stake
 /// @notice leastS up to `value`, above it leastS·price/value, mostS at most. Neither parameter is 0, so no window is.

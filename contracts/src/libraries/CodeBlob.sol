@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Bytes kept as the code of a contract: cheap to read at once, and never changed
 library CodeBlob {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title One entry of a matrix product, computed again: C[i,j] = Σ A[i,k]·B[k,j], operands in [-8, 7]
 /// @notice A *packed row* holds n operands in n/2 bytes: operand k is hexadecimal digit k, first digit first, less 8.

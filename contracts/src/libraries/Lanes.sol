@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Ways for a consumer's money to reach an Order, numbered as in docs/PROTOCOL.md
 library Lanes {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Inclusion in trees of RFC 9162's shape, with keccak256
 /// @notice Leaf H(0x00 ‖ data), node H(0x01 ‖ left ‖ right), split at the largest power of two below n. There is no

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Verdicts as oracles sign them: `jobId u64 | code u8 | cumulativePaid u96 | resultHash bytes32`, 53 bytes each
 library PackedVerdicts {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Money and locks that wait for finality, by account
 /// @notice Bucket `index` matures when now > index·bucketS. With c = ceil(now / bucketS) and windows of at most bucketS,

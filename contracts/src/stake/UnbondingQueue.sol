@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title What one holder asked back, by the epoch in which it matures
 /// @notice Entries are shares of an unbonding pool, not amounts: a slash cuts the pool, and with it every entry of every

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @dev Chainlink's interface. The reader below imports nothing of Assay.
 interface AggregatorV3Interface {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 import {JobState} from "../../src/interfaces/AssayTypes.sol";
 import {DisputedJob, IDisputable, Ruling} from "../../src/interfaces/IDisputable.sol";

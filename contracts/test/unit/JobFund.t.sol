@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 import {IEpochListener} from "../../src/interfaces/IEpochListener.sol";
 import {ITokenVault} from "../../src/interfaces/ITokenVault.sol";

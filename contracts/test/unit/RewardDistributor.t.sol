@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 import {IFeeRouter} from "../../src/interfaces/IFeeRouter.sol";
 import {IRewardDistributor} from "../../src/interfaces/IRewardDistributor.sol";

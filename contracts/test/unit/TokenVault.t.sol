@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 import {ITokenVault} from "../../src/interfaces/ITokenVault.sol";
 import {CreditDeposit, ITestDollar, Order, Payment, World} from "../World.sol";

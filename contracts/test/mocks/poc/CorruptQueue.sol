@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Mistake: requests keep the amounts of their day; a slash cuts the sum behind them, and the last find it empty
 contract CorruptQueue {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title Mistake: the victim is paid out of one pot of the provider's and his delegators' money
 contract DrainableDelegation {

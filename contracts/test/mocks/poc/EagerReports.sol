@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: only the age of a report is bounded, and one from the future is young for ever
 contract EagerReports {

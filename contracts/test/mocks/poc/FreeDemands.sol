@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: a place for a challenge costs what its loser gets back through a friend
 /// @notice Two demands a job; the whole bond of a lost one is the provider's, who may be the challenger's friend.

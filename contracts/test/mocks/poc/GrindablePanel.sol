@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: a panel drawn when somebody asks, by the last block's hash, from whoever is registered then
 contract GrindablePanel {

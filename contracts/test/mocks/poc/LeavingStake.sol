@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistakes: stake that was asked back no longer counts, and the whole slash is the prover's
 contract LeavingStake {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: who gets a job is drawn from the last block's hash, by whoever calls
 contract LuckyAssignment {

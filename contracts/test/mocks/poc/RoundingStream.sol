@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: anyone may settle what has accrued, as often as he likes, and each time the rest is rounded away
 contract RoundingStream {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: f+1 of 3f+1 are called a quorum, "for at least one of them is honest"
 contract SmallQuorum {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: a state that only one party can leave, and nothing makes him
 contract StuckJobs {

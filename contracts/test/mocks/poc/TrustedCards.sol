@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: to save storage the caller tells whose a job is, and only its price is remembered
 contract TrustedCards {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-pragma solidity 0.8.37;
+pragma solidity 0.8.39;
 
 /// @title The mistake: an order is checked against the balance when it is made, and paid from it when it is done
 contract UnreservedEscrow {
