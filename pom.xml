@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>network.assay</groupId>
   <artifactId>assay</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.3.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Assay</name>
   <description>Verified GPU compute, paid straight from a wallet</description>
@@ -25,12 +25,13 @@
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <spring-boot.version>4.1.0</spring-boot.version>
-    <web3j.version>6.0.0</web3j.version>
+    <spring-boot.version>4.1.3</spring-boot.version>
+    <web3j.version>6.1.0</web3j.version>
     <web3j-codegen.version>5.0.2</web3j-codegen.version>
-    <bouncycastle.version>1.84</bouncycastle.version>
-    <protoc.version>4.34.2</protoc.version>
-    <grpc.version>1.80.0</grpc.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <protoc.version>4.36.2</protoc.version>
+    <grpc.version>1.85.1</grpc.version>
+    <tomcat.version>11.0.29</tomcat.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -64,6 +65,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- gRPC and Tomcat are newer than Spring Boot's own versions. Jackson follows Spring Boot. -->
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-bom</artifactId><version>${grpc.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.apache.tomcat.embed</groupId><artifactId>tomcat-embed-core</artifactId><version>${tomcat.version}</version></dependency>
+      <dependency><groupId>org.apache.tomcat.embed</groupId><artifactId>tomcat-embed-el</artifactId><version>${tomcat.version}</version></dependency>
+      <dependency><groupId>org.apache.tomcat.embed</groupId><artifactId>tomcat-embed-websocket</artifactId><version>${tomcat.version}</version></dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot.version}</version><type>pom</type><scope>import</scope>
@@ -173,7 +179,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- docs/ARCHITECTURE, "Pure means pure": these decide, and do no I/O. ArchUnit looks at the code itself. -->
+            <!-- Pure modules decide, and do no I/O. ArchUnit looks at the code itself. -->
             <id>pure</id><phase>${pure.phase}</phase><goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
@@ -208,6 +214,15 @@
               <outputFile>${project.build.directory}/runtime.classpath</outputFile>
               <pathSeparator>:</pathSeparator>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>runner-fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
+            <configuration><sources><source>${maven.multiModuleProjectDirectory}/test-chain/runner/src/fixtures/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

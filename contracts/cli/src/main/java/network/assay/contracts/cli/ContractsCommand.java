@@ -1,5 +1,6 @@
 package network.assay.contracts.cli;
 
+import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
-    version = "assay 0.1.0",
+    version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Deploy the contracts, and diagnose a machine or a deployment.",
     subcommands = {

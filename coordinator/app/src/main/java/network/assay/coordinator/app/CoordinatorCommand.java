@@ -1,5 +1,6 @@
 package network.assay.coordinator.app;
 
+import network.assay.contracts.service.AssayVersion;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -29,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** {@code assay coordinator}: runs a coordinator, and asks one how it does. */
 @Command(
     name = "assay",
-    version = "assay 0.1.0",
+    version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     subcommands = CoordinatorCommand.Coordinator.class,
     description = "Verified GPU compute, paid straight from a wallet.")

@@ -1,5 +1,6 @@
 package network.assay.agent.app;
 
+import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -26,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** {@code assay agent …}: rents out this machine. */
 @Command(
     name = "assay",
-    version = "assay 0.1.0",
+    version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     subcommands = AgentCommand.Agent.class,
     mixinStandardHelpOptions = true)

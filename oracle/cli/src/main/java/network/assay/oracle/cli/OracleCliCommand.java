@@ -1,5 +1,6 @@
 package network.assay.oracle.cli;
 
+import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
-    version = VerifyCommand.VERSION,
+    version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Verify receipts and TEE evidence.",
     subcommands = {

@@ -1,5 +1,6 @@
 package network.assay.oracle.cli;
 
+import network.assay.contracts.service.AssayVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -54,7 +55,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Command(
     name = "verify",
     mixinStandardHelpOptions = true,
-    version = VerifyCommand.VERSION,
+    version = AssayVersion.TEXT,
     description = {
       "Verify the receipt of a job or an inference response.",
       "Signatures, the Merkle path and digests are checked offline. With --rpc, the "
@@ -69,7 +70,6 @@ import tools.jackson.databind.json.JsonMapper;
       "3:The file is not a receipt, or the arguments are invalid."
     })
 final class VerifyCommand implements Callable<Integer> {
-  static final String VERSION = "assay 0.1.0";
 
   private static final int BOOK_BYTES_MAX = 4 << 20;
 

@@ -1,5 +1,6 @@
 package network.assay.oracle.node;
 
+import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
@@ -35,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
-    version = "assay 0.1.0",
+    version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Run and manage an oracle node.",
     subcommands = OracleCommand.Oracle.class)

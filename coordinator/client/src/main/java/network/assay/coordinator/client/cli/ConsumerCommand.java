@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli;
 
+import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Console;
@@ -29,7 +30,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "assay",
     mixinStandardHelpOptions = true,
-    version = "assay 0.1.0",
+    version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Buy verified compute from a wallet.",
     subcommands = {JobCommands.class, RunCommand.class, ModelCommands.class, ProxyCommand.class})

@@ -1,5 +1,6 @@
 package network.assay.oracle.cli.attest;
 
+import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -39,7 +40,6 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
  */
 final class Appraiser {
   /** What an EAR says of its verifier. */
-  private static final String BUILD = "0.1.0";
 
   private static final int KEPT_MAX = 16;
   private static final int ROOTS_MAX = 16;
@@ -121,7 +121,7 @@ final class Appraiser {
         EarIssuer.issue(
             Map.of(shown.family().label(), shown),
             policy,
-            BUILD,
+            AssayVersion.NUMBER,
             request.nonce().map(Hashes::hex),
             request.at());
     return EarJwt.sign(ear, key.secret(), key.curve());

@@ -1,0 +1,29 @@
+version: 2
+updates:
+  - package-ecosystem: maven
+    directory: /
+    schedule:
+      interval: weekly
+    groups:
+      patches:
+        update-types: [patch]
+  # After an update of solc, forge or OpenZeppelin, run `npm run lock` and `npm run artifacts` in contracts/.
+  - package-ecosystem: npm
+    directories:
+      - /contracts
+      - /contracts/script/vectors
+      - /coordinator/app/web
+      - /test-chain/acceptance/clients
+      - /test-chain/devnet/hardhat
+      - /test-chain/runner
+    schedule:
+      interval: weekly
+    groups:
+      patches:
+        update-types: [patch]
+  - package-ecosystem: pip
+    directories:
+      - /test-chain/acceptance/clients
+      - /test-chain/runner
+    schedule:
+      interval: monthly
