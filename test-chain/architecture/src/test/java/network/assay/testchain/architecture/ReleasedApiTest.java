@@ -1,5 +1,7 @@
 package network.assay.testchain.architecture;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import japicmp.cmp.JApiCmpArchive;
@@ -21,17 +23,19 @@ import org.junit.jupiter.api.io.TempDir;
  * Programs that were compiled against a released library must link and compile against this one.
  */
 class ReleasedApiTest {
-  private static final Path RELEASE =
-      Modules.ROOT.resolve("test-chain/architecture/released-api/de007ee.jar");
+  private static final Path RELEASES = Modules.ROOT.resolve("test-chain/architecture/released-api");
 
+
+  /** Of the last two, a snapshot has only the types that the others expose or throw. */
   private static final List<String> LIBRARIES =
-      List.of("contracts/protocol", "contracts/client", "oracle/verify", "coordinator/client");
+      List.of("contracts/protocol", "contracts/client", "oracle/verify", "coordinator/client", "contracts/bindings", "oracle/inference");
 
   @TempDir Path folder;
 
-  @Test
-  void theLibrariesAreCompatibleWithTheRelease() throws IOException {
-    List<JApiClass> broken = incompatible(LIBRARIES);
+  @ParameterizedTest
+  @ValueSource(strings = {"de007ee", "3562fd2f"})
+  void theLibrariesAreCompatibleWithTheRelease(String commit) throws IOException {
+    List<JApiClass> broken = incompatible(commit, LIBRARIES);
     Options options = Options.newDefault();
     options.setOutputOnlyModifications(true);
     assertThat(broken)
@@ -42,19 +46,19 @@ class ReleasedApiTest {
 
   @Test
   void aMissingClassIsReported() throws IOException {
-    assertThat(incompatible(List.of("coordinator/client")))
+    assertThat(incompatible("3562fd2f", List.of("coordinator/client")))
         .extracting(JApiClass::getFullyQualifiedName)
-        .contains("network.assay.contracts.protocol.Lanes");
+        .contains("network.assay.contracts.protocol.Lanes", "network.assay.oracle.inference.workload.RequestRefused");
   }
 
-  private List<JApiClass> incompatible(List<String> modules) throws IOException {
+  private List<JApiClass> incompatible(String commit, List<String> modules) throws IOException {
     Path current = folder.resolve("current.jar");
     ApiSnapshot.write(current, modules.stream().map(ReleasedApiTest::classesOf).toList());
     JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
     options.getClassPathEntries().addAll(classPath().toList());
     return new JarArchiveComparator(options)
             .compare(
-                new JApiCmpArchive(RELEASE.toFile(), "de007ee"),
+                new JApiCmpArchive(RELEASES.resolve(commit + ".jar").toFile(), commit),
                 new JApiCmpArchive(current.toFile(), "current"))
             .stream()
             .filter(type -> !type.isBinaryCompatible() || !type.isSourceCompatible())
