@@ -32,7 +32,7 @@ export function next(tasks, running, slots) {
 /**
  * Runs `first` and then the tasks as they become ready, until nothing runs and nothing is ready.
  *
- * @param {Task} first
+ * @param {Task[]} first
  * @param {Task[]} tasks
  * @param {number} slots
  */
@@ -44,7 +44,7 @@ export async function runAll(first, tasks, slots) {
     running.push(task);
     task.start().then(() => running.splice(running.indexOf(task), 1));
   };
-  launch(first);
+  first.forEach(launch);
   for (;;) {
     const task = next(tasks, running, slots);
     if (task) launch(task);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { OUTPUT, ROOT } from "./paths.mjs";
 import { runLogged } from "./processes.mjs";
-import { parseTimes, skipsInLog } from "./results.mjs";
+import { parseForgeLog, parseTimes, skipsInLog } from "./results.mjs";
 
 /**
  * @import { Result } from "./results.mjs"
@@ -71,14 +71,20 @@ export class Step {
     return existsSync(this.log) ? readFileSync(this.log, "utf8") : "";
   }
 
+  /** What it printed for the summary, after "NOTE: ". */
+  notes() {
+    return [...this.output().matchAll(/^NOTE: (.*)/gm)].map(([, note]) => `${this.name}: ${note}`);
+  }
+
   /**
-   * Its failure, and the parts that it skipped.
+   * Its failure, the parts that it skipped, and the forge tests that it ran.
    *
    * @returns {Result[]}
    */
   results() {
     const { name } = this;
     const reason = this.started ? `See ${relative(ROOT, this.log)}.` : "It was not run, because the build failed.";
-    return [...skipsInLog(name, this.output()), ...(this.succeeded ? [] : [{ outcome: "failed", name, reason }])];
+    const failure = this.succeeded ? [] : [{ outcome: "failed", name, reason }];
+    return [...skipsInLog(name, this.output()), ...parseForgeLog(this.output()), ...failure];
   }
 }

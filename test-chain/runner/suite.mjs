@@ -18,8 +18,8 @@ import { parseClassResult, skipsInLog } from "./results.mjs";
 import { progress } from "./step.mjs";
 
 /**
- * @import { Module, TestClass } from "./modules.mjs"
- * @typedef {{excludedTags: string[], classLimitS: number, guesses: Record<string, number>}} Tier
+ * @import { Module } from "./modules.mjs"
+ * @import { Tier } from "./tiers.mjs"
  */
 
 const WORKER_JAR = join(OUTPUT, "worker.jar");
@@ -62,20 +62,13 @@ export class Suite {
   /**
    * @param {Module} module
    * @param {Tier} tier
-   * @param {Record<string, number>} previousSeconds By class name, from earlier runs.
    */
-  constructor({ path, classes }, tier, previousSeconds) {
+  constructor({ path, classes }, tier) {
     this.path = path;
     this.name = path;
     this.tier = tier;
-    /** @param {TestClass} testClass */
-    const guessS = ({ name, tags, hasDeepTests }) =>
-      tier.guesses[name.split(".").slice(-2).join(".")] ??
-      (path.endsWith("/acceptance") ? 60 : tags.length > 0 ? 15 : 2) +
-        (hasDeepTests && !tier.excludedTags.includes("deep") ? 150 : 0);
     this.classes = classes
-      .filter(({ tags }) => !tags.some((tag) => tier.excludedTags.includes(tag)))
-      .map((each) => ({ ...each, estimateS: Math.max(0.1, previousSeconds[each.name] ?? guessS(each)) }))
+      .map((each) => ({ ...each, estimateS: tier.secondsOf(each) }))
       .sort((a, b) => b.estimateS - a.estimateS);
     this.cpuBound = this.classes.filter(({ tags }) => tags.includes("integration")).length < this.classes.length / 4;
     this.folder = join(OUTPUT, path.replaceAll("/", "-"));
@@ -95,6 +88,10 @@ export class Suite {
     return this.running === 0 || (share >= MIN_SECONDS_PER_WORKER && unclaimed.length > 1) ? share : 0;
   }
 
+  hasEnded() {
+    return this.workersStarted > 0 && this.running === 0 && this.demand() === 0;
+  }
+
   async start() {
     this.running++;
     const log = join(this.folder, `worker-${++this.workersStarted}.log`);
@@ -107,7 +104,7 @@ export class Suite {
     if (!exited) this.crashes.push(log);
     this.partialSkips.push(...skipsInLog(this.path, readFileSync(log, "utf8")));
     printFailures(log, exited);
-    if (this.running === 0 && this.demand() === 0) this.printOutcome();
+    if (this.hasEnded()) this.printOutcome();
   }
 
   /** @param {string} file Holds the class path: a long command line crashes some native libraries. */
@@ -116,7 +113,7 @@ export class Suite {
     if (!existsSync(WORKER_JAR)) compileWorker(dependencies);
     const own = ["test-classes", "classes"].map((folder) => join(buildFolder(this.path), folder));
     const classpath = [...own, dependencies, WORKER_JAR].join(":");
-    const tags = this.tier.excludedTags.map((tag) => `!${tag}`).join(" & ") || "any() | none()";
+    const tags = this.tier.tagExpression;
     const names = this.classes.map(({ name }) => name);
     const jit = `-XX:TieredStopAtLevel=${jitLevel(this.path)}`;
     const args = [...JVM_OPTIONS, jit, "-cp", classpath, "TestWorker", this.resultFolder, tags, ...names];

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -284,7 +285,7 @@ class RandomKillsTest {
   @Test
   @Tag("deep")
   void fortyKillsOverAHundredJobs() throws Exception {
-    run(100, 40, System.nanoTime());
+    run(scaled(100, 16), scaled(40, 6), System.nanoTime());
   }
 
   private void run(int jobCount, int kills, long usual) throws Exception {

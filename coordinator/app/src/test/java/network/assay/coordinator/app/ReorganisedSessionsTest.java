@@ -1,5 +1,6 @@
 package network.assay.coordinator.app;
 
+import static network.assay.testing.TestScale.scaled;
 import static network.assay.coordinator.app.TestNetwork.CONSUMER;
 import static network.assay.coordinator.app.TestNetwork.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -123,7 +124,7 @@ class ReorganisedSessionsTest {
   @Test
   @Tag("deep")
   void tenThousandPaymentsAreWorkedAndPaidOnceEach() throws Exception {
-    attack(10, 1_000);
+    attack(10, scaled(1_000, 100));
   }
 
   @Test

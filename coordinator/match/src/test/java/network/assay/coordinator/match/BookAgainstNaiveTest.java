@@ -1,5 +1,6 @@
 package network.assay.coordinator.match;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -240,7 +241,7 @@ class BookAgainstNaiveTest {
   @Test
   @Tag("deep")
   void theBookChoosesWhatThePlainRulesChooseOverAHundredThousandSeeds() {
-    lives(100_000);
+    lives(scaled(100_000, 2_000));
   }
 
   @Test

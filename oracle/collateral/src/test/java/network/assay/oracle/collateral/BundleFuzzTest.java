@@ -1,5 +1,6 @@
 package network.assay.oracle.collateral;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
@@ -48,7 +49,7 @@ class BundleFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000);
+    run(scaled(1_000_000, 5_000));
   }
 
   private static void run(int count) {

@@ -1,5 +1,6 @@
 package network.assay.oracle.node;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
@@ -57,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("deep")
 class KilledOraclesTest {
   private static final List<Integer> ALL = List.of(0, 1, 2, 3);
-  private static final int KILLS = Integer.getInteger("oracles.kills", 100);
+  private static final int KILLS = Integer.getInteger("oracles.kills", scaled(100, 5));
 
   @TempDir private Path folder;
   private final List<Integer> peerPorts = new ArrayList<>();

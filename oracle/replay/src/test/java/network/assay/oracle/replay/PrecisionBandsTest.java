@@ -1,5 +1,6 @@
 package network.assay.oracle.replay;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
@@ -23,7 +24,7 @@ class PrecisionBandsTest {
   @Test
   @Tag("deep")
   void twoThousandTextsAreJudgedRightly() throws Exception {
-    int texts = Integer.getInteger("assay.texts", 2_000);
+    int texts = Integer.getInteger("assay.texts", scaled(2_000, 40));
     judge(texts, ModelRegistry.MINI_LM_FP32, Optional.of(ModelRegistry.MINI_LM_INT8));
   }
 
@@ -31,7 +32,7 @@ class PrecisionBandsTest {
   @Test
   @Tag("deep")
   void theBandsHoldForANetworkTwiceAsDeep() throws Exception {
-    judge(100, ModelRegistry.E5_SMALL_FP32, Optional.empty());
+    judge(scaled(100, 40), ModelRegistry.E5_SMALL_FP32, Optional.empty());
   }
 
   private static void judge(int texts, ModelId model, Optional<ModelId> quantised)

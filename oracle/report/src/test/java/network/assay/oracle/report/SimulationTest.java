@@ -1,5 +1,6 @@
 package network.assay.oracle.report;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
@@ -50,7 +51,7 @@ class SimulationTest {
   @Test
   @Tag("deep")
   void a_hundred_thousand_schedules() {
-    schedules(System.nanoTime(), Integer.getInteger("simulation.schedules", 100_000), 2);
+    schedules(System.nanoTime(), Integer.getInteger("simulation.schedules", scaled(100_000, 400)), 2);
   }
 
   @Test
@@ -80,7 +81,7 @@ class SimulationTest {
   @Tag("deep")
   void schedules_with_real_signatures() {
     Random seeds = new Random(System.nanoTime());
-    for (int i = 0; i < 300; i++) {
+    for (int i = 0; i < scaled(300, 10); i++) {
       var _ = Schedules.one(Plan.of(seeds.nextLong(), i % 10 == 0 ? 7 : 4), Scheme.SECP256K1);
     }
   }

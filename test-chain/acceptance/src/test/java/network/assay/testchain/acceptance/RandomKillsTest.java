@@ -1,5 +1,6 @@
 package network.assay.testchain.acceptance;
 
+import static network.assay.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.until;
@@ -78,8 +79,8 @@ class RandomKillsTest {
   private static final int CONTAINER_EVERY = 5;
 
   private static final long SEED = Long.getLong("assay.seed", System.nanoTime());
-  private static final int JOBS = Integer.getInteger("assay.jobs", 500);
-  private static final int KILLS = Integer.getInteger("assay.kills", 200);
+  private static final int JOBS = Integer.getInteger("assay.jobs", scaled(500, 20));
+  private static final int KILLS = Integer.getInteger("assay.kills", scaled(200, 8));
 
   private final Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
   private final Random random = new Random(SEED);

@@ -1,5 +1,6 @@
 package network.assay.testchain.acceptance;
 
+import static network.assay.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsAnvil("It reorganises the chain.")
 class SoakTest {
   private static final Duration DURATION =
-      Duration.ofMinutes(Long.getLong("assay.soakMinutes", 30));
+      Duration.ofMinutes(Long.getLong("assay.soakMinutes", scaled(30, 3)));
   private static final long SEED = Long.getLong("assay.seed", System.nanoTime());
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
 

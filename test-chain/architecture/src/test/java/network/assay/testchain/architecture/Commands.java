@@ -24,7 +24,7 @@ final class Commands {
       constructor.setAccessible(true);
       addSubcommands("assay", new CommandLine(constructor.newInstance()));
     }
-    addScript("assay test", root.resolve("test-chain/runner/main.mjs"));
+    addScript("assay test", root.resolve("test-chain/runner/options.mjs"));
     addScript("assay package", root.resolve("test-chain/package/main.mjs"));
   }
 
@@ -64,7 +64,7 @@ final class Commands {
       }
     }
     String command = name;
-    Set<String> options = optionsByCommand.getOrDefault(command, Set.of("--help"));
+    Set<String> options = optionsByCommand.getOrDefault(command, Set.of("--help", "--version"));
     return words.stream()
         .filter(word -> word.startsWith("-") && !options.contains(word.replaceFirst("=.*", "")))
         .map(option -> "\"" + command + "\" has no option " + option + ".")

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.pay;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
@@ -120,7 +121,7 @@ class HostileSessionsTest {
   @Test
   @Tag("deep")
   void tenThousandPaymentsAreChargedOnceEach() throws Exception {
-    attack(2_500);
+    attack(scaled(2_500, 100));
   }
 
   /** The one statement for a single voucher, against the rules that many together go by. */

@@ -1,5 +1,6 @@
 package network.assay.oracle.cli.attest;
 
+import static network.assay.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -91,7 +92,7 @@ class LayoutFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000);
+    run(scaled(1_000_000, 3_000));
   }
 
   private static void run(int count) {

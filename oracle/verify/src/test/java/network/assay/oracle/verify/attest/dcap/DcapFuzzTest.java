@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.dcap;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ class DcapFuzzTest {
   @EnumSource(names = {"SGX", "TDX"})
   @DisplayName("A million hostile quotes and pieces of collateral a family are refused")
   void deep(Family family) {
-    fuzz(family, 1_000_000, 100_000, 1);
+    fuzz(family, scaled(1_000_000, 10_000), scaled(100_000, 500), 1);
   }
 
   private static List<Forge> forges(Family family) {

@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.ear;
 
+import static network.assay.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,7 +85,7 @@ class EarFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_005_000, 100_000);
+    run(scaled(1_005_000, 4_000), scaled(100_000, 500));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.eventlog;
 
+import static network.assay.testing.TestScale.scaled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class EventLogFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000, 100_000);
+    run(scaled(1_000_000, 10_000), scaled(100_000, 2_000));
   }
 
   @Test

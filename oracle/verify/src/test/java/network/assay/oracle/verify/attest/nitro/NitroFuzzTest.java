@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.nitro;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
@@ -46,7 +47,7 @@ class NitroFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000, 100_000);
+    run(scaled(1_000_000, 4_000), scaled(100_000, 1_000));
   }
 
   @Test

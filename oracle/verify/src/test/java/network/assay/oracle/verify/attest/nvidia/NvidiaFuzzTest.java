@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.nvidia;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -94,9 +95,9 @@ class NvidiaFuzzTest {
       flipped[i] ^= (byte) (1 << (i % 8));
       run.mustNotAccept(flipped, "byte " + i, this::accepts);
     }
-    reports(1_000_000, 100_000);
-    manifests(200_000);
-    answers(500_000);
+    reports(scaled(1_000_000, 3_000), scaled(100_000, 600));
+    manifests(scaled(200_000, 1_000));
+    answers(scaled(500_000, 2_000));
   }
 
   private static FuzzRun run(String name) {

@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.policy;
 
+import static network.assay.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,7 +86,7 @@ class PolicyFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000);
+    run(scaled(1_000_000, 10_000));
   }
 
   private static void run(int count) {

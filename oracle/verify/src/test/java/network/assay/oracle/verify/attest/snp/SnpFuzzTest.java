@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.snp;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ class SnpFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000, 100_000);
+    run(scaled(1_000_000, 5_000), scaled(100_000, 1_500));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.tpm;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
@@ -51,7 +52,7 @@ class TpmFuzzTest {
   @Test
   @Tag("deep")
   void deep() {
-    run(1_000_000, 100_000);
+    run(scaled(1_000_000, 4_000), scaled(100_000, 1_000));
   }
 
   /** The quote, its signature, the registers, the paravisor's report and the key below it. */

@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.x509;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
@@ -43,7 +44,7 @@ class PkixDifferentialTest {
   @Test
   @Tag("deep")
   void deep() {
-    assertThat(KINDS).allSatisfy(kind -> compare(kind, 5_000));
+    assertThat(KINDS).allSatisfy(kind -> compare(kind, scaled(5_000, 400)));
   }
 
   private static void compare(String kind, int count) {

@@ -1,5 +1,6 @@
 package network.assay.oracle.verify.attest.xml;
 
+import static network.assay.testing.TestScale.scaled;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -101,7 +102,7 @@ class XmlSignatureDifferentialTest {
   @Test
   @Tag("deep")
   void deep() throws Exception {
-    compare(1_000);
+    compare(scaled(1_000, 40));
   }
 
   private static void compare(int documents) throws Exception {

@@ -1,5 +1,6 @@
 package network.assay.testchain.bench.cheats.faults;
 
+import static network.assay.testing.TestScale.scaled;
 import static network.assay.testchain.bench.cheats.faults.DisputeSimulation.Ending.CHEAT_SLASHED;
 import static network.assay.testchain.bench.cheats.faults.DisputeSimulation.Ending.HONEST_WORK_STAYS_PAID;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,7 +77,7 @@ class HonestPartiesTest {
   @Test
   @Tag("deep")
   void noHonestProviderIsSlashedInAHundredThousandSchedules() {
-    assertNobodyIsSlashed(100_000);
+    assertNobodyIsSlashed(scaled(100_000, DEFAULT_SCHEDULES));
   }
 
   @ParameterizedTest
@@ -103,7 +104,7 @@ class HonestPartiesTest {
   @Test
   @Tag("deep")
   void noHonestPartyLosesInAHundredThousandDisputes() {
-    assertNoHonestPartyLosesADispute(100_000);
+    assertNoHonestPartyLosesADispute(scaled(100_000, DEFAULT_SCHEDULES / 2));
   }
 
   @ParameterizedTest

@@ -1,5 +1,6 @@
 package network.assay.testchain.bench.telemetry.agreement;
 
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,7 @@ class AgreementSimulationTest {
   @ParameterizedTest
   @ValueSource(ints = {4, 13})
   void oraclesAgreeForAThousandHours(int oracles) {
-    oraclesAgreeDespiteFaultsAndLoss(oracles, 1_000, 1);
+    oraclesAgreeDespiteFaultsAndLoss(oracles, scaled(1_000, 40), 1);
   }
 
   @Test

@@ -1,0 +1,98 @@
+// Chooses the tests of `./assay test --changed`.
+import { distancesTo } from "./references.mjs";
+import { run } from "./tools.mjs";
+
+/** @import { Module, TestClass } from "./modules.mjs" */
+
+/** Integration tests that reach a change only indirectly run nearest first, for this long for each changed module. */
+const INDIRECT_SECONDS = 200;
+/** Files whose tests no class reference leads to, and those tests. */
+const READERS = [
+  [/\.md$|^test-chain\/(package|runner)\//, /\.(Documentation|ErrorCodes)Test$/],
+  [/^docs\/guides\//, /\.GuidesTest$/],
+  [/^docs\/helm\//, /\.HelmChartTest$/],
+  [/^docs\/monitoring\//, /\.(Dashboard|\w*Alert\w*|\w*Monitoring\w*)Test$/],
+  [/^docs\/examples\//, /\.(Examples|PaidRequest)Test$/],
+  [/^docs\/[^/]+\.(json|py)$/, /\.\w*(Schema|OpenApi|Receipt)\w*Test$/],
+  [/^coordinator\/app\/web\//, /\.BrowserStoryTest$/],
+  [/\/src\/(main|deprecated)\/java\/|pom\.xml$/, /\.architecture\./],
+  [/\.sql$|\/released-data\//, /\.ReleasedDataTest$/],
+];
+
+/**
+ * The files that differ from the common ancestor of HEAD and a commit, with deleted and untracked ones.
+ *
+ * @param {string} base
+ * @param {string} [root]
+ */
+export function changedFiles(base, root) {
+  /** @param {string[]} args */
+  const git = (...args) => {
+    const { ok, output } = run("git", args, root);
+    if (!ok) throw new Error(`git cannot compare this checkout with "${base}": ${output.trim()}`);
+    return output;
+  };
+  const ancestor = git("merge-base", "--end-of-options", base, "HEAD").trim();
+  const tracked = git("diff", "--name-only", "--no-renames", "-z", ancestor);
+  return (tracked + git("ls-files", "--others", "--exclude-standard", "-z")).split("\0").filter(Boolean);
+}
+
+/** @param {string} file */
+function classOf(file) {
+  return /\/java\/(network\/.*\/[A-Z]\w*)\.java$/.exec(file)?.[1].replaceAll("/", ".");
+}
+
+/**
+ * A parent's POM affects its children, and the contracts affect the Java modules beside them.
+ *
+ * @param {string} file
+ * @param {Module} module
+ */
+export function affects(file, { path }) {
+  if (/(^|\/)pom\.xml$/.test(file)) return `${path}/`.startsWith(file.slice(0, -"pom.xml".length));
+  if (/^contracts\/(src\/|vectors\/|artifacts\.|foundry\.toml|package)/.test(file)) return path.startsWith("contracts/");
+  return file.startsWith(".mvn/") || (file.startsWith(`${path}/`) && !file.endsWith(".md"));
+}
+
+/**
+ * Splits the test classes that reach the changed files into those to run and those to leave out.
+ *
+ * @param {string[]} files
+ * @param {Module[]} modules
+ * @param {Map<string, Set<string>>} referrers
+ * @param {(testClass: TestClass) => number} secondsOf
+ */
+export function selectTests(files, modules, referrers, secondsOf) {
+  const distances = distancesTo(files.flatMap((file) => classOf(file) ?? []), referrers);
+  const readers = READERS.filter(([path]) => files.some((file) => path.test(file))).map(([, tests]) => tests);
+  const touched = modules.filter((module) => files.some((file) => affects(file, module)));
+  const reached = modules.flatMap((module) => {
+    // Any test of a module may depend on a resource, or on a class that only Spring loads.
+    const isOpaque = files.some((file) => affects(file, module) && isUntraceable(file, referrers));
+    return module.classes.flatMap((each) => {
+      const isReader = readers.some((tests) => tests.test(each.name));
+      const distance = isReader ? 0 : (distances.get(each.name) ?? (isOpaque ? 2 : undefined));
+      return distance === undefined ? [] : { ...each, distance, isLocal: touched.includes(module) };
+    });
+  });
+  reached.sort((a, b) => +b.isLocal - +a.isLocal || a.distance - b.distance || secondsOf(a) - secondsOf(b));
+  let secondsLeft = INDIRECT_SECONDS * touched.length;
+  const selected = reached.filter((each) => {
+    if (each.tags.includes("deep")) return false;
+    if (!each.tags.includes("integration")) return true;
+    const isDirect = each.distance === 0 || (each.isLocal && each.distance === 1);
+    if (!isDirect && secondsOf(each) > secondsLeft) return false;
+    secondsLeft -= secondsOf(each);
+    return true;
+  });
+  return { selected, leftOut: reached.filter((each) => !selected.includes(each)) };
+}
+
+/**
+ * @param {string} file
+ * @param {Map<string, Set<string>>} referrers
+ */
+function isUntraceable(file, referrers) {
+  const name = classOf(file);
+  return name === undefined || (file.includes("/src/main/") && distancesTo([name], referrers).size === 1);
+}

@@ -1,0 +1,72 @@
+// The steps of a run besides JUnit: the build, the linters and the Solidity checks.
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { isBuilt } from "./modules.mjs";
+import { ROOT, RUNNER } from "./paths.mjs";
+import { Step } from "./step.mjs";
+
+/** @import { Module } from "./modules.mjs" */
+
+export const CORES = Math.min(availableParallelism(), 6);
+export const BINDINGS = "contracts/bindings";
+const MAVEN = [process.env.ASSAY_MVN ?? "mvn", "-B", "-Dstyle.color=never", "--fail-at-end"];
+const MAVEN_ENV = { MAVEN_OPTS: process.env.MAVEN_OPTS ?? "-XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Xms1g" };
+const NODE = process.execPath;
+
+/**
+ * @param {string[]} paths The modules to build with their dependencies; empty for all.
+ * @param {boolean} isDeep
+ * @param {number} slots
+ */
+export function buildStep(paths, isDeep, slots) {
+  const scope = paths.length === 0 ? [] : ["-pl", paths.join(","), "-am"];
+  // One thread more than there are cores, because some modules wait for downloads.
+  const goal = [`-T${CORES + 1}`, "-DskipTests", ...(isDeep ? ["-Pdeep"] : []), ...scope, "package"];
+  return new Step("build", [...MAVEN, ...goal], { slots, cpuBound: false, env: MAVEN_ENV });
+}
+
+/**
+ * @param {Step} build
+ * @param {Module[]} modules
+ */
+export function errorProne(build, modules) {
+  const command = [NODE, join(RUNNER, "error-prone.mjs"), ...modules.map(({ path }) => path)];
+  return new Step("Error Prone", command, { estimateS: 240, isReady: () => build.succeeded });
+}
+
+/**
+ * @param {Step} build
+ * @param {Module[]} modules Empty for all.
+ */
+export function javaFormat(build, modules = []) {
+  const scope = modules.length === 0 ? [] : ["-pl", modules.map(({ path }) => path).join(",")];
+  const command = [...MAVEN, ...scope, "com.diffplug.spotless:spotless-maven-plugin:check"];
+  // Two Maven processes must not download into the local repository at the same time.
+  return new Step("Java format", command, { estimateS: 40, isReady: () => build.finished, env: MAVEN_ENV });
+}
+
+export function lint() {
+  return new Step("lint", [NODE, join(RUNNER, "lint.mjs")], { estimateS: 20 });
+}
+
+export function scriptTests() {
+  return [
+    new Step("runner tests", [NODE, "--test", join(RUNNER, "runner.test.mjs"), join(RUNNER, "selection.test.mjs")]),
+    new Step("launcher tests", [NODE, "--test", join(ROOT, "test-chain", "package", "setup.test.mjs")]),
+  ];
+}
+
+/**
+ * @param {string[]} mode The arguments of check.mjs.
+ * @param {() => boolean} hasInputs
+ */
+export function solidity(mode, hasInputs = () => true) {
+  const command = [NODE, join(ROOT, "contracts", "script", "check.mjs"), ...mode];
+  const isReady = () => isBuilt(BINDINGS) && hasInputs();
+  // The deep check has a time limit for its mutants, so it needs a normal priority.
+  return new Step("Solidity", command, { estimateS: 3600, isReady, cpuBound: mode[0] !== "deep" });
+}
+
+export function slither() {
+  return new Step("Slither", [NODE, join(RUNNER, "slither.mjs")], { estimateS: 120, isReady: () => isBuilt(BINDINGS) });
+}

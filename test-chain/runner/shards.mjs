@@ -1,0 +1,31 @@
+// The parts of the deep tier, which can run separately.
+
+/**
+ * @typedef {object} Shard
+ * @property {string} about
+ * @property {RegExp} [classes] Matches full class names. The first shard that matches gets the class.
+ * @property {string} [solidity] The part of contracts/script/check.mjs to run.
+ */
+
+/** @type {Record<string, Shard>} */
+export const SHARDS = {
+  "contracts-fuzz": { about: "forge's fuzz tests, proofs and Slither", solidity: "fuzz", classes: /DifferentialCases/ },
+  invariants: { about: "the contracts' invariants", solidity: "invariants" },
+  mutants: { about: "Solidity mutants", solidity: "mutants" },
+  parsers: { about: "fuzzed evidence, collateral and key files", classes: /\.attest\.|FuzzTest|KeyFiles/ },
+  simulations: {
+    about: "consensus, matching, cheats, telemetry and precision bands",
+    classes: /\.(oracle\.(report|replay)|coordinator\.match|testchain\.bench)\./,
+  },
+  kills: { about: "killed processes, hostile peers and payments", classes: /Kill|Hostile|Reorganised/ },
+  soak: { about: "a network under continual faults", classes: /\.SoakTest/ },
+  guides: { about: "the manual's commands", classes: /\.acceptance\.guides\./ },
+  install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
+  services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
+  stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
+};
+
+/** @param {string} className */
+export function shardOf(className) {
+  return Object.keys(SHARDS).find((name) => SHARDS[name].classes?.test(className));
+}
