@@ -6,10 +6,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { ROOT } from "../runner/paths.mjs";
-import { copy, which } from "./support.mjs";
+import { copy, VERSION, which } from "./support.mjs";
 
 const UTILITIES = "cat chmod cp date env find grep head ln mkdir mv readlink rm sed sh sleep tail".split(" ");
-const SCRIPTS = ["assay", "test-chain/package/commands.sh", "test-chain/package/setup.sh"];
+const SCRIPTS = ["assay", "pom.xml", ...["commands", "setup", "build"].map((name) => `test-chain/package/${name}.sh`)];
 const JDK = {
   "bin/java": 'echo "java runs with postgres at $(command -v postgres)"',
   "bin/javac": "",
@@ -20,7 +20,8 @@ const JDK = {
 const MAVEN = `case "$*" in
   *--version*) echo "Apache Maven 3.9.9" ;;
   *zonky*) mkdir bin && cp "$MACHINE/stock/postgres/bin/postgres" bin ;;
-  *) mkdir -p test-chain/devnet/target && : >test-chain/devnet/target/runtime.classpath ;;
+  *) for module in test-chain/devnet coordinator/client; do
+    mkdir -p $module/target && : >$module/target/runtime.classpath; done ;;
 esac`;
 const node = (version) => `case $1 in --version) echo v${version}.0.0 ;; *) echo "node runs \${1##*/}" ;; esac`;
 /** Installs the stocked tool that the command line names, into $bin and $jvm. */
@@ -101,6 +102,30 @@ for (const [kind, call] of FRESH) {
     assert.match(fresh.calls(), /postgresql/);
   });
 }
+
+test("one build serves every command", (t) => {
+  const fresh = machine(t, { managers: ["brew"] });
+  assert.match(fresh.assay(["devnet", "up"]).output, /building/);
+  assert.match(fresh.assay(["proxy"]).output, /^java runs/);
+});
+
+test("the model is prepared while Maven still runs", (t) => {
+  const fresh = machine(t, { managers: ["brew"] });
+  fresh.file("stock/jdk/bin/java", 'case "$*" in *PrepareModel*) : >"$MACHINE/model" ;; esac');
+  const waitForModel = `case "$*" in *package)
+    mkdir -p oracle/inference/target && echo jars >oracle/inference/target/runtime.classpath
+    tries=0; until [ -f "$MACHINE/model" ]; do [ $((tries += 1)) -lt 600 ] || exit 1; sleep 0.1; done ;; esac`;
+  fresh.file("stock/maven/bin/mvn", `${waitForModel}\n${MAVEN}`);
+  assert.match(fresh.assay(["demo"]).output, /built in/);
+});
+
+test("the version needs no tools, and the programs and the chart state the same", (t) => {
+  assert.deepEqual(machine(t, {}).assay(["--version"]), { status: 0, output: `assay ${VERSION}\n` });
+  const constant = "contracts/service/src/main/java/network/assay/contracts/service/AssayVersion.java";
+  for (const file of [constant, "docs/helm/assay/Chart.yaml"]) {
+    assert.ok(fs.readFileSync(join(ROOT, file), "utf8").includes(VERSION), file);
+  }
+});
 
 test("conda-forge supplies what is too old in the distribution", (t) => {
   const debian = machine(t, { managers: ["apt-get", "micromamba"], uid: 0, oldDebian: true });
