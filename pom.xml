@@ -313,7 +313,7 @@
       </build>
     </profile>
     <profile>
-      <!-- ONNX Runtime's build for NVIDIA GPUs; see docs/protocol/embedding-audits.md. -->
+      <!-- ONNX Runtime's build for NVIDIA GPUs; see docs/design/protocol/embedding-audits.md. -->
       <id>cuda</id>
       <activation><property><name>env.ASSAY_ONNX_CUDA</name><value>1</value></property></activation>
       <properties><onnxruntime.artifact>onnxruntime_gpu</onnxruntime.artifact></properties>

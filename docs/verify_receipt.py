@@ -2,7 +2,7 @@
 """Checks Assay receipts alone: no network, no library, nothing of this project but two pages of docs.
     python3 docs/verify_receipt.py [--committee 0xDIGEST] RECEIPT.json ...
 
-Written from PROTOCOL.md and RECEIPT.md to show that they are enough. Each receipt gets one line. Exit code 0: all
+Written from PROTOCOL.md and buy/receipts.md to show that they are enough. Each receipt gets one line. Exit code 0: all
 accepted; 1: one refused; 2: undecided, until you name the committee that you trust. Python 3.11 or newer.
 """
 import json, re, sys

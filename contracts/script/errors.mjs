@@ -1,4 +1,4 @@
-// The catalogue of every custom error, docs/ERRORS.md, from the ABI and the NatSpec that the compiler read:
+// The catalogue of every custom error, docs/reference/contract-errors.md, from the ABI and the NatSpec that the compiler read:
 //
 //   node script/errors.mjs           writes it
 //   node script/errors.mjs --check   says what is missing or out of date, and fails then
@@ -13,7 +13,7 @@ import { root } from "./steps.mjs";
 // solc itself hashes with it, so it is always there.
 const { keccak256 } = createRequire(createRequire(import.meta.url).resolve("solc"))("js-sha3");
 
-const page = join(root, "..", "docs", "ERRORS.md");
+const page = join(root, "..", "docs", "reference", "contract-errors.md");
 
 /** Names of the contracts and interfaces whose source is in src/. */
 function contracts() {
@@ -118,6 +118,6 @@ if (silent.length > 0) {
 const wanted = text(found);
 if (process.argv[2] !== "--check") writeFileSync(page, wanted);
 else if (!existsSync(page) || readFileSync(page, "utf8") !== wanted) {
-  process.stderr.write("docs/ERRORS.md is out of date: run `node contracts/script/errors.mjs`\n");
+  process.stderr.write("docs/reference/contract-errors.md is out of date: run `node contracts/script/errors.mjs`\n");
   process.exitCode = 1;
 }

@@ -1,8 +1,8 @@
-// Whether docs/INVARIANTS.md and the tests say the same: `node script/invariants.mjs`. Fails when
+// Whether docs/trust/INVARIANTS.md and the tests say the same: `node script/invariants.mjs`. Fails when
 //
 //   - the page names a test file or a test that does not exist;
 //   - an invariant is not on the page, or is a `holds_…` function that its file never checks;
-//   - a proof of concept (test/poc) is not in the table of docs/PROOFS.md, or that table names one that does not exist.
+//   - a proof of concept (test/poc) is not in the table of docs/trust/CONTRACT-CHECKS.md, or that table names one that does not exist.
 //
 // A test is named as `file: name` or by its name alone; `…rest` means that a name ends so; `prefix_*` that it begins so.
 import { readFileSync, readdirSync } from "node:fs";
@@ -14,7 +14,7 @@ const source = (file) => readFileSync(join(root, "test", file), "utf8");
 const namesOf = (file) => [...source(file).matchAll(/function ((?:test|invariant_|holds_|afterInvariant)\w*)\(/g)].map(([, name]) => name);
 const tests = new Map(files.map((file) => [file, namesOf(file)]));
 const all = new Set([...tests.values()].flat());
-const page = (name) => readFileSync(join(root, "..", "docs", name), "utf8");
+const page = (name) => readFileSync(join(root, "..", "docs", "trust", name), "utf8");
 const red = [];
 
 function check(name, text) {
@@ -31,9 +31,9 @@ function check(name, text) {
 }
 
 const invariants = page("INVARIANTS.md");
-const proofs = page("PROOFS.md");
+const proofs = page("CONTRACT-CHECKS.md");
 check("INVARIANTS.md", invariants);
-check("PROOFS.md", proofs);
+check("CONTRACT-CHECKS.md", proofs);
 let invariantCount = 0;
 for (const [file, names] of tests) {
   const grouped = names.filter((name) => name.startsWith("holds_"));
@@ -48,7 +48,7 @@ for (const [file, names] of tests) {
   }
 }
 for (const test of all) {
-  if (test.startsWith("test_poc_") && !proofs.includes(test)) red.push(`PROOFS.md does not name ${test}`);
+  if (test.startsWith("test_poc_") && !proofs.includes(test)) red.push(`CONTRACT-CHECKS.md does not name ${test}`);
 }
 if (red.length > 0) {
   process.stderr.write(red.join("\n") + "\n");

@@ -1,4 +1,4 @@
-# Four oracles, an agent and three coordinators. docs/KUBERNETES.md shows how to create the Secrets.
+# Four oracles, an agent and three coordinators. docs/operate/kubernetes.md shows how to create the Secrets.
 pod:
   image: {repository: registry.example/assay}
 

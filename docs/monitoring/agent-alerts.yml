@@ -1,4 +1,4 @@
-# Prometheus alert rules for a node agent. docs/AGENT.md says what to do for each.
+# Prometheus alert rules for a node agent. docs/provide/agent.md says what to do for each.
 groups:
   - name: assay-agent
     rules:

@@ -1,4 +1,4 @@
-# Prometheus alert rules for a node of assay oracle. docs/ORACLE.md says what to do for each.
+# Prometheus alert rules for a node of assay oracle. docs/operate/oracle-handbook.md says what to do for each.
 groups:
   - name: assay-oracle
     rules:

@@ -1,4 +1,4 @@
-// Fills the package's folder. docs/INSTALL.md describes the layout.
+// Fills the package's folder. docs/operate/install.md describes the layout.
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { filesUnder, ROOT } from "../runner/paths.mjs";

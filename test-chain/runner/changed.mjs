@@ -9,7 +9,8 @@ const INDIRECT_SECONDS = 200;
 /** Files whose tests no class reference leads to, and those tests. */
 const READERS = [
   [/\.md$|^test-chain\/(package|runner)\//, /\.(Documentation|ErrorCodes)Test$/],
-  [/^docs\/guides\//, /\.GuidesTest$/],
+  [/^docs\/.*\.md$/, /\.(DocsExamples|Drivers|Handbook|MonitoringFiles|SdkExample|ThreatsPage)Test$/],
+  [/^docs\/(\w+\/README|operate\/(oracle|coordinator|protocol-team))\.md$/, /\.GuidesTest$/],
   [/^docs\/helm\//, /\.HelmChartTest$/],
   [/^docs\/monitoring\//, /\.(Dashboard|\w*Alert\w*|\w*Monitoring\w*)Test$/],
   [/^docs\/examples\//, /\.(Examples|PaidRequest)Test$/],

@@ -54,7 +54,7 @@ struct AuditFailure {
 /// @notice A consumer puts a budget into a session and signs requests off chain. About once a minute the provider
 /// commits a window of responses that 2f+1 oracles have certified. The pay is held while oracles re-run a secret
 /// sample. A failed audit refunds the consumer and burns held-back earnings. The rules are in
-/// docs/protocol/inference.md.
+/// docs/design/protocol/inference.md.
 ///
 /// A module of the vault and a market of the StakeManager. Constructor: `InferenceMarket(Wiring, Params)`.
 ///

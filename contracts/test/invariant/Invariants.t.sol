@@ -14,7 +14,7 @@ import {
 import {Handler} from "./Handler.sol";
 import {InvariantTest} from "./InvariantTest.sol";
 
-/// @title docs/INVARIANTS.md, one function each
+/// @title docs/trust/INVARIANTS.md, one function each
 contract InvariantsTest is InvariantTest {
     Handler private _handler;
     ITestDollar private _dollar;

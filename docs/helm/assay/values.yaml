@@ -1,5 +1,5 @@
 # Each service reads its configuration and keys from a Secret that holds the files of `assay ROLE init`.
-# See docs/KUBERNETES.md.
+# See docs/operate/kubernetes.md.
 
 # Settings of every pod. Each can be overridden in `oracle`, `agent` or `coordinator`, and for one oracle or agent.
 pod:
@@ -10,7 +10,7 @@ pod:
     tag: ""
     pullPolicy: IfNotPresent
   imagePullSecrets: []
-  # More variables, such as ASSAY_JAVA_OPTS or any setting of docs/CONFIGURATION.md.
+  # More variables, such as ASSAY_JAVA_OPTS or any setting of docs/reference/configuration.md.
   env: {}
   resources:
     requests: {cpu: 500m, memory: 1Gi}

@@ -1,4 +1,4 @@
-// Buys embeddings with public clients, as docs/X402.md shows it. Prints one JSON object.
+// Buys embeddings with public clients, as docs/buy/x402.md shows it. Prints one JSON object.
 import { decodePaymentResponseHeader, wrapFetchWithPayment, x402Client } from "@x402/fetch";
 import { ExactEvmScheme } from "@x402/evm/exact/client";
 import OpenAI from "openai";

@@ -1,4 +1,4 @@
-// The Verify page: every check in this browser, in the words of docs/RECEIPT.md.
+// The Verify page: every check in this browser, in the words of docs/buy/receipts.md.
 import { askChain } from "./chain";
 import { make, one, say } from "./dom";
 import { BYTES_MAX, parseReceipt, savedTextOf, type Receipt } from "./protocol/receipt-file";

@@ -245,7 +245,7 @@ async function safePays(browser, safe) {
 const MARKET = JSON.parse(readFileSync(new URL("../../../../contracts/out/JobMarket.sol/JobMarket.json", import.meta.url), "utf8")).abi;
 const VAULT = parseAbi(["function deposit(uint256)", "function withdraw(address, uint256)"]);
 
-/** The steps of docs/CALLBACKS.md: a Safe's owners sign the Order, whoever likes funds it from the Safe's credit, and the rest comes back. */
+/** The steps of docs/buy/callbacks.md: a Safe's owners sign the Order, whoever likes funds it from the Safe's credit, and the rest comes back. */
 async function safeOrders({ account, execute, sign, mined, call }) {
   const options = ["--coordinator", url, "--deployment", book, "--key", keyFile, "--orders", join(folder, "orders"), "--json"];
   // A blocked event loop would miss that the server closed an idle connection, and the next fetch would fail on it.

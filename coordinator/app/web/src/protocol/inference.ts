@@ -1,4 +1,4 @@
-// The inference market's messages; see docs/protocol/inference.md.
+// The inference market's messages; see docs/design/protocol/inference.md.
 import { Struct } from "./structs";
 
 export const INFERENCE_OFFER = new Struct<"device" | "model" | "inputPrice" | "outputPrice">(

@@ -1,4 +1,4 @@
-// Checks a receipt in the browser, asking nobody. The same checks, names and order as `./assay verify`: docs/RECEIPT.md.
+// Checks a receipt in the browser, asking nobody. The same checks, names and order as `./assay verify`: docs/buy/receipts.md.
 import { Refused, ZERO_32, ZERO_ADDRESS, fail, hash, hashText, hex, join, leadsTo, leafHash, part, toBytes, uint, type Hex } from "./bytes";
 import { parseReceipt, type Receipt, type Signed } from "./receipt-file";
 import { isListedBy, personal, readSpec, type Spec } from "./spec";

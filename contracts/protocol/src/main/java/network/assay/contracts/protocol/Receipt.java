@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * A job's receipt, format {@code assay-receipt/1}; see docs/RECEIPT.md. Everything in {@link
+ * A job's receipt, format {@code assay-receipt/1}; see docs/buy/receipts.md. Everything in {@link
  * Authenticated} is bound by a hash or a signature; everything in {@code unauthenticated} is a
  * hint.
  */

@@ -13,7 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The settings of coordinator.json, which {@code ASSAY_COORDINATOR_*} variables override.
- * docs/CONFIGURATION.md describes each key.
+ * docs/reference/configuration.md describes each key.
  */
 @ConfigurationProperties("assay.coordinator")
 public record CoordinatorConfig(

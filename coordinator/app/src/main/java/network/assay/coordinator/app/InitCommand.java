@@ -113,7 +113,7 @@ final class InitCommand implements Runnable {
     config.put("grpcHost", http.bindHost());
     config.put("grpcPort", http.next().port());
     config.put("oracles", oracles(checked));
-    return "// docs/CONFIGURATION.md lists every setting.\n" + Json.writePretty(config);
+    return "// docs/reference/configuration.md lists every setting.\n" + Json.writePretty(config);
   }
 
   private record Target(String target, Bytes32 pin) {}

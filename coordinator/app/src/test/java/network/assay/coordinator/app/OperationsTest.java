@@ -120,7 +120,7 @@ class OperationsTest {
         metricNames(
             Files.readString(docs.resolve("monitoring/coordinator-alerts.yml"))
                 + Files.readString(docs.resolve("monitoring/coordinator-dashboard.json"))
-                + Files.readString(docs.resolve("guides/coordinator.md")));
+                + Files.readString(docs.resolve("operate/coordinator.md")));
     assertThat(names).hasSizeGreaterThan(15);
     return names;
   }

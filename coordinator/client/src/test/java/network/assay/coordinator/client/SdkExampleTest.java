@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SdkExampleTest {
-  private static final Path PAGE = Path.of("../../docs/SDK.md");
+  private static final Path PAGE = Path.of("../../docs/buy/sdk.md");
   private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
   @Test

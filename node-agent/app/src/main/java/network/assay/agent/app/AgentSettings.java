@@ -24,7 +24,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * The configuration file {@code agent.json}, with its paths resolved against the file's folder.
- * docs/CONFIGURATION.md explains each key. Amounts are token base units.
+ * docs/reference/configuration.md explains each key. Amounts are token base units.
  *
  * @param deviceClass a name; its keccak256 is the class on chain
  * @param healthPort on loopback; 0 picks a free port

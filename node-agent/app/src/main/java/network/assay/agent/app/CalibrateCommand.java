@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
     name = "calibrate",
     description = {
       "Measure this machine's GPU as the reference of its class.",
-      "Put the printed profile into every oracle's configuration (docs/CLASSES.md).",
+      "Put the printed profile into every oracle's configuration (docs/provide/gpu-classes.md).",
       "Run it on a known GPU that is otherwise idle."
     },
     mixinStandardHelpOptions = true)
@@ -166,6 +166,6 @@ final class CalibrateCommand implements Callable<Integer> {
     all.forEach((name, value) -> out.printf("%-12s %s%n", name, value));
     out.println(
         "Put the profile, as --json prints it, into \"challenges\" of every oracle's configuration:"
-            + " docs/CLASSES.md.");
+            + " docs/provide/gpu-classes.md.");
   }
 }

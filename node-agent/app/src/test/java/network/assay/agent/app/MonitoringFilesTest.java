@@ -30,12 +30,12 @@ public class MonitoringFilesTest {
     List<String> used = matches("(assay|jvm)_[a-z_]+", files);
     assertThat(matches("(?m)^[a-z_]+", scrape)).containsAll(used);
     assertThat(used).containsAll(matches("(?m)^assay_[a-z_]+", scrape));
-    assertThat(read("../AGENT.md")).contains(matches("(?m)^assay_[a-z_]+", scrape));
+    assertThat(read("../provide/agent.md")).contains(matches("(?m)^assay_[a-z_]+", scrape));
   }
 
   @Test
   void everyAlertIsDocumented() throws IOException {
-    assertThat(read("../AGENT.md")).contains(matches("(?<=alert: )\\w+", read("agent-alerts.yml")));
+    assertThat(read("../provide/agent.md")).contains(matches("(?<=alert: )\\w+", read("agent-alerts.yml")));
   }
 
   @Test

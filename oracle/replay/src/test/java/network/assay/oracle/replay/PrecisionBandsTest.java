@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Every honest run is accepted whatever rows are drawn, and by no draw anything that ran otherwise
  * than declared; so no two oracles come to opposite verdicts. The numbers are printed;
- * docs/VERIFICATION.md has those of the deep run.
+ * docs/reference/built-in-workloads.md has those of the deep run.
  */
 @Tag("integration")
 class PrecisionBandsTest {

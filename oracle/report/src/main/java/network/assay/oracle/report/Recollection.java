@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.TypedStruct;
  * Whether this member's store is the one that it wrote last. After each start it asks the others
  * for the last vote that they hold of it. One that the store does not know proves that an older
  * copy was put back: then the member only follows the log until it is past every height at which it
- * can have voted. Decision: docs/decisions/0020.
+ * can have voted. Decision: docs/design/decisions/0020.
  */
 final class Recollection {
   /** In place of a height: an older copy was found out, and how far it is behind is not known. */

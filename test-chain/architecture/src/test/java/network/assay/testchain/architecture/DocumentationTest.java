@@ -21,6 +21,7 @@ class DocumentationTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String FIRST_CELL = "(?m)^\\| `([^`]+)` \\|";
 
+  private static final List<String> GUIDES = List.of("README", "docs/buy/README", "docs/provide/README", "docs/devices/README", "docs/operate/oracle", "docs/operate/coordinator", "docs/operate/protocol-team", "docs/operate/upgrade-contracts", "docs/reference/configuration");
   private static Commands commands;
 
   @BeforeAll
@@ -30,7 +31,7 @@ class DocumentationTest {
 
   @Test
   void theCommandReferenceListsExactlyTheCommands() {
-    List<String> rows = Markdown.matches(FIRST_CELL, page("docs/COMMANDS.md").text());
+    List<String> rows = Markdown.matches(FIRST_CELL, page("docs/reference/commands.md").text());
 
     assertThat(rows)
         .map(row -> row.replaceAll(" [A-Z]\\S*", ""))
@@ -51,10 +52,8 @@ class DocumentationTest {
 
   @Test
   void examplesUseExistingCommandsAndOptions() throws IOException {
-    List<Markdown> pages = new ArrayList<>(Markdown.below(ROOT.resolve("docs/guides")));
-    pages.addAll(List.of(page("README.md"), page("docs/CONFIGURATION.md")));
-
-    for (Markdown page : pages) {
+    for (String name : GUIDES) {
+ Markdown page = page(name + ".md");
       List<String> examples =
           Markdown.matches("\\./assay +([^`#|;&>)\\n]+)", page.text().replace("\\\n", " "));
       assertThat(examples).as("examples in %s", page.file()).isNotEmpty();
@@ -66,8 +65,19 @@ class DocumentationTest {
   void noRelativeLinkIsBroken() throws IOException {
     List<Markdown> pages = Markdown.below(ROOT);
 
-    assertThat(pages).contains(page("README.md"), page("docs/guides/consumer.md"));
+    assertThat(pages).contains(page("README.md"), page("docs/buy/README.md"));
     assertThat(pages).flatMap(Markdown::brokenLinks).isEmpty();
+  }
+
+  @Test
+  void theIndexLeadsToEveryPageAndFewLieBesideIt() throws IOException {
+    Path docs = ROOT.resolve("docs");
+    List<Path> pages = Markdown.below(docs).stream().map(it -> docs.relativize(it.file())).toList();
+    assertThat(pages).filteredOn(it -> it.getNameCount() == 1).hasSizeLessThanOrEqualTo(3);
+    String index = page("docs/README.md").text();
+    assertThat(pages)
+        .filteredOn(it -> it.getNameCount() == 2)
+        .allMatch(it -> index.contains("](" + it), "is linked from docs/README.md");
   }
 
   private static Markdown page(String path) {
@@ -75,7 +85,7 @@ class DocumentationTest {
   }
 
   private static List<String> documentedKeys(String heading) {
-    return Markdown.matches(FIRST_CELL, page("docs/CONFIGURATION.md").section(heading));
+    return Markdown.matches(FIRST_CELL, page("docs/reference/configuration.md").section(heading));
   }
 
   /** The dotted paths of all keys of a configuration record, through optionals and lists. */

@@ -15,7 +15,7 @@ import network.assay.oracle.verify.receipt.RevealedResult;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the tables in docs/error-codes against the codes in the product's Java sources. */
+/** Checks the tables in docs/reference/error-codes against the codes in the product's Java sources. */
 class ErrorCodesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final List<String> GROUPS =
@@ -70,7 +70,7 @@ class ErrorCodesTest {
 
   @BeforeAll
   static void readReference() throws IOException {
-    for (Markdown page : Markdown.below(ROOT.resolve("docs/error-codes"))) {
+    for (Markdown page : Markdown.below(ROOT.resolve("docs/reference/error-codes"))) {
       for (String firstCell : Markdown.matches("(?m)^\\| (`[^|]+) \\| .+ \\|$", page.text())) {
         documented.addAll(Markdown.matches("`([^`]+)`", firstCell));
       }
@@ -81,14 +81,14 @@ class ErrorCodesTest {
   void everyCodeIsDocumented() {
     assertThat(codes).contains("NO_OFFER", "DELETED", "CRL_STALE", "OUT_OF_TIME");
     assertThat(difference(codes, documented))
-        .as("Add these codes to docs/error-codes, or to NOT_A_CODE if they are not errors")
+        .as("Add these codes to docs/reference/error-codes, or to NOT_A_CODE if they are not errors")
         .isEmpty();
   }
 
   @Test
   void everyDocumentedCodeExists() {
     assertThat(difference(documented, literals))
-        .as("Remove these codes from docs/error-codes, because no source file has them")
+        .as("Remove these codes from docs/reference/error-codes, because no source file has them")
         .isEmpty();
   }
 

@@ -1,4 +1,4 @@
-/** Facts about public chains. docs/CHAINS.md names the source of each. */
+/** Facts about public chains. docs/operate/chains.md names the source of each. */
 @NullMarked
 package network.assay.contracts.client.chains;
 

@@ -1,5 +1,5 @@
 /**
- * Messages and rules of the inference market; see docs/protocol/inference.md. Every message is
+ * Messages and rules of the inference market; see docs/design/protocol/inference.md. Every message is
  * signed in the EIP-712 domain of the InferenceMarket contract.
  */
 @NullMarked

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 import java.util.List;
 
 /**
- * A plausibility rule of a class; see docs/DEVICE-CLASSES.md. Fields are positions in the class's
+ * A plausibility rule of a class; see docs/devices/classes.md. Fields are positions in the class's
  * list, and limits are scaled like the field.
  *
  * @param fields the first is the one that deductions name

@@ -24,7 +24,7 @@ import network.assay.contracts.service.NewFiles;
 public record NetworkAddress(String location, Optional<String> id) {
   /** The help text of the option. */
   public static final String HELP =
-      "The network's address, URL#ID, or its description file. See docs/NETWORK.md.";
+      "The network's address, URL#ID, or its description file. See docs/operate/network.md.";
 
   private static final Pattern WITH_ID =
       Pattern.compile("(.+)#([0-9a-fA-F]{" + NetworkDescription.ID_DIGITS + "})");

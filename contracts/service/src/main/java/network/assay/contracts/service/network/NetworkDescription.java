@@ -21,7 +21,7 @@ import tools.jackson.databind.SerializationFeature;
 
 /**
  * Everything that a participant needs to join a network. It holds only public addresses: no path,
- * key, signer, payee or amount. See docs/NETWORK.md.
+ * key, signer, payee or amount. See docs/operate/network.md.
  *
  * @param rpc public JSON-RPC endpoints; may be empty
  * @param oracles where oracles listen; their TLS pins come from the chain

@@ -117,7 +117,7 @@ public class JobController {
 
   @Operation(
       summary =
-          "Orders and pays; idempotent. With a wallet as API key, any job at a fixed price over HTTP 402: docs/X402.md")
+          "Orders and pays; idempotent. With a wallet as API key, any job at a fixed price over HTTP 402: docs/buy/x402.md")
   @PostMapping("/v1/jobs")
   @ResponseStatus(HttpStatus.ACCEPTED)
   Taken submit(@JsonBody(bytesMax = BODY_BYTES_MAX) OrderRequest body) {

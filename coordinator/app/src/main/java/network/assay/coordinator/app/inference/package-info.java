@@ -1,6 +1,6 @@
 /**
  * The coordinator's side of the inference market: offers, sessions, requests and receipts. See
- * docs/protocol/inference.md.
+ * docs/design/protocol/inference.md.
  */
 @NullMarked
 package network.assay.coordinator.app.inference;

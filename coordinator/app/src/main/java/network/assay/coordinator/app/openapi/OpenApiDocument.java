@@ -103,7 +103,7 @@ public final class OpenApiDocument {
         .put("summary", "Order verified GPU compute, and see what the network sold.")
         .put(
             "description",
-            "docs/COORDINATOR-API.md explains each call, its errors and its trust assumptions.")
+            "docs/reference/coordinator-api.md explains each call, its errors and its trust assumptions.")
         .putObject("license")
         .put("name", "Apache-2.0")
         .put("identifier", "Apache-2.0");

@@ -4,7 +4,7 @@ import network.assay.contracts.protocol.Bytes32;
 
 /**
  * Models that the page sells embeddings of, 384 numbers each, by their registered hashes;
- * docs/VERIFICATION.md.
+ * docs/reference/built-in-workloads.md.
  */
 public enum EmbeddingModel {
   MINI_LM("all-MiniLM-L6-v2", "0x9e7373845a15baf9628f8b7047a6199630e0feb371f642a6bee67a3e3d3947ba"),

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What OpenAI's clients send and read, as docs/X402.md and openapi.json have it. */
+/** What OpenAI's clients send and read, as docs/buy/x402.md and openapi.json have it. */
 class ChatApiTest {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final URI PATH = URI.create("http://127.0.0.1/v1/chat/completions");

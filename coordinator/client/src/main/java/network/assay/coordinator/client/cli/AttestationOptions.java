@@ -24,7 +24,7 @@ final class AttestationOptions {
   @Option(
       names = "--attestation-policy",
       paramLabel = "FILE",
-      description = "Policy that the device's TEE must meet. See docs/ATTESTATION-POLICY.md.")
+      description = "Policy that the device's TEE must meet. See docs/reference/attestation-policy.md.")
   private @Nullable Path policy;
 
   @Option(
@@ -51,7 +51,7 @@ final class AttestationOptions {
     if (file == null) {
       throw new ConsumerException(
           "MISSING_OPTION",
-          "Give --attestation-policy FILE to choose which TEEs may read the input (see docs/ATTESTATION-POLICY.md).");
+          "Give --attestation-policy FILE to choose which TEEs may read the input (see docs/reference/attestation-policy.md).");
     }
     return rules(file);
   }

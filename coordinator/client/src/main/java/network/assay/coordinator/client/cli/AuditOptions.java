@@ -15,7 +15,7 @@ final class AuditOptions {
       names = "--audit",
       description =
           "Test container providers by repeating earlier jobs and running some jobs twice. "
-              + "The program must be deterministic. See docs/CONTAINERS.md.")
+              + "The program must be deterministic. See docs/buy/containers.md.")
   private boolean audit;
 
   @Option(

@@ -46,7 +46,7 @@ final class RequestOptions {
       paramLabel = "SPEC or -- COMMAND",
       arity = "0..*",
       description =
-          "A job specification, Compose file or Akash SDL (docs/JOB-SPEC.md) instead of --text or "
+          "A job specification, Compose file or Akash SDL (docs/buy/job-spec.md) instead of --text or "
               + "--image. After --, the container's command. Arguments that name local files are "
               + "uploaded as inputs, unless you add --no-upload.")
   private List<String> words = new ArrayList<>();
@@ -287,7 +287,7 @@ final class RequestOptions {
     Bytes32 hash = KnownModels.hash(model);
     if (ModelNames.answers(hash)) {
       throw new ConsumerException(
-          "WRONG_MODEL", model + " is a chat model and cannot embed text. See docs/X402.md.");
+          "WRONG_MODEL", model + " is a chat model and cannot embed text. See docs/buy/x402.md.");
     }
     return embeddings(
         file,

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
     name = "validate",
     mixinStandardHelpOptions = true,
     description =
-        "Check a job specification, Compose file or Akash SDL offline. See docs/JOB-SPEC.md.")
+        "Check a job specification, Compose file or Akash SDL offline. See docs/buy/job-spec.md.")
 final class ValidateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -1,4 +1,4 @@
-/** The provider's side of the inference market; see docs/protocol/inference.md. */
+/** The provider's side of the inference market; see docs/design/protocol/inference.md. */
 @NullMarked
 package network.assay.agent.app.inference;
 

@@ -73,7 +73,7 @@ final class KubernetesEngine implements Engine {
     }
     if (!Files.isSameFile(Path.of("/proc/self/ns/mnt"), Path.of("/proc/1/ns/mnt"))) {
       throw new SandboxException(
-          "The agent has private mounts, so the kubelet cannot see a job's disk. See docs/PODS.md.");
+          "The agent has private mounts, so the kubelet cannot see a job's disk. See docs/provide/pods.md.");
     }
     for (String program : List.of("ctr", "ip", "nsenter", "setsid", "stdbuf", "mkfs.ext4")) {
       if (Commands.find(program).isEmpty()) {

@@ -56,7 +56,7 @@ public final class AttestVerifyCommand implements Callable<Integer> {
       names = "--policy",
       paramLabel = "FILE",
       description =
-          "Acceptance policy (docs/ATTESTATION-POLICY.md). Without it, measurements are not"
+          "Acceptance policy (docs/reference/attestation-policy.md). Without it, measurements are not"
               + " checked.")
   private @Nullable Path policy;
 

@@ -38,7 +38,7 @@ final class PolicyFile {
   }
 
   /**
-   * The shipped policy: TCB floors, and no measurement. docs/ATTESTATION-POLICY.md has the sources.
+   * The shipped policy: TCB floors, and no measurement. docs/reference/attestation-policy.md has the sources.
    */
   static PolicyFile defaults() {
     try (InputStream in = PolicyFile.class.getResourceAsStream("default-policy.json")) {

@@ -1,5 +1,5 @@
 /**
- * Certifies and audits windows of the inference market; see docs/protocol/inference.md. It runs
+ * Certifies and audits windows of the inference market; see docs/design/protocol/inference.md. It runs
  * beside the consensus event loop and knows models only through the workload interfaces.
  */
 @NullMarked

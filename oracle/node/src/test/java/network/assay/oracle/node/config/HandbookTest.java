@@ -29,13 +29,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** docs/ORACLE.md cannot lie about members, paths and alerts. */
+/** docs/operate/oracle-handbook.md cannot lie about members, paths and alerts. */
 @Tag("integration")
 class HandbookTest {
   @TempDir private Path folder;
 
   private static String handbook() throws IOException {
-    return Files.readString(MonitoringFiles.root().resolve("docs/ORACLE.md"));
+    return Files.readString(MonitoringFiles.root().resolve("docs/operate/oracle-handbook.md"));
   }
 
   @Test

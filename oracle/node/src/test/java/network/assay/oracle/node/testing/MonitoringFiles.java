@@ -30,7 +30,7 @@ public final class MonitoringFiles {
   /** The repository's root. */
   public static Path root() {
     Path folder = Path.of("").toAbsolutePath();
-    while (!Files.isDirectory(folder.resolve("docs/decisions"))) {
+    while (!Files.isDirectory(folder.resolve("docs/design/decisions"))) {
       folder = folder.getParent();
     }
     return folder;

@@ -1,4 +1,4 @@
-/** Checks of the inference market that need no model; see docs/protocol/inference.md. */
+/** Checks of the inference market that need no model; see docs/design/protocol/inference.md. */
 @NullMarked
 package network.assay.oracle.verify.inference;
 

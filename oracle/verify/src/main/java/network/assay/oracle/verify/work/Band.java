@@ -14,7 +14,7 @@ import network.assay.oracle.verify.Finding;
  * processor's rounding. The distance is of signed numbers: a vector with its signs turned is 2
  * away.
  *
- * <p>docs/VERIFICATION.md has the measurements that the numbers stand on.
+ * <p>docs/reference/built-in-workloads.md has the measurements that the numbers stand on.
  *
  * @param precision the profile, such as {@code fp32}
  * @param accepted largest relative L2 that is accepted

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DocsExamplesTest {
   /** Their readers run services or a cluster, and so do their own tests. */
   private static final Pattern OPERATOR_PAGES =
-      Pattern.compile("docs/(INSTALL|KUBERNETES|OPERATIONS|guides/(?!device).*)\\.md");
+      Pattern.compile("docs/((buy|provide)/README|operate/(install|kubernetes|maintenance|oracle|coordinator"
+ + "|protocol-team|upgrade-contracts))\\.md");
 
   private static final Pattern NEEDS_NO_DEVNET =
       Pattern.compile("\\./assay (demo|test|package|devnet up)\\b");
@@ -97,7 +98,7 @@ class DocsExamplesTest {
     List<Example> examples = examples();
     examples.forEach(DocsExamplesTest::assertLocal);
     Terminal reader = checkout();
-    String hint = reader.run(first("docs/CONTAINERS.md", "docs/examples/image.sh"));
+    String hint = reader.run(first("docs/buy/containers.md", "docs/examples/image.sh"));
     reader.run(all("(?m)^ +(export .*)", hint).getFirst());
     boolean lacksModels = hint.contains("No open-weight model");
     return examples.stream()
@@ -137,7 +138,7 @@ class DocsExamplesTest {
     new ServerSocket(PROXY_PORT, 1, InetAddress.getLoopbackAddress()).close();
     try {
       reader.start(command, PROXY_PORT + "/v1");
-      assertThat(reader.run(first("docs/guides/consumer.md", "curl"))).contains("\"choices\"");
+      assertThat(reader.run(first("docs/buy/README.md", "curl"))).contains("\"choices\"");
     } finally {
       reader.close();
     }

@@ -21,7 +21,7 @@ public final class Guide {
 
   public Guide(String name) throws IOException {
     this.name = name;
-    String text = Files.readString(AssayHome.find().resolve("docs/guides/" + name + ".md"));
+    String text = Files.readString(AssayHome.find().resolve("docs/" + name + ".md"));
     for (String section : text.replace("\\\n", "").split("(?m)^## ", -1)) {
       List<String> lines =
           BLOCK.matcher(section).results().flatMap(block -> block.group(1).lines()).toList();

@@ -53,11 +53,11 @@ class GuidesTest {
   /** 3 % of the job's price of $1. The oracles get 60 % of it. */
   private static final long FEE = 30_000;
 
-  private final Guide teamGuide = new Guide("protocol-team");
-  private final Guide oracleGuide = new Guide("oracle");
-  private final Guide coordinatorGuide = new Guide("coordinator");
-  private final Guide providerGuide = new Guide("provider");
-  private final Guide consumerGuide = new Guide("consumer");
+  private final Guide teamGuide = new Guide("operate/protocol-team");
+  private final Guide oracleGuide = new Guide("operate/oracle");
+  private final Guide coordinatorGuide = new Guide("operate/coordinator");
+  private final Guide providerGuide = new Guide("provide/README");
+  private final Guide consumerGuide = new Guide("buy/README");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;

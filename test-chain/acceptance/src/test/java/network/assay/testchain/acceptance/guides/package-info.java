@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides as their readers would. */
+/** Runs the commands of the guides as their readers would. */
 @NullMarked
 package network.assay.testchain.acceptance.guides;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** Runs the backup and restore commands of docs/OPERATIONS.md on a network with real jobs. */
+/** Runs the backup and restore commands of docs/operate/maintenance.md on a network with real jobs. */
 @Tag("integration")
 @Tag("deep")
 class BackupTest {
@@ -42,7 +42,7 @@ class BackupTest {
   @Timeout(3_600)
   void restoredServicesLoseNoJobAndNoStake(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
       throws Exception {
-    guide = new Guide("../OPERATIONS");
+    guide = new Guide("operate/maintenance");
     shell = new Shell(folder);
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     try (Devnet network = Devnet.prepare(StoryChain.kind(), folder, Buyer.PROVIDERS, progress);

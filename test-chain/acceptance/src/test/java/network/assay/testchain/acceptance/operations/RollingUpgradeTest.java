@@ -30,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Runs the first release's contracts and programs, and replaces one process at a time with the
- * current build, in the order of docs/OPERATIONS.md and with jobs in flight.
+ * current build, in the order of docs/operate/maintenance.md and with jobs in flight.
  */
 @Tag("integration")
 @Tag("deep")

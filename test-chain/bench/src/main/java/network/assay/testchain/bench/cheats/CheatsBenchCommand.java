@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     description =
         "Measure the profit of cheating strategies against the real verifiers and contracts.",
     exitCodeList = {
-      "0:Every strategy loses money, or stays within its bound in docs/THREATS.md.",
+      "0:Every strategy loses money, or stays within its bound in docs/trust/THREATS.md.",
       "1:A measurement failed or missed its goal."
     })
 public final class CheatsBenchCommand extends BenchmarkCommand {

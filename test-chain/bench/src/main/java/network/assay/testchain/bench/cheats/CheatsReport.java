@@ -62,7 +62,7 @@ record CheatsReport(CheatsBench.Results results, long seed, Map<String, String> 
     return measured.profit().conclusion()
         + measured
             .limit()
-            .map(limit -> " (see \"" + Words.of(limit) + "\" in docs/THREATS.md)")
+            .map(limit -> " (see \"" + Words.of(limit) + "\" in docs/trust/THREATS.md)")
             .orElse("");
   }
 

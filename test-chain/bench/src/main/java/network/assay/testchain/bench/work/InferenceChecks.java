@@ -14,7 +14,7 @@ import network.assay.testchain.bench.report.BenchReport.Goal;
 
 /**
  * What oracles say to embeddings that were computed honestly, as other machines would, and to
- * dishonest ones; whatever rows they draw (docs/VERIFICATION.md).
+ * dishonest ones; whatever rows they draw (docs/reference/built-in-workloads.md).
  */
 final class InferenceChecks {
   private static final long SEED = 20_261_218;

@@ -19,7 +19,7 @@ import network.assay.testchain.bench.cheats.profit.Words;
 import network.assay.testchain.devnet.AssayHome;
 import org.junit.jupiter.api.Test;
 
-/** Holds docs/THREATS.md to the tests and to the benchmark. */
+/** Holds docs/trust/THREATS.md to the tests and to the benchmark. */
 class ThreatsPageTest {
   private static final Path ROOT = AssayHome.find();
   private static final Pattern TEST = Pattern.compile("`(\\w+Test|\\w+\\.t\\.sol)(?:#(\\w+))?`");
@@ -70,7 +70,7 @@ class ThreatsPageTest {
   }
 
   private static String page() {
-    return read(ROOT.resolve("docs/THREATS.md"));
+    return read(ROOT.resolve("docs/trust/THREATS.md"));
   }
 
   private static String read(Path file) {

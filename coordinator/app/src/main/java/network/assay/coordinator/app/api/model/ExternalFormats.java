@@ -14,7 +14,7 @@ public final class ExternalFormats {
   private ExternalFormats() {}
 
   @Schema(
-      description = "See docs/RECEIPT.md",
+      description = "See docs/buy/receipts.md",
       additionalProperties = AdditionalPropertiesValue.TRUE)
   public record Receipt(@Schema(allowableValues = "assay-receipt/1") String format) {}
 
@@ -26,7 +26,7 @@ public final class ExternalFormats {
       Address payer,
       @Nullable BigInteger amount) {}
 
-  @Schema(description = "Messages are their 32-byte words in hex; see docs/protocol/inference.md")
+  @Schema(description = "Messages are their 32-byte words in hex; see docs/design/protocol/inference.md")
   public record InferenceReceipt(
       @Schema(allowableValues = "assay-inference-receipt/1") String format,
       long chainId,
@@ -61,7 +61,7 @@ public final class ExternalFormats {
   public record AuditResult(String result, Signature signature) {}
 
   @Schema(
-      description = "The OpenAI request for a manifest model. docs/INFERENCE.md lists the fields.",
+      description = "The OpenAI request for a manifest model. docs/buy/inference.md lists the fields.",
       additionalProperties = AdditionalPropertiesValue.TRUE)
   public record ManifestRequest(@Schema(description = "A name or id") String model) {}
 

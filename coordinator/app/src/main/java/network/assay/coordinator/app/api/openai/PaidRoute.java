@@ -42,7 +42,7 @@ public @interface PaidRoute {
   /** A paid route that also serves manifest models. */
   @Retention(RetentionPolicy.RUNTIME)
   @PaidRoute
-  @Operation(summary = "OpenAI's route, paid with x402; see docs/X402.md")
+  @Operation(summary = "OpenAI's route, paid with x402; see docs/buy/x402.md")
   @Parameter(
       name = "Assay-Audit",
       in = ParameterIn.HEADER,

@@ -35,7 +35,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The routes under {@code /v1/inference}; see docs/protocol/inference.md. */
+/** The routes under {@code /v1/inference}; see docs/design/protocol/inference.md. */
 @RestController
 public class InferenceController {
   private static final int MESSAGE_BYTES_MAX = 8 * 1024;

@@ -37,7 +37,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Serves OpenAI's routes for manifest models, paid with x402; see docs/X402.md. */
+/** Serves OpenAI's routes for manifest models, paid with x402; see docs/buy/x402.md. */
 final class OpenAiRoutes {
   private static final String AUDIT_HEADER = "Assay-Audit";
 

@@ -12,7 +12,7 @@ import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.Policy;
 
 /**
- * A relying party's policy. The format is in docs/ATTESTATION-POLICY.md; parsed by {@link
+ * A relying party's policy. The format is in docs/reference/attestation-policy.md; parsed by {@link
  * PolicyParser}.
  *
  * @param name for people; shown in claims

@@ -1,6 +1,6 @@
 package network.assay.testchain.bench.cheats.profit;
 
-/** The known ways to cheat without a loss. docs/THREATS.md explains each under its name. */
+/** The known ways to cheat without a loss. docs/trust/THREATS.md explains each under its name. */
 public enum Limit {
   /** The call reverts, or the job is refunded: the party ends where honest play would. */
   NO_EFFECT(0),
