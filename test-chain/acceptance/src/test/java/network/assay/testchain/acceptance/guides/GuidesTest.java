@@ -232,8 +232,8 @@ class GuidesTest {
   /** Returns the job's number. */
   private String buyAJob(Terminal consumer) throws Exception {
     Files.writeString(consumer.file("README.md"), "Assay sells compute.\n\nOracles verify it.\n");
-    String bought = consumer.run(consumerGuide, "3. Buy a job");
-    assertThat(consumer.run(consumerGuide, "4. Check the receipt")).contains("the network");
+    String bought = consumer.run(consumerGuide, "Buy a job");
+    assertThat(consumer.run(consumerGuide, "Check a receipt")).contains("the network");
     consumer.set("ORDER", find("order (0x[0-9a-f]{64})", bought));
     return find("receipt-([0-9]+)\\.json", bought);
   }
