@@ -9,11 +9,12 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandler.Sharable;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.net.SocketAddress;
 import java.util.LinkedHashMap;
@@ -47,8 +48,8 @@ final class PendingHandshakeLimiter extends ChannelInboundHandlerAdapter {
 
   private static EventLoopGroup loops(int threads) {
     return Epoll.isAvailable()
-        ? new EpollEventLoopGroup(threads, THREADS)
-        : new NioEventLoopGroup(threads, THREADS);
+        ? new MultiThreadIoEventLoopGroup(threads, THREADS, EpollIoHandler.newFactory())
+        : new MultiThreadIoEventLoopGroup(threads, THREADS, NioIoHandler.newFactory());
   }
 
   /**
