@@ -70,7 +70,7 @@ public final class HeadSource {
     }
   }
 
-  /** The interval that polling follows. Zero while blocks are irregular or under 2 s apart. */
+  /** The interval that polling follows. Zero while blocks are irregular or under 1 s apart. */
   public synchronized Duration interval() {
     return Duration.ofNanos(listeners.isEmpty() ? 0 : schedule.intervalNs());
   }

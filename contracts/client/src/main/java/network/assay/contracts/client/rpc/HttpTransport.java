@@ -3,6 +3,7 @@ package network.assay.contracts.client.rpc;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Instant;
+import okhttp3.HttpUrl;
 import okhttp3.MediaType;
 import okhttp3.OkHttpClient;
 import okhttp3.Request;
@@ -17,12 +18,12 @@ import tools.jackson.databind.json.JsonMapper;
 final class HttpTransport implements Transport {
   private static final MediaType JSON = MediaType.get("application/json");
 
-  private final URI url;
+  private final HttpUrl url;
   private final OkHttpClient http;
   private final int answerBytesMax;
 
   HttpTransport(URI url, RpcConfig config) {
-    this.url = url;
+    this.url = HttpUrl.get(url.toString());
     this.answerBytesMax = config.answerBytesMax();
     this.http =
         new OkHttpClient.Builder()
@@ -37,7 +38,7 @@ final class HttpTransport implements Transport {
   public JsonNode exchange(JsonNode message) throws IOException {
     RequestBody payload = RequestBody.create(message.toString(), JSON);
     try (Response response =
-        http.newCall(new Request.Builder().url(url.toString()).post(payload).build()).execute()) {
+        http.newCall(new Request.Builder().url(url).post(payload).build()).execute()) {
       byte[] body = body(response);
       // Some nodes send their JSON-RPC errors with status 400.
       if (response.code() != 200 && response.code() != 400) {

@@ -74,10 +74,16 @@ final class PollSchedule {
         gaps.size() >= GAPS_MIN
             && sorted.getFirst() >= Math.max(INTERVAL_MIN_S, medianS - medianS / 4)
             && 2 * localS >= chainS; // A test chain's time can jump.
+    // Timestamps count whole seconds, so one block a second needs more evidence.
+    isRegular |=
+        gaps.size() == GAPS_MAX
+            && sorted.getFirst() == 1
+            && sorted.getLast() == 1
+            && Math.abs(localS - chainS) <= 1;
     intervalNs = isRegular ? TimeUnit.SECONDS.toNanos(Math.min(medianS, INTERVAL_MAX_S)) : 0;
   }
 
-  /** The block interval, or 0 if blocks are irregular or less than 2 s apart. */
+  /** The block interval, or 0 if blocks are irregular or less than 1 s apart. */
   long intervalNs() {
     return intervalNs;
   }

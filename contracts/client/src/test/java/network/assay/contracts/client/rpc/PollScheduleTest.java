@@ -81,6 +81,13 @@ class PollScheduleTest {
   }
 
   @Test
+  void oneBlockASecondIsRegularAfterTenBlocksByBothClocks() {
+    assertThat(intervalS(1_000, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1)).isOne();
+    assertThat(intervalS(800, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1)).as("counted, not timed").isZero();
+    assertThat(intervalS(1_000, 1, 1, 1, 0, 1, 1, 2, 1, 1, 1)).as("on demand").isZero();
+  }
+
+  @Test
   void theHistoryOfAChainWithAnotherClockIsIgnored() {
     PollSchedule schedule = new PollSchedule();
     schedule.learn(List.of(1_000L, 1_012L, 1_024L, 1_036L, 1_048L, 1_060L), 500);
