@@ -1,0 +1,35 @@
+#!/bin/sh
+# Records the data of the release that is checked out in the folder $2, as ../$1.tar.gz. See ../README.md.
+set -eu
+[ $# = 2 ] || { echo "Usage: $0 COMMIT CHECKOUT" >&2 && exit 2; }
+here=$(cd "$(dirname "$0")" && pwd) commit=$1 release=$(cd "$2" && pwd)
+folder=$(mktemp -d)
+chmod 711 "$folder"
+echo "Recording in $folder"
+
+"$release/assay" devnet --help >/dev/null
+(cd "$release/test-chain/acceptance/clients" && node install.mjs)
+jars=$(sed -n 's/^"\(.*\)"$/\1/p' "$release/test-chain/devnet/target/runtime.args")
+cd "$folder"
+printf -- '-cp "classes:%s"' "$jars" >classpath
+released() {
+  "$JAVA_HOME/bin/java" @classpath -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \
+    -Dassay.home="$release" -Dassay.log=assay.log "$@"
+}
+"$JAVA_HOME/bin/javac" @classpath -proc:none -d classes "$here"/*.java "$here/$commit/Main.java"
+sh "$release/docs/examples/image.sh" images/busybox
+released network.assay.testchain.devnet.Main
+released network.assay.agent.app.AgentCommand agent init --folder init-agent
+released network.assay.oracle.node.OracleCommand oracle init --folder init-oracle --deployment deployment.json \
+  --rpc http://127.0.0.1:8545
+
+# Call traces and free pages would be most of the archive.
+node -e 'const state = JSON.parse(fs.readFileSync("chain/state.json"));
+  for (const { info } of state.transactions) info.traces = [];
+  fs.writeFileSync("chain/state.json", JSON.stringify(state));'
+find oracle-? agent-honest -name '*.db' -exec sqlite3 {} VACUUM \;
+find . -maxdepth 3 -name '*.json' -exec sed -i "s|$folder|@FOLDER@|g" {} +
+set -- answers.json deployment.json chain/state.json ./*.sql results orders coordinator oracle-0 oracle-1 agent-honest \
+  init-*/*.json keys/funder.key keys/consumer.key keys/coordinator.key keys/provider-honest.key
+[ ! -d proxy ] || set -- "$@" proxy manifest.json keys/token-buyer.key stations/honest/batches stations/honest/*.json
+tar --owner=0 --group=0 --numeric-owner --exclude='*lock' --exclude=operator.json -czf "$here/../$commit.tar.gz" "$@"
