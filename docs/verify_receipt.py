@@ -5,6 +5,7 @@
 Written from PROTOCOL.md and buy/receipts.md to show that they are enough. Each receipt gets one line. Exit code 0: all
 accepted; 1: one refused; 2: undecided, until you name the committee that you trust. Python 3.11 or newer.
 """
+import functools
 import json, re, sys
 
 # --- keccak256 (the padding before SHA-3's) and secp256k1 (SEC 1, 4.1.6: the signer follows from the signature) ---
@@ -13,6 +14,7 @@ M = (1 << 64) - 1
 rotate = lambda lane, n: (lane << n | lane >> (64 - n)) & M
 
 
+@functools.cache
 def keccak(data):
     data += b"\x01" + bytes(135 - len(data) % 136)
     data = data[:-1] + bytes([data[-1] | 0x80])
@@ -51,6 +53,7 @@ def add(a, b):
     return x, (slope * (a[0] - x) - a[1]) % P
 
 
+@functools.cache
 def signer(digest, signature, largest=N // 2):
     """The address that signed, of r, s and v (27 or 28); s in the lower half, but in a quorum's signatures."""
     r, s, v = int.from_bytes(signature[:32]), int.from_bytes(signature[32:64]), signature[64]

@@ -34,13 +34,9 @@ export function errorProne(build, modules) {
   return new Step("Error Prone", command, { estimateS: 240, isReady: () => build.succeeded });
 }
 
-/**
- * @param {Step} build
- * @param {Module[]} modules Empty for all.
- */
-export function javaFormat(build, modules = []) {
-  const scope = modules.length === 0 ? [] : ["-pl", modules.map(({ path }) => path).join(",")];
-  const command = [...MAVEN, ...scope, "com.diffplug.spotless:spotless-maven-plugin:check"];
+/** @param {Step} build */
+export function javaFormat(build) {
+  const command = [NODE, join(RUNNER, "format.mjs"), ...MAVEN];
   // Two Maven processes must not download into the local repository at the same time.
   return new Step("Java format", command, { estimateS: 40, isReady: () => build.finished, env: MAVEN_ENV });
 }

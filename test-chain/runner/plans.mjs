@@ -97,7 +97,7 @@ function changedPlan(files) {
     choose(build) {
       const { selected, leftOut } = selectTests(files, modules, readReferrers(folders), (it) => tier.secondsOf(it));
       const steps = [checks.lint()];
-      if (touched.length > 0) steps.push(checks.errorProne(build, touched), checks.javaFormat(build, touched));
+      if (touched.length > 0) steps.push(checks.errorProne(build, touched), checks.javaFormat(build));
       const others = files.filter((file) => !file.endsWith(".java"));
       if (others.some((file) => /^(contracts|docs)\//.test(file))) steps.push(checks.solidity(["changed"]));
       if (others.some((file) => /^(assay$|test-chain\/)/.test(file))) steps.push(...checks.scriptTests());
@@ -137,7 +137,6 @@ function modulesUnder(folder) {
  */
 function suitesOf(modules, tier, isWanted) {
   return modules
-    .map(({ path, classes }) => ({ path, classes: classes.filter((each) => tier.includes(each) && isWanted(each)) }))
-    .filter(({ classes }) => classes.length > 0)
-    .map((module) => new Suite(module, tier));
+    .filter(({ classes }) => classes.some((each) => tier.includes(each) && isWanted(each)))
+    .map((module) => new Suite(module, tier, isWanted));
 }

@@ -1,7 +1,8 @@
 // The test classes of one module. Worker JVMs take them from a shared list, longest first.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
+import { ClassArchive } from "./class-archive.mjs";
 import {
   argumentFile,
   buildFolder,
@@ -18,7 +19,7 @@ import { parseClassResult, skipsInLog } from "./results.mjs";
 import { progress } from "./step.mjs";
 
 /**
- * @import { Module } from "./modules.mjs"
+ * @import { Module, TestClass } from "./modules.mjs"
  * @import { Tier } from "./tiers.mjs"
  */
 
@@ -58,27 +59,43 @@ export class Suite {
   crashes = [];
   /** @type {import("./results.mjs").Result[]} Parts of tests that were left out while the rest ran. */
   partialSkips = [];
+  /** @type {ClassArchive | undefined} */
+  archive;
 
   /**
    * @param {Module} module
    * @param {Tier} tier
+   * @param {(testClass: TestClass) => boolean} isWanted
    */
-  constructor({ path, classes }, tier) {
+  constructor({ path, classes }, tier, isWanted) {
     this.path = path;
     this.name = path;
     this.tier = tier;
     this.classes = classes
-      .map((each) => ({ ...each, estimateS: tier.secondsOf(each) }))
-      .sort((a, b) => b.estimateS - a.estimateS);
+      .filter((each) => tier.includes(each) && isWanted(each))
+      .map((each) => ({ ...each, estimateS: tier.secondsOf(each) }));
+    this.isWhole = this.classes.length >= classes.filter(({ tags }) => !tags.includes("deep")).length;
     this.cpuBound = this.classes.filter(({ tags }) => tags.includes("integration")).length < this.classes.length / 4;
     this.folder = join(OUTPUT, path.replaceAll("/", "-"));
     this.resultFolder = join(this.folder, "results");
     mkdirSync(this.resultFolder, { recursive: true });
   }
 
+  /** What a worker claims at once, longest first: one class, or all classes that share a network. */
+  groups() {
+    const shared = this.classes.filter(({ tags }) => tags.includes("shared"));
+    return [shared, ...this.classes.filter((each) => !shared.includes(each)).map((each) => [each])]
+      .filter((group) => group.length > 0)
+      .map((group) => ({
+        names: group.map(({ name }) => name).sort(),
+        estimateS: group.reduce((sum, { estimateS }) => sum + estimateS, 0),
+      }))
+      .sort((a, b) => b.estimateS - a.estimateS);
+  }
+
   unclaimed() {
     const claimed = new Set(readdirSync(this.resultFolder));
-    return this.classes.filter(({ name }) => !claimed.has(name));
+    return this.groups().filter(({ names }) => !claimed.has(names[0]));
   }
 
   demand() {
@@ -100,6 +117,7 @@ export class Suite {
     const lowPriority = this.classes.every(({ tags }) => tags.length === 0);
     const options = { log, env, isStuck, lowPriority, cwd: join(ROOT, this.path) };
     const exited = await runLogged(this.command(`${log}.args`), options);
+    if (exited && this.running === 1 && this.isWhole) await this.archive?.create();
     this.running--;
     if (!exited) this.crashes.push(log);
     this.partialSkips.push(...skipsInLog(this.path, readFileSync(log, "utf8")));
@@ -112,11 +130,14 @@ export class Suite {
     const dependencies = readFileSync(classpathFile(this.path), "utf8").trim();
     if (!existsSync(WORKER_JAR)) compileWorker(dependencies);
     const own = ["test-classes", "classes"].map((folder) => join(buildFolder(this.path), folder));
-    const classpath = [...own, dependencies, WORKER_JAR].join(":");
+    const modules = dependencies.split(":").filter((jar) => jar.startsWith(`${ROOT}/`));
+    const libraries = dependencies.split(":").filter((jar) => !modules.includes(jar));
+    this.archive ??= new ClassArchive(basename(this.folder), libraries, this.folder);
+    const classpath = [...libraries, ...own, ...modules, WORKER_JAR].join(":");
     const tags = this.tier.tagExpression;
-    const names = this.classes.map(({ name }) => name);
     const jit = `-XX:TieredStopAtLevel=${jitLevel(this.path)}`;
-    const args = [...JVM_OPTIONS, jit, "-cp", classpath, "TestWorker", this.resultFolder, tags, ...names];
+    const options = [...JVM_OPTIONS, jit, this.archive.jvmOption(), "-cp", classpath];
+    const args = [...options, "TestWorker", this.resultFolder, tags, ...this.groups().map((it) => it.names.join())];
     return [join(JAVA_HOME, "bin", "java"), `@${argumentFile(file, args)}`];
   }
 

@@ -1,4 +1,4 @@
-// A stranger buys in a real browser: `node story/buy.mjs URL RPC KEY_FILE CHROMIUM FOLDER CONTAINERS BOOK ASSAY…`. Screenshots
+// A stranger buys in a real browser: `node story/buy.mjs short|full URL RPC KEY_FILE CHROMIUM FOLDER CONTAINERS BOOK ASSAY…`. Screenshots
 // and files go to FOLDER; CONTAINERS is true where nodes run them; BOOK is the contracts' address book, ASSAY the command.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
@@ -12,7 +12,7 @@ import { decodeAbiParameters, encodeFunctionData, erc20Abi, parseAbi } from "vie
 import { newSafe } from "./safe.mjs";
 import { putCredit, putWallet, withoutAuthorisations } from "./wallet.mjs";
 
-const [url, rpc, keyFile, executablePath, folder, containers, book, ...assay] = process.argv.slice(2);
+const [length, url, rpc, keyFile, executablePath, folder, containers, book, ...assay] = process.argv.slice(2);
 const CHAIN = 31337;
 const PATIENCE_MS = 120_000; // a busy machine is no failure
 const SCRIPT_BYTES_MAX = 250_000; // compressed, on any page
@@ -499,11 +499,8 @@ async function otherPages(browser) {
   await context.close();
 }
 
-// Containers have little shared memory, which the browser would fill.
-const args = ["--no-sandbox", "--disable-dev-shm-usage", "--disable-quic", "--disable-background-networking"];
-const browser = await chromium.launch({ executablePath, args, timeout: PATIENCE_MS });
-try {
-  const { kept, ...done } = await firstVisit(browser);
+/** Other screens, payment methods and workloads, and what can go wrong. */
+async function variants(browser, done, kept) {
   await smallPages(browser, done.order, kept);
   await formIsKept(browser);
   await byKeyboard(browser);
@@ -520,6 +517,15 @@ try {
   await safeOrders(safe);
   if (containers === "true") await ownCommand(browser);
   if (containers === "true") await fromMarket(browser);
+}
+
+// Containers have little shared memory, which the browser would fill.
+const args = ["--no-sandbox", "--disable-dev-shm-usage", "--disable-quic", "--disable-background-networking"];
+const browser = await chromium.launch({ executablePath, args, timeout: PATIENCE_MS });
+try {
+  const { kept, ...done } = await firstVisit(browser);
+  if (length === "full") await variants(browser, done, kept);
+  else await otherPages(browser);
   writeFileSync(join(folder, "story.json"), JSON.stringify({ ...done, times }));
   const words = times.map((each) => `${each.path} ${each.paintMs} ms (first byte ${each.answerMs})`);
   process.stdout.write(`largest contentful paint, goal 1000 ms: ${words.join(", ")}\n`);

@@ -22,7 +22,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * <p>Several workers can share one list of classes. A worker claims a class by creating its result
  * file. The file has one tab-separated line for each test (outcome, name, reason) and ends with
  * {@code finished} and the milliseconds of wall and CPU time, so a crash shows as a file without
- * that line.
+ * that line. Classes that are joined by commas go to the worker that claims the first.
  */
 public final class TestWorker implements TestExecutionListener {
   /** The CPU time that earlier classes have reported. The first also reports the JVM's start. */
@@ -37,8 +37,8 @@ public final class TestWorker implements TestExecutionListener {
   public static void main(String[] args) {
     int status = 1;
     try (var session = LauncherFactory.openSession()) {
-      for (String name : List.of(args).subList(2, args.length)) {
-        runUnlessClaimed(session.getLauncher(), Path.of(args[0], name), args[1], name);
+      for (String group : List.of(args).subList(2, args.length)) {
+        runUnlessClaimed(session.getLauncher(), Path.of(args[0]), args[1], group.split(","));
       }
       status = 0;
     } catch (IOException | RuntimeException | Error e) {
@@ -49,14 +49,15 @@ public final class TestWorker implements TestExecutionListener {
     }
   }
 
-  private static void runUnlessClaimed(Launcher launcher, Path file, String tags, String name)
+  private static void runUnlessClaimed(Launcher launcher, Path folder, String tags, String[] group)
       throws IOException {
-    try (var results =
-        new PrintStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW), true, UTF_8)) {
-      System.out.println("Running " + name);
-      new TestWorker(results).run(launcher, tags, name);
-    } catch (FileAlreadyExistsException claimed) {
-      // Another worker runs this class.
+    for (String name : group) {
+      try (var file = Files.newOutputStream(folder.resolve(name), StandardOpenOption.CREATE_NEW)) {
+        System.out.println("Running " + name);
+        new TestWorker(new PrintStream(file, true, UTF_8)).run(launcher, tags, name);
+      } catch (FileAlreadyExistsException claimed) {
+        return;
+      }
     }
   }
 

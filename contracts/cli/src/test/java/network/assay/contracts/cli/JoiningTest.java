@@ -27,6 +27,7 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.testing.TestJvm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -217,14 +218,7 @@ class JoiningTest {
 
   /** The transaction of the previous run is mined only after this run has started to wait. */
   private static void killWhilePending(String line, String step) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                System.getProperty("java.home") + "/bin/java",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                ContractsCommand.class.getName()));
+    List<String> command = TestJvm.java(ContractsCommand.class.getName()).command();
     command.addAll(List.of(line.split(" ")));
     Path log = folder.resolve(step + ".log");
     boolean hasEarlier = isPending();

@@ -37,8 +37,17 @@ class CoordinatorKillTest {
   }
 
   @Test
+  void anOrderSurvivesItsCoordinatorsDeath() throws Exception {
+    survives(5);
+  }
+
+  @Test
+  @Tag("deep")
   void anOrderSurvivesItsCoordinatorsDeathAtAnyMoment() throws Exception {
-    long[] killAfterMs = {0, 5, 40, 150};
+    survives(0, 5, 40, 150);
+  }
+
+  private void survives(long... killAfterMs) throws Exception {
     try (TestNetwork network = new TestNetwork(folder)) {
       BigInteger before = network.contracts.money().tokenBalance(TestNetwork.CONSUMER.address());
       List<String> taken = new ArrayList<>();

@@ -3,25 +3,16 @@ package network.assay.coordinator.app;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.testing.TestJvm;
 
 /** A {@link KilledCoordinator} that runs. */
 record CoordinatorProcess(Process process, int http, int grpc, Bytes32 pin) {
 
   static CoordinatorProcess start(String... arguments) throws IOException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                KilledCoordinator.class.getName()));
+    List<String> command = TestJvm.java(KilledCoordinator.class.getName()).command();
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     BufferedReader out = process.inputReader(StandardCharsets.UTF_8);

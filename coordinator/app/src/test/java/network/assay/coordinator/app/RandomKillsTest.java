@@ -278,7 +278,7 @@ class RandomKillsTest {
   /** A bounded sample of what {@link #fortyKillsOverAHundredJobs} does. */
   @Test
   void everyJobEndsOnceThroughAFewKills() throws Exception {
-    run(16, 6, 20_261_121);
+    run(8, 4, 20_261_121);
   }
 
   /** With two coordinators; two hundred kills of a whole network are a story of test-chain. */

@@ -1,8 +1,8 @@
 package network.assay.coordinator.app;
 
-import static network.assay.testing.TestScale.scaled;
 import static network.assay.coordinator.app.TestNetwork.CONSUMER;
 import static network.assay.coordinator.app.TestNetwork.await;
+import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -66,7 +66,7 @@ class ReorganisedSessionsTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private final Random random = new Random(8);
   private final Map<Ticket, Integer> worked = new ConcurrentHashMap<>();
-  private final List<CoordinatorProcess> coordinators = new ArrayList<>();
+  private final List<CoordinatorNode> coordinators = new ArrayList<>();
   private final List<TestAgent> agents = new ArrayList<>();
 
   @TempDir Path folder;
@@ -92,9 +92,9 @@ class ReorganisedSessionsTest {
             1,
             network.anvil.nowS() + 3_000);
     for (String name : List.of("first", "second")) {
-      CoordinatorProcess at = network.coordinatorOn(database, name);
+      CoordinatorNode at = network.replicaOn(database, name);
       coordinators.add(at);
-      agents.add(new TestAgent(at.grpc(), at.pin(), network.at.marketDomain(), DEVICE));
+      agents.add(new TestAgent(at.grpcPort(), at.tlsPin(), network.at.marketDomain(), DEVICE));
       agents.getLast().serveSessions(offer, Sessions.domain(network.at.markets()), this::work);
       await("sessions are offered", () -> way(at).isPresent());
     }
@@ -108,8 +108,8 @@ class ReorganisedSessionsTest {
   @AfterEach
   void stop() throws InterruptedException {
     agents.forEach(TestAgent::close);
-    for (CoordinatorProcess each : coordinators) {
-      each.kill();
+    for (CoordinatorNode each : coordinators) {
+      each.close();
     }
     http.shutdownNow();
     database.close();
@@ -154,10 +154,10 @@ class ReorganisedSessionsTest {
     assertThat(balance()).isZero();
     assertThat(network.contracts.metered().job(session.jobId()).state()).isEqualTo(JobState.NONE);
 
-    try (Http asked = new Http(coordinators.getFirst().http())) {
+    try (Http asked = new Http(coordinators.getFirst().httpPort())) {
       String path = "/v1/sessions/" + JobIds.text(session.jobId());
       asked.await(path, answer -> answer.text("state").equals("OPENING"));
-      for (CoordinatorProcess at : coordinators) {
+      for (CoordinatorNode at : coordinators) {
         assertThat(send(at, session.payment(2), PATIENT)).isEqualTo(503);
       }
       network.anvil.pass(4_000);
@@ -193,7 +193,7 @@ class ReorganisedSessionsTest {
   }
 
   private TestSession open(int requests) throws Exception {
-    CoordinatorProcess at = coordinators.getFirst();
+    CoordinatorNode at = coordinators.getFirst();
     TestSession session = TestSession.of(network, way(at).orElseThrow(), requests);
     assertThat(send(at, session.payment(1), PATIENT)).isEqualTo(200);
     return session;
@@ -207,7 +207,7 @@ class ReorganisedSessionsTest {
       String payment = session.payment(number);
       coordinators.forEach(at -> copies.add(() -> send(at, payment, PATIENT)));
       if (random.nextInt(4) == 0) {
-        CoordinatorProcess at = coordinators.get(random.nextInt(2));
+        CoordinatorNode at = coordinators.get(random.nextInt(2));
         copies.add(() -> send(at, payment, Duration.ofMillis(10)));
       }
     }
@@ -242,7 +242,7 @@ class ReorganisedSessionsTest {
     return network.contracts.money().tokenBalance(CONSUMER.address());
   }
 
-  private Optional<JsonNode> way(CoordinatorProcess at) throws Exception {
+  private Optional<JsonNode> way(CoordinatorNode at) throws Exception {
     return http
         .send(request(at).build(), HttpResponse.BodyHandlers.discarding())
         .headers()
@@ -257,7 +257,7 @@ class ReorganisedSessionsTest {
         .findFirst();
   }
 
-  private int send(CoordinatorProcess at, String payment, Duration patience)
+  private int send(CoordinatorNode at, String payment, Duration patience)
       throws InterruptedException {
     HttpRequest paid = request(at).header("PAYMENT-SIGNATURE", payment).timeout(patience).build();
     try {
@@ -267,9 +267,10 @@ class ReorganisedSessionsTest {
     }
   }
 
-  private static HttpRequest.Builder request(CoordinatorProcess at) {
+  private static HttpRequest.Builder request(CoordinatorNode at) {
     String body = "{\"model\":\"%s\",\"input\":\"A passage.\"}".formatted(TestNetwork.MODEL.hex());
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + at.http() + "/v1/embeddings"))
+    return HttpRequest.newBuilder(
+            URI.create("http://127.0.0.1:" + at.httpPort() + "/v1/embeddings"))
         .header("Authorization", "Bearer " + CONSUMER.address().hex())
         .POST(HttpRequest.BodyPublishers.ofString(body));
   }

@@ -67,6 +67,11 @@ final class TestNetwork implements AutoCloseable {
   static final Bytes32 RESULT_SECRET = Keccak.hashUtf8("result secret");
   private static final JsonMapper JSON = JsonMapper.builder().build();
 
+  /** A chain right after its set-up, which later networks with the same plan load. */
+  private record Saved(String state, Deployment at) {}
+
+  private static final Map<List<Object>, Saved> SAVED = new HashMap<>();
+
   final AnvilProcess anvil;
   final Deployment at;
   final AssayContracts contracts;
@@ -90,6 +95,10 @@ final class TestNetwork implements AutoCloseable {
   TestNetwork(Path folder, List<Bytes32> pins, MarketParams params) throws Exception {
     this.folder = folder;
     this.anvil = AnvilProcess.start();
+    Saved saved = SAVED.get(List.of(pins, params));
+    if (saved != null) {
+      anvil.load(saved.state());
+    }
     // Tests deploy wallets from Anvil's first account, which would compete for nonces.
     Secp256k1.PrivateKey deployer = key("deployer");
     anvil.fund(deployer.address());
@@ -98,8 +107,16 @@ final class TestNetwork implements AutoCloseable {
         new TransactionSender(
             anvil.rpc(), KeySigner.of(deployer), store, quick(), AssayErrors.reasons());
     sender.start();
-    this.at = new Deployer(anvil.rpc(), sender).deploy(plan(pins, params));
+    this.at =
+        saved != null ? saved.at() : new Deployer(anvil.rpc(), sender).deploy(plan(pins, params));
     this.contracts = new AssayContracts(anvil.rpc(), at);
+    if (saved == null) {
+      fundAndRegister();
+      SAVED.put(List.of(pins, params), new Saved(anvil.ask("anvil_dumpState").asString(), at));
+    }
+  }
+
+  private void fundAndRegister() throws Exception {
     anvil.fund(COORDINATOR.address());
     BigInteger stake = DOLLAR.multiply(BigInteger.valueOf(100));
     send(contracts.money().faucet(id(), sender.address(), stake));
@@ -336,6 +353,14 @@ final class TestNetwork implements AutoCloseable {
   /** A coordinator that knows no oracle, with its database in this folder. */
   CoordinatorNode coordinator(Path data) {
     return CoordinatorNode.start(new TestConfig(anvil.url(), data).build(), at, COORDINATOR);
+  }
+
+  /** A coordinator in this process, on the database that lies in this network's folder. */
+  CoordinatorNode replicaOn(PostgresServer database, String name) {
+    TestConfig config =
+        new TestConfig(anvil.url(), folder.resolve(name))
+            .withDatabase(database.jdbcUrl(), folder.resolve("database/password"));
+    return CoordinatorNode.start(config.build(), at, COORDINATOR);
   }
 
   /** One in a process of its own, on the database that lies in this network's folder. */

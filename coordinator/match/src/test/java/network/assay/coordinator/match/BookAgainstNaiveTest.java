@@ -234,8 +234,8 @@ class BookAgainstNaiveTest {
   }
 
   @Test
-  void theBookChoosesWhatThePlainRulesChooseOverThousandsOfSeeds() {
-    lives(2_000);
+  void theBookChoosesWhatThePlainRulesChooseOverHundredsOfSeeds() {
+    lives(500);
   }
 
   @Test

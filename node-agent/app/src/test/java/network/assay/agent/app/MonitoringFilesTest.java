@@ -35,7 +35,8 @@ public class MonitoringFilesTest {
 
   @Test
   void everyAlertIsDocumented() throws IOException {
-    assertThat(read("../provide/agent.md")).contains(matches("(?<=alert: )\\w+", read("agent-alerts.yml")));
+    assertThat(read("../provide/agent.md"))
+        .contains(matches("(?<=alert: )\\w+", read("agent-alerts.yml")));
   }
 
   @Test

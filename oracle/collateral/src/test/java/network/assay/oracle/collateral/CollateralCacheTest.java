@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import network.assay.testing.TestJvm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,14 +96,7 @@ class CollateralCacheTest {
     int whole = 0;
     for (int round = 0; round < 4; round++) {
       Process writer =
-          new ProcessBuilder(
-                  ProcessHandle.current().info().command().orElseThrow(),
-                  "-Xmx128m",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  Writer.class.getName(),
-                  folder.toString(),
-                  Integer.toString(round))
+          TestJvm.java(Writer.class.getName(), folder.toString(), Integer.toString(round))
               .redirectErrorStream(true)
               .start();
       try (BufferedReader out =

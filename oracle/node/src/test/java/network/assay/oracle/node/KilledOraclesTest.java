@@ -31,7 +31,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.Await;
-import network.assay.contracts.client.testing.ClassArchive;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
@@ -137,17 +136,15 @@ class KilledOraclesTest {
         OnnxModelRunner models = new OnnxModelRunner();
         ExecutorService killer = Executors.newSingleThreadExecutor()) {
       keys.forEach(anvil::fund);
-      ClassArchive classes = new ClassArchive(folder);
       for (int oracle : ALL) {
         Path config = home(oracle).resolve("oracle.json");
         Files.writeString(config, config(oracle, keys, anvil));
         oracles.add(
-            new OracleProcess(config, folder.resolve("oracle-" + oracle + ".log"), classes));
+            new OracleProcess(config, folder.resolve("oracle-" + oracle + ".log"), Map.of()));
       }
       for (int oracle : ALL) {
         patiently("up", () -> onDuty(oracle));
       }
-      classes.create();
       Future<List<Long>> away = killer.submit(() -> kill(new Random(seed)));
       int number = 0;
       while (!away.isDone()) {

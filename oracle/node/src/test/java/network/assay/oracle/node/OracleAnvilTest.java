@@ -77,6 +77,7 @@ import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.report.QuorumReport;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.EvidenceVerifier;
+import network.assay.testing.TestJvm;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -575,18 +576,7 @@ class OracleAnvilTest {
   private void logsInJson(Path file, String good) throws Exception {
     Files.writeString(file, good.replaceFirst("\\{", "{\"logFormat\":\"json\","));
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                System.getProperty("java.class.path"),
-                OracleCommand.class.getName(),
-                "oracle",
-                "up",
-                "--config",
-                file.toString())
+        TestJvm.java(OracleCommand.class.getName(), "oracle", "up", "--config", file.toString())
             .redirectErrorStream(true)
             .start();
     try (Stream<String> lines = process.inputReader(UTF_8).lines()) {

@@ -82,7 +82,9 @@ class ChatModelTest {
     assertThat(guide.answer(short_).stopped()).isFalse();
   }
 
-  /** It never saw the questions of its exam; docs/reference/built-in-workloads.md has the figures. */
+  /**
+   * It never saw the questions of its exam; docs/reference/built-in-workloads.md has the figures.
+   */
   @Test
   void machinesAgreeOnTheLikeliestTokens() throws Exception {
     byte[] weights = ModelFiles.weights(ModelRegistry.GUIDE);

@@ -51,7 +51,8 @@ class SimulationTest {
   @Test
   @Tag("deep")
   void a_hundred_thousand_schedules() {
-    schedules(System.nanoTime(), Integer.getInteger("simulation.schedules", scaled(100_000, 400)), 2);
+    schedules(
+        System.nanoTime(), Integer.getInteger("simulation.schedules", scaled(100_000, 400)), 2);
   }
 
   @Test

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A whole network on Hardhat, under Amsterdam's gas prices and with its block headers. */
 @Tag("integration")
+@Tag("deep")
 class AmsterdamTest {
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
   private static final BigInteger CREDIT = BigInteger.valueOf(100_000_000);

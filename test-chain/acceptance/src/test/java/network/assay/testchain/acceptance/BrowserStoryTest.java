@@ -50,6 +50,17 @@ class BrowserStoryTest {
   @Timeout(1_200)
   void aStrangerPaysWithOneSignatureOpensTheResultAndChecksTheReceipt(@TempDir Path folder)
       throws Exception {
+    story(folder, false);
+  }
+
+  @Test
+  @Tag("deep")
+  @Timeout(1_200)
+  void everyPaymentMethodWorkloadAndScreenSizeWorks(@TempDir Path folder) throws Exception {
+    story(folder, true);
+  }
+
+  private void story(Path folder, boolean full) throws Exception {
     Optional<Path> chromium = chromium();
     Assumptions.assumeTrue(
         chromium.isPresent(), "SKIPPED: there is no browser; install the package chromium");
@@ -63,7 +74,7 @@ class BrowserStoryTest {
     Path state = folder.resolve("containers");
     ContainerHome home = ContainerHome.open(state, List.of(images), 64L << 20, 256L << 20);
     Optional<String> unfit = Sandboxes.byName("bubblewrap", home).unfit();
-    if (unfit.isEmpty()) {
+    if (full && unfit.isEmpty()) {
       providers.add(
           ProviderSetup.honest("boxes", "cpu-x86-64", DEARER, 4)
               .withContainers(new ProviderSetup.ContainerSetup("bubblewrap", state, images)));
@@ -80,6 +91,7 @@ class BrowserStoryTest {
           new ArrayList<>(
               List.of(
                   "story/buy.mjs",
+                  full ? "full" : "short",
                   devnet.coordinatorUrl().toString(),
                   devnet.chain().rpc().toString(),
                   devnet.layout().keyFile("consumer").toString(),
@@ -93,8 +105,11 @@ class BrowserStoryTest {
       assertThat(KEPT.resolve("story.json")).as(said).exists();
       progress.say(said.strip());
       byte[] signed = Files.readAllBytes(KEPT.resolve("receipt.json"));
-      byte[] transfer = Files.readAllBytes(KEPT.resolve("receipt-of-transfer.json"));
       var _ = CheckedReceipt.accepted(devnet, "signed", Receipt.parse(signed));
+      if (!full) {
+        return;
+      }
+      byte[] transfer = Files.readAllBytes(KEPT.resolve("receipt-of-transfer.json"));
       var _ = CheckedReceipt.accepted(devnet, "transfer", Receipt.parse(transfer));
       if (StoryChain.isAnvil()) {
         byte[] permit = Files.readAllBytes(KEPT.resolve("receipt-of-permit.json"));

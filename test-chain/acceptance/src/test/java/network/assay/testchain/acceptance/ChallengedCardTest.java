@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import network.assay.coordinator.client.ConsumerClient;
@@ -15,12 +13,10 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.KnownModels;
 import network.assay.testchain.devnet.Devnet;
-import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Given oracles that challenge a class, when a slot draws an agent's device, then it fills memory
@@ -29,20 +25,21 @@ import org.junit.jupiter.api.io.TempDir;
  * challenged.
  */
 @Tag("integration")
+@Tag("shared")
 class ChallengedCardTest {
   private static final BigInteger DEAR = BigInteger.valueOf(500_000);
   private static final BigInteger CHEAP = BigInteger.valueOf(400_000);
 
   @Test
   @Timeout(1_200)
-  void aQuorumConfirmsTheClassOfADeviceAndAJobAsksForIt(@TempDir Path folder) throws Exception {
+  void aQuorumConfirmsTheClassOfADeviceAndAJobAsksForIt() throws Exception {
     List<ProviderSetup> providers =
         List.of(
-            ProviderSetup.honest("card", "cpu/challenged", DEAR, 1).withChallenges(),
+            ProviderSetup.honest("card", SharedNetwork.CHALLENGED, DEAR, 1).withChallenges(),
             ProviderSetup.honest("cheap", "cpu/unknown", CHEAP, 1));
-    Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
-    try (Devnet devnet = Devnet.start(StoryChain.kind(), folder, providers, progress);
-        ConsumerClient consumer = devnet.consumerClient()) {
+    try (SharedNetwork network = SharedNetwork.join(providers);
+        ConsumerClient consumer = network.devnet().consumerClient()) {
+      Devnet devnet = network.devnet();
       String said =
           Steps.polling("a confirmed challenge")
               .until(

@@ -184,7 +184,7 @@ class ComplaintsTest {
         assertThat(lines(order)).as("it ran once").containsExactly("began", "ended");
         assertThat(consumer.result(order.orderHash().hex())).isPresent();
       } finally {
-        boxes.restart();
+        devnet.startAgent("boxes");
         awaitOffer(BOXES);
       }
       assertThat(other).as("somebody else's container").isNotDone();

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * vectors, and only the author on the topic is paid.
  */
 @Tag("integration")
+@Tag("shared")
 class ContractConsumerTest {
   @AutoClose private static final FreePlans HOSTED = new FreePlans();
 
@@ -74,8 +75,9 @@ class ContractConsumerTest {
   void aContractOrdersComputeAndPaysByTheVerifiedResult(@TempDir Path folder) throws Exception {
     Progress progress = new Progress(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
     List<ProviderSetup> providers = List.of(ProviderSetup.honest("p", "cpu-x86-64", PRICE, 2));
-    try (Devnet devnet = Devnet.start(StoryChain.kind(), folder, providers, progress);
-        ConsumerClient client = devnet.consumerClient()) {
+    try (SharedNetwork network = SharedNetwork.join(providers);
+        ConsumerClient client = network.devnet().consumerClient()) {
+      Devnet devnet = network.devnet();
       giveCoins(devnet, key("steward").address());
       giveCoins(devnet, key("stranger").address());
       try (Fund fund =

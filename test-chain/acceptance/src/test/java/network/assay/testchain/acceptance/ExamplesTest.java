@@ -50,6 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
  * runs on a GPU; there is none here: a harmless device node stands for it.
  */
 @Tag("integration")
+@Tag("shared")
 class ExamplesTest {
   private static final BigInteger PRICE = BigInteger.valueOf(400_000);
   private static final String CARD = "GPU-only-in-tests";
@@ -97,9 +98,8 @@ class ExamplesTest {
         new ProviderSetup("examples", "cpu/examples", PRICE, 1, ExamplesTest::withCard)
             .withContainers(new ProviderSetup.ContainerSetup("podman", state, images));
     makeCard();
-    try (Devnet devnet =
-        Devnet.start(StoryChain.kind(), folder.resolve("net"), List.of(provider), progress)) {
-      tell(devnet, folder, images);
+    try (SharedNetwork network = SharedNetwork.join(List.of(provider))) {
+      tell(network.devnet(), folder, images);
     } finally {
       Files.deleteIfExists(CDI_FILE);
       Files.deleteIfExists(NODE);

@@ -56,6 +56,7 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
       FaultProxy hosted = new FaultProxy(devnet.chain().rpc(), HostedPlan.FREE.withoutThrottling());
       try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
         RoleEndpoints.set(devnet, _ -> hosted.url());
+        RoleSettings.pollAsByDefault(devnet);
         devnet.startRoles(true);
         models.forEach(model -> devnet.list(model.manifest()));
         devnet

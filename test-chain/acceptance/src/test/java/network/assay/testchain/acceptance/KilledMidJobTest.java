@@ -48,6 +48,7 @@ class KilledMidJobTest {
     ProviderSetup provider = ProviderSetup.honest("one", "cpu-x86-64", PRICE, 2);
     try (Devnet devnet = Devnet.prepare(StoryChain.kind(), folder, List.of(provider), progress)) {
       DevnetLayout layout = devnet.layout();
+      RoleSettings.pollAsByDefault(devnet);
       try (Role coordinator =
               new Role(
                   "network.assay.coordinator.app.CoordinatorCommand",

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
-import network.assay.contracts.client.testing.ClassArchive;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.ProviderSetup;
 
@@ -96,17 +95,13 @@ final class KilledNetwork implements AutoCloseable {
     this.boxes = List.copyOf(boxes);
     this.random = random;
     this.chain = new RestartedChain(devnet);
-    ClassArchive coordinatorClasses = new ClassArchive(devnet.layout().folder());
-    ClassArchive agentClasses = new ClassArchive(devnet.layout().folder());
-    this.roles = new SeparateRoles(devnet, coordinatorClasses::nextOptions);
+    this.roles = new SeparateRoles(devnet);
     List<Role> all = new ArrayList<>();
     for (ProviderSetup provider : devnet.providers()) {
-      all.add(roles.agent(provider.name(), agentClasses::nextOptions));
+      all.add(roles.agent(provider.name()));
     }
     awaitUp(all);
     awaitUp(List.of(roles.coordinator()));
-    agentClasses.create();
-    coordinatorClasses.create();
     this.coordinator = new Life(roles.coordinator());
     all.forEach(agent -> agents.add(new Life(agent)));
     Thread _ = Thread.ofVirtual().start(this::supervise);

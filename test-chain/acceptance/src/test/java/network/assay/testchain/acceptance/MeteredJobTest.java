@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * another one, then what it had done by then is his, and paid.
  */
 @Tag("integration")
+@Tag("shared")
 class MeteredJobTest {
   private static final BigInteger SECOND = BigInteger.valueOf(1_000);
   private static final String NAME = "boxes";
@@ -69,9 +70,9 @@ class MeteredJobTest {
         ProviderSetup.honest(NAME, "cpu/boxes", BigInteger.valueOf(500_000), 2)
             .withContainers(
                 new ProviderSetup.ContainerSetup("bubblewrap", state, images, Optional.of(SECOND)));
-    try (Devnet devnet =
-            Devnet.start(StoryChain.kind(), folder.resolve("net"), List.of(provider), progress);
-        ConsumerClient consumer = devnet.consumerClient()) {
+    try (SharedNetwork network = SharedNetwork.join(List.of(provider));
+        ConsumerClient consumer = network.devnet().consumerClient()) {
+      Devnet devnet = network.devnet();
       giveCoins(devnet, devnet.consumer().address());
       until("an offer", 90, () -> quoted(consumer, request(image, "true", FUNDED_S)));
       isToppedUp(devnet, consumer, image);

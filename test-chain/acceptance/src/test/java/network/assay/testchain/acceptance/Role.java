@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.testchain.devnet.JavaCommand;
@@ -22,27 +21,18 @@ final class Role implements AutoCloseable {
   private final String main;
   private final String word;
   private final Path config;
-  private final Supplier<List<String>> jvmOptions;
   private long saidBefore;
   private Process process;
 
   Role(String main, String word, Path config) throws IOException {
-    this(main, word, config, List::of);
-  }
-
-  /** Starts the process, and asks for additional JVM options at every start. */
-  Role(String main, String word, Path config, Supplier<List<String>> jvmOptions)
-      throws IOException {
     this.main = main;
     this.word = word;
     this.config = config;
-    this.jvmOptions = jvmOptions;
     this.process = spawn();
   }
 
   private Process spawn() throws IOException {
     List<String> command = new ArrayList<>(JavaCommand.same());
-    command.addAll(jvmOptions.get());
     Path out = config.resolveSibling("process.out");
     saidBefore = Files.exists(out) ? Files.size(out) : 0;
     command.add("-Dassay.log=" + config.resolveSibling("process.log"));

@@ -35,6 +35,11 @@ public final class RoleSettings {
         .forEach(agent -> set(layout.agentConfig(agent.name()), Map.of("rpc", endpoints)));
   }
 
+  /** A development network's coordinator polls more often, which a long story pays for. */
+  static void pollAsByDefault(Devnet devnet) {
+    set(devnet.layout().coordinatorConfig(), Map.of("pollIntervalMs", 250));
+  }
+
   public static void set(Path file, Map<String, Object> settings) {
     JsonMapper json = JsonMapper.shared();
     ObjectNode config = (ObjectNode) json.readTree(file);

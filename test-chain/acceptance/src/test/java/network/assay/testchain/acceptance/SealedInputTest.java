@@ -10,8 +10,10 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -63,6 +65,8 @@ class SealedInputTest {
             .withContainers(new ProviderSetup.ContainerSetup("bubblewrap", state, images));
     try (Devnet devnet =
         Devnet.prepare(StoryChain.kind(), folder.resolve("net"), List.of(provider), progress)) {
+      RoleSettings.pollAsByDefault(devnet);
+      RoleSettings.set(devnet.layout().agentConfig("boxes"), Map.of("models", List.of()));
       List<Role> roles = roles(devnet.layout());
       try {
         for (int i = 1; i < ORACLES; i++) {
@@ -119,7 +123,9 @@ class SealedInputTest {
     assertThat(result(sealed)).isEqualTo("/assay/out " + (2 * secret.text().length() + 1));
     assertThat(log(devnet, run)).contains("it says: " + secret.text());
     // The agent's sandbox has the log of the run until the job is over for it.
-    until("the agent forgot", 150, () -> found(devnet, folder, secret).isEmpty());
+    Steps.polling("the agent forgot")
+        .pollInterval(Duration.ofSeconds(5))
+        .until(() -> found(devnet, folder, secret).isEmpty());
 
     Plaintext open = new Plaintext("no secret, " + UUID.randomUUID());
     Path unsealed = job(folder.resolve("open"), image, open, false);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.testchain.devnet.Devnet;
@@ -22,19 +21,14 @@ final class SeparateRoles implements AutoCloseable {
 
   /** Starts the coordinator and all oracles. */
   SeparateRoles(Devnet devnet) throws IOException {
-    this(devnet, List::of);
-  }
-
-  /** Starts the coordinator with additional JVM options, and all oracles. */
-  SeparateRoles(Devnet devnet, Supplier<List<String>> jvmOptions) throws IOException {
     this.layout = devnet.layout();
+    RoleSettings.pollAsByDefault(devnet);
 
     this.coordinator =
         new Role(
             "network.assay.coordinator.app.CoordinatorCommand",
             "coordinator",
-            layout.coordinatorConfig(),
-            jvmOptions);
+            layout.coordinatorConfig());
     try {
       for (int i = 0; i < devnet.oracleCount(); i++) {
         oracles.add(OracleNode.start(OracleConfig.read(layout.oracleConfig(i), Map.of())));
@@ -47,13 +41,8 @@ final class SeparateRoles implements AutoCloseable {
 
   /** Starts a provider's agent. */
   Role agent(String name) throws IOException {
-    return agent(name, List::of);
-  }
-
-  Role agent(String name, Supplier<List<String>> jvmOptions) throws IOException {
     Role agent =
-        new Role(
-            "network.assay.agent.app.AgentCommand", "agent", layout.agentConfig(name), jvmOptions);
+        new Role("network.assay.agent.app.AgentCommand", "agent", layout.agentConfig(name));
     agents.add(agent);
     return agent;
   }

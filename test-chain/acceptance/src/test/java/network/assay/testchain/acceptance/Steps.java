@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import network.assay.contracts.client.testing.Await;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobState;
 import network.assay.coordinator.client.ConsumerClient;
@@ -17,7 +18,6 @@ import org.awaitility.core.ConditionFactory;
 public final class Steps {
   private static final int PATIENCE_S = 120;
   private static final int BUSY = 5;
-  private static final Duration BETWEEN = Duration.ofMillis(100);
 
   private Steps() {}
 
@@ -50,7 +50,7 @@ public final class Steps {
     return await(what)
         .atMost(Duration.ofSeconds((long) BUSY * PATIENCE_S))
         .pollDelay(Duration.ZERO)
-        .pollInterval(BETWEEN)
+        .pollInterval(Await.slowing(100, 400))
         .pollInSameThread()
         .dontCatchUncaughtExceptions();
   }

@@ -9,8 +9,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.contracts.client.assay.MoneyCalls;
@@ -24,19 +22,18 @@ import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Dishonesty;
-import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Given a provider that never answers, when the consumer stops his order by the command line, then
  * his escrow is his credit again at once, and a moment later back in his wallet.
  */
 @Tag("integration")
+@Tag("shared")
 class StoppedOrderTest {
   @AutoClose private static final FreePlans HOSTED = new FreePlans();
 
@@ -44,26 +41,13 @@ class StoppedOrderTest {
 
   @Test
   @Timeout(1_200)
-  void aStoppedOrderIsCancelledOnChainByTheCommandLine(@TempDir Path folder) throws Exception {
-    Progress progress = new Progress(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+  void aStoppedOrderIsCancelledOnChainByTheCommandLine() throws Exception {
     ProviderSetup silent =
         new ProviderSetup("silent", "cpu-x86-64", PRICE, 1, Dishonesty.neverAnswers());
-    try (Devnet devnet = Devnet.prepare(StoryChain.kind(), folder, List.of(silent), progress)) {
-      waitForDevices(devnet.layout().coordinatorConfig());
-      devnet.startRoles(true);
-      try (ConsumerClient consumer = devnet.consumerClient()) {
-        isCancelled(devnet, consumer);
-      }
+    try (SharedNetwork network = SharedNetwork.join(List.of(silent));
+        ConsumerClient consumer = network.devnet().consumerClient()) {
+      isCancelled(network.devnet(), consumer);
     }
-  }
-
-  /** An order that its device does not accept in time is no more to be stopped. */
-  private static void waitForDevices(Path config) throws Exception {
-    String text =
-        Files.readString(config)
-            .replaceFirst("\"acceptWindowS\"\\s*:\\s*\\d+", "\"acceptWindowS\": 120");
-    assertThat(text).contains("\"acceptWindowS\": 120");
-    Files.writeString(config, text);
   }
 
   private static void isCancelled(Devnet devnet, ConsumerClient consumer) throws Exception {

@@ -1,6 +1,5 @@
 package network.assay.testchain.acceptance;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +25,6 @@ import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.testchain.devnet.Devnet;
-import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +36,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Real containers at a provider that does not trust consumers, who try not to pay. */
 @Tag("integration")
+@Tag("shared")
 class UntrustedConsumerTest {
   private static final long PRICE = 500_000;
   private static final long SECOND = 1_000;
@@ -75,11 +74,9 @@ class UntrustedConsumerTest {
             .withContainers(
                 new ProviderSetup.ContainerSetup(
                     "bubblewrap", state, images, Optional.of(BigInteger.valueOf(SECOND)), false));
-    Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
-    try (Devnet network =
-            Devnet.start(StoryChain.kind(), folder.resolve("net"), List.of(provider), progress);
-        ConsumerClient client = network.consumerClient()) {
-      devnet = network;
+    try (SharedNetwork network = SharedNetwork.join(List.of(provider));
+        ConsumerClient client = network.devnet().consumerClient()) {
+      devnet = network.devnet();
       consumer = client;
       until(
           "both offers",

@@ -47,6 +47,7 @@ import tools.jackson.databind.node.ObjectNode;
  * there during an upgrade, and move to the new contracts, where a cheat no longer escapes.
  */
 @Tag("integration")
+@Tag("deep")
 @NeedsAnvil("It moves the time past the vault's module delay of 14 days.")
 class UpgradeStoryTest {
   private static final String HONEST = "honest";

@@ -21,7 +21,17 @@ class DocumentationTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String FIRST_CELL = "(?m)^\\| `([^`]+)` \\|";
 
-  private static final List<String> GUIDES = List.of("README", "docs/buy/README", "docs/provide/README", "docs/devices/README", "docs/operate/oracle", "docs/operate/coordinator", "docs/operate/protocol-team", "docs/operate/upgrade-contracts", "docs/reference/configuration");
+  private static final List<String> GUIDES =
+      List.of(
+          "README",
+          "docs/buy/README",
+          "docs/provide/README",
+          "docs/devices/README",
+          "docs/operate/oracle",
+          "docs/operate/coordinator",
+          "docs/operate/protocol-team",
+          "docs/operate/upgrade-contracts",
+          "docs/reference/configuration");
   private static Commands commands;
 
   @BeforeAll
@@ -53,7 +63,7 @@ class DocumentationTest {
   @Test
   void examplesUseExistingCommandsAndOptions() throws IOException {
     for (String name : GUIDES) {
- Markdown page = page(name + ".md");
+      Markdown page = page(name + ".md");
       List<String> examples =
           Markdown.matches("\\./assay +([^`#|;&>)\\n]+)", page.text().replace("\\\n", " "));
       assertThat(examples).as("examples in %s", page.file()).isNotEmpty();

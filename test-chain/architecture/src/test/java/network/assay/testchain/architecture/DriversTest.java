@@ -33,7 +33,8 @@ class DriversTest {
 
   @BeforeAll
   static void readTableAndSources() throws IOException {
-    String table = new Markdown(ROOT.resolve("docs/design/protocol/funds.md")).section("Who sends what");
+    String table =
+        new Markdown(ROOT.resolve("docs/design/protocol/funds.md")).section("Who sends what");
     ROW.matcher(table).results().forEach(row -> rows.put(row.group(1), row));
     for (String group : List.of("contracts", "coordinator", "oracle", "test-chain")) {
       try (Stream<Path> modules = Files.list(ROOT.resolve(group))) {

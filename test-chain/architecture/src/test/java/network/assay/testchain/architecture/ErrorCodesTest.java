@@ -15,7 +15,9 @@ import network.assay.oracle.verify.receipt.RevealedResult;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Checks the tables in docs/reference/error-codes against the codes in the product's Java sources. */
+/**
+ * Checks the tables in docs/reference/error-codes against the codes in the product's Java sources.
+ */
 class ErrorCodesTest {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final List<String> GROUPS =
@@ -81,7 +83,8 @@ class ErrorCodesTest {
   void everyCodeIsDocumented() {
     assertThat(codes).contains("NO_OFFER", "DELETED", "CRL_STALE", "OUT_OF_TIME");
     assertThat(difference(codes, documented))
-        .as("Add these codes to docs/reference/error-codes, or to NOT_A_CODE if they are not errors")
+        .as(
+            "Add these codes to docs/reference/error-codes, or to NOT_A_CODE if they are not errors")
         .isEmpty();
   }
 

@@ -1,7 +1,5 @@
 package network.assay.testchain.architecture;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import japicmp.cmp.JApiCmpArchive;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Programs that were compiled against a released library must link and compile against this one.
@@ -25,10 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedApiTest {
   private static final Path RELEASES = Modules.ROOT.resolve("test-chain/architecture/released-api");
 
-
   /** Of the last two, a snapshot has only the types that the others expose or throw. */
   private static final List<String> LIBRARIES =
-      List.of("contracts/protocol", "contracts/client", "oracle/verify", "coordinator/client", "contracts/bindings", "oracle/inference");
+      List.of(
+          "contracts/protocol",
+          "contracts/client",
+          "oracle/verify",
+          "coordinator/client",
+          "contracts/bindings",
+          "oracle/inference");
 
   @TempDir Path folder;
 
@@ -48,7 +53,9 @@ class ReleasedApiTest {
   void aMissingClassIsReported() throws IOException {
     assertThat(incompatible("3562fd2f", List.of("coordinator/client")))
         .extracting(JApiClass::getFullyQualifiedName)
-        .contains("network.assay.contracts.protocol.Lanes", "network.assay.oracle.inference.workload.RequestRefused");
+        .contains(
+            "network.assay.contracts.protocol.Lanes",
+            "network.assay.oracle.inference.workload.RequestRefused");
   }
 
   private List<JApiClass> incompatible(String commit, List<String> modules) throws IOException {

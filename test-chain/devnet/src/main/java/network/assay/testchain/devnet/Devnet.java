@@ -382,7 +382,7 @@ public final class Devnet implements AutoCloseable {
         1,
         s.finalityBlocks(),
         s.bumpAfter(),
-        Duration.ofMillis(50),
+        Duration.ofMillis(100),
         32);
   }
 
@@ -402,16 +402,36 @@ public final class Devnet implements AutoCloseable {
     files.writeOracles(chain.rpc(), providers);
     new DevnetPanel(layout).writeConfig(chain.rpc(), files.oracles());
     files.writeCoordinator(chain.rpc(), providers);
-    Bytes32 pin =
-        NodeCertificate.loadOrGenerate(
-                DevnetFiles.made(layout.coordinator()).resolve("coordinator-tls.pem"))
-            .pin();
+    Bytes32 pin = coordinatorPin();
     files.writeDescription(contracts.deployment(), chain.rpc(), pin);
     providers.forEach(provider -> files.writeAgent(provider, chain.rpc(), pin));
   }
 
+  private Bytes32 coordinatorPin() {
+    Path file = DevnetFiles.made(layout.coordinator()).resolve("coordinator-tls.pem");
+    return NodeCertificate.loadOrGenerate(file).pin();
+  }
+
   /** Starts the roles of a prepared network, with or without its oracles. */
   public void startRoles(boolean withOracles) {
+    startServices(withOracles);
+    startAgents(providers);
+  }
+
+  /** Funds and starts more providers on a running network, and gives consumers test dollars. */
+  public void addProviders(List<ProviderSetup> added, List<Address> consumers) {
+    List<Address> owners = added.stream().map(each -> providerAddress(each.name())).toList();
+    Funding funding = new Funding(sender);
+    funding.gasMoney(owners);
+    funding.dollars(contracts, owners, PROVIDER_DOLLARS);
+    funding.dollars(contracts, consumers, CONSUMER_DOLLARS);
+    funding.await();
+    added.forEach(provider -> files.writeAgent(provider, chain.rpc(), coordinatorPin()));
+    startAgents(added);
+  }
+
+  /** Starts the coordinator, with or without the oracles. */
+  public void startServices(boolean withOracles) {
     List<Callable<Void>> tasks = new ArrayList<>();
     tasks.add(() -> startCoordinator());
     if (withOracles) {
@@ -425,6 +445,9 @@ public final class Devnet implements AutoCloseable {
     }
     var _ = Parallel.all(tasks);
     progress.say("Started the oracles, and a coordinator at " + files.coordinatorUrl() + ".");
+  }
+
+  private void startAgents(List<ProviderSetup> providers) {
     List<Callable<Void>> agentTasks = new ArrayList<>();
     providers.forEach(provider -> agentTasks.add(() -> startAgent(provider)));
     var _ = Parallel.all(agentTasks);

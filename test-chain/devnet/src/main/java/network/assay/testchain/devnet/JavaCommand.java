@@ -1,5 +1,6 @@
 package network.assay.testchain.devnet;
 
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,6 +18,11 @@ public final class JavaCommand {
     command.addAll(
         List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx1g"));
+    List<String> own = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    // An archive that this process writes when it exits is not ready for others.
+    if (!own.contains("-XX:+AutoCreateSharedArchive")) {
+      own.stream().filter(it -> it.startsWith("-XX:SharedArchiveFile=")).forEach(command::add);
+    }
     command.add("-Dassay.home=" + AssayHome.find());
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     return command;

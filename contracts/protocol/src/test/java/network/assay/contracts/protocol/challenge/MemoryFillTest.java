@@ -44,8 +44,8 @@ class MemoryFillTest {
 
   /**
    * Whoever kept half of the labels must compute nearly all the others again for one draw, however
-   * he chose: 44 to 49 % of the fill. Below a quarter missing this says little, and docs/design/decisions
-   * says so.
+   * he chose: 44 to 49 % of the fill. Below a quarter missing this says little, and
+   * docs/design/decisions says so.
    */
   @Test
   void halfTheMemoryCostsNearlyHalfTheFillAgain() {

@@ -38,12 +38,11 @@ import network.assay.coordinator.app.store.Outbox;
 import network.assay.coordinator.app.store.Results;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -106,29 +105,29 @@ class ApiTest {
     assertThat(chain.executed).isEmpty();
   }
 
-  private static Arguments order(int status, String reason, String member, String value) {
+  private static Case order(int status, String reason, String member, String value) {
     BiConsumer<FakeChain, ObjectNode[]> change =
         (chain, body) -> body[0] = with(chain, Map.of(member, value));
-    return Arguments.of(reason, status, change);
+    return new Case(reason, status, change);
   }
 
-  private static Arguments body(
+  private static Case body(
       int status, String reason, java.util.function.Consumer<ObjectNode> edit) {
     BiConsumer<FakeChain, ObjectNode[]> change = (chain, body) -> edit.accept(body[0]);
-    return Arguments.of(reason, status, change);
+    return new Case(reason, status, change);
   }
 
-  private static Arguments world(
+  private static Case world(
       int status, String reason, java.util.function.Consumer<FakeChain> edit) {
     BiConsumer<FakeChain, ObjectNode[]> change = (chain, body) -> edit.accept(chain);
-    return Arguments.of(reason, status, change);
+    return new Case(reason, status, change);
   }
 
   private static void payment(ObjectNode body, String member, String value) {
     ((ObjectNode) body.get("payment")).put(member, value);
   }
 
-  static Stream<Arguments> refusals() {
+  static Stream<Case> refusals() {
     String zero = "0x" + "00".repeat(20);
     FakeChain any = new FakeChain();
     Bytes32 hash = TestParties.order(any, 20, 1).digest(any.deployment().marketDomain());
@@ -177,9 +176,16 @@ class ApiTest {
         world(409, "BALANCE_TOO_SMALL", c -> c.balances.clear()));
   }
 
-  @ParameterizedTest(name = "{0}")
-  @MethodSource("refusals")
-  void isRefusedByName(String reason, int status, BiConsumer<FakeChain, ObjectNode[]> change)
+  /** A refusal stores nothing, so all cases share one server. */
+  @TestFactory
+  Stream<DynamicTest> isRefusedByName() {
+    return DynamicTest.stream(
+        refusals(), Case::reason, it -> refuses(it.reason(), it.status(), it.change()));
+  }
+
+  private record Case(String reason, int status, BiConsumer<FakeChain, ObjectNode[]> change) {}
+
+  private void refuses(String reason, int status, BiConsumer<FakeChain, ObjectNode[]> change)
       throws Exception {
     ObjectNode[] body = {good(chain)};
     change.accept(chain, body);

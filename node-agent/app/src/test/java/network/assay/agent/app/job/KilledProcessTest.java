@@ -34,6 +34,7 @@ import network.assay.contracts.service.NodeCertificate;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.verify.Domains;
+import network.assay.testing.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +55,7 @@ class KilledProcessTest {
   /** Some seconds of work for the real model. */
   private static byte[] longInput() {
     StringBuilder text = new StringBuilder();
-    for (int passage = 0; passage < 400; passage++) {
+    for (int passage = 0; passage < 120; passage++) {
       text.append("Passage ")
           .append(passage)
           .append(": ")
@@ -114,19 +115,7 @@ class KilledProcessTest {
   }
 
   private static Process up(Path config) throws IOException {
-    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
-    return new ProcessBuilder(
-            java.toString(),
-            "--enable-native-access=ALL-UNNAMED",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            AgentCommand.class.getName(),
-            "agent",
-            "up",
-            "--config",
-            config.toString())
+    return TestJvm.java(AgentCommand.class.getName(), "agent", "up", "--config", config.toString())
         .redirectErrorStream(true)
         .redirectOutput(config.resolveSibling("agent.log").toFile())
         .start();

@@ -16,6 +16,7 @@ import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.testing.TestJvm;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,16 +42,7 @@ class KilledAgentTest {
   /** Starts an agent, waits until its container is at work, and kills the agent. */
   private void killInTheMiddle(String engine, ImageDigest image) throws Exception {
     Process agent =
-        new ProcessBuilder(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                AgentLife.class.getName(),
-                engine,
-                folder.toString(),
-                image.text(),
-                RUN.text())
+        TestJvm.java(AgentLife.class.getName(), engine, folder.toString(), image.text(), RUN.text())
             .inheritIO()
             .start();
     Path log = RunFolder.of(AgentLife.home(folder).runs(), RUN).log();

@@ -41,7 +41,7 @@ class HandbookTest {
   @Test
   void theTableIsThatOfTheCode() throws Exception {
     Files.writeString(Path.of("target", "settings.md"), ConfigReference.table());
-    assertThat(handbook())
+    assertThat(Files.readString(MonitoringFiles.root().resolve("docs/reference/configuration.md")))
         .as("copy target/settings.md into the page")
         .contains(ConfigReference.table());
   }

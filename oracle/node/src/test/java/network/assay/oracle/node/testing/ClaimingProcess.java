@@ -3,13 +3,13 @@ package network.assay.oracle.node.testing;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.node.store.CommitteeStore;
 import network.assay.oracle.node.store.Schema;
 import network.assay.oracle.node.store.SharedStore;
+import network.assay.testing.TestJvm;
 
 /**
  * A process that signs for one height after the other out of a shared store, and can be paused
@@ -21,12 +21,7 @@ public final class ClaimingProcess implements AutoCloseable {
 
   public ClaimingProcess(SharedStore.Access access) throws IOException {
     process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx128m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
+        TestJvm.java(
                 ClaimingProcess.class.getName(),
                 access.url(),
                 access.user(),

@@ -3,60 +3,35 @@ package network.assay.oracle.node.testing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import network.assay.contracts.client.testing.ClassArchive;
 import network.assay.oracle.node.OracleCommand;
+import network.assay.testing.TestJvm;
 
 /** One oracle in a process of its own, as its operator runs it, that can be killed. */
 public final class OracleProcess implements AutoCloseable {
   private final Path config;
   private final Path log;
   private final Map<String, String> environment;
-  private final Supplier<List<String>> jvmOptions;
   private Process process;
 
-  /** Starts an oracle that will be restarted many times. Its output goes to {@code log}. */
-  public OracleProcess(Path config, Path log, ClassArchive classes) throws IOException {
-    this(config, log, Map.of(), classes::nextOptions);
-  }
-
-  /** Starts an oracle with additional environment variables. */
+  /** Starts an oracle with additional environment variables. Its output goes to {@code log}. */
   public OracleProcess(Path config, Path log, Map<String, String> environment) throws IOException {
-    this(config, log, environment, List::of);
-  }
-
-  private OracleProcess(
-      Path config, Path log, Map<String, String> environment, Supplier<List<String>> jvmOptions)
-      throws IOException {
     this.config = config;
     this.log = log;
     this.environment = environment;
-    this.jvmOptions = jvmOptions;
     this.process = begin();
   }
 
   private Process begin() throws IOException {
     ProcessBuilder oracle =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        TestJvm.java(
             "-Xmx512m",
-            "-XX:+UseSerialGC",
-            "-XX:TieredStopAtLevel=1",
-            "--enable-native-access=ALL-UNNAMED",
-            "-cp",
-            System.getProperty("java.class.path"));
-    oracle.command().addAll(jvmOptions.get());
-    Collections.addAll(
-        oracle.command(),
-        OracleCommand.class.getName(),
-        "oracle",
-        "up",
-        "--config",
-        config.toString());
+            OracleCommand.class.getName(),
+            "oracle",
+            "up",
+            "--config",
+            config.toString());
     oracle.environment().putAll(environment);
     return oracle
         .redirectErrorStream(true)

@@ -31,8 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 class DocsExamplesTest {
   /** Their readers run services or a cluster, and so do their own tests. */
   private static final Pattern OPERATOR_PAGES =
-      Pattern.compile("docs/((buy|provide)/README|operate/(install|kubernetes|maintenance|oracle|coordinator"
- + "|protocol-team|upgrade-contracts))\\.md");
+      Pattern.compile(
+          "docs/((buy|provide)/README|operate/(install|kubernetes|maintenance|oracle|coordinator"
+              + "|protocol-team|upgrade-contracts))\\.md");
 
   private static final Pattern NEEDS_NO_DEVNET =
       Pattern.compile("\\./assay (demo|test|package|devnet up)\\b");

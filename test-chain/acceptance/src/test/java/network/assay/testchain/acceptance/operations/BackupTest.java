@@ -28,7 +28,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** Runs the backup and restore commands of docs/operate/maintenance.md on a network with real jobs. */
+/**
+ * Runs the backup and restore commands of docs/operate/maintenance.md on a network with real jobs.
+ */
 @Tag("integration")
 @Tag("deep")
 class BackupTest {

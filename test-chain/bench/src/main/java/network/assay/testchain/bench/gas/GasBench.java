@@ -95,8 +95,7 @@ final class GasBench {
     }
   }
 
-  private static Measured measure(
-      BiFunction<Path, Address, TestChain> start, Path folder, int oracles) {
+  static Measured measure(BiFunction<Path, Address, TestChain> start, Path folder, int oracles) {
     Secp256k1.PrivateKey deployer = key("deployer");
     try (TestChain node = start.apply(folder, deployer.address());
         RpcEndpoints rpc =

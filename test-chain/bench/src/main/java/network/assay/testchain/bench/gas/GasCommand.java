@@ -64,6 +64,6 @@ public final class GasCommand extends BenchmarkCommand {
     if (write) {
       Files.writeString(file, GasFile.of(report).toJson() + "\n");
     }
-    return check ? GasFile.read(file).compare(report, err()) : 0;
+    return check ? GasFile.read(file).compare(report.figures(), err()) : 0;
   }
 }

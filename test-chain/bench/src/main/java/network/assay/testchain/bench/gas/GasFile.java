@@ -35,9 +35,9 @@ record GasFile(Map<String, Long> gas, List<BenchReport.Goal> goals) {
    * 0 where nothing grew; calldata bytes of random-looking signatures may move a figure by a few
    * units of gas.
    */
-  int compare(BenchReport report, PrintWriter err) {
+  int compare(Map<String, Long> figures, PrintWriter err) {
     int grown = 0;
-    for (Map.Entry<String, Long> figure : report.figures().entrySet()) {
+    for (Map.Entry<String, Long> figure : figures.entrySet()) {
       Long before = gas.get(figure.getKey());
       if (before == null || figure.getValue() > before + before / 1_000) {
         err.printf(

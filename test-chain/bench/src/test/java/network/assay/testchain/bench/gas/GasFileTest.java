@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.devnet.TestChain;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,12 +21,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class GasFileTest {
   @Test
+  void noOperationOfFourOraclesCostsMoreThanTheCommittedFigure(@TempDir Path folder)
+      throws Exception {
+    Map<String, Long> figures = new TreeMap<>();
+    GasBench.measure(TestChain::startUnsaved, folder, 4)
+        .gas()
+        .forEach((name, gas) -> figures.put(name + "_n4_gas", gas));
+    StringWriter grown = new StringWriter();
+    GasFile committed = GasFile.read(AssayHome.find().resolve("contracts/gas.json"));
+
+    assertThat(figures).hasSizeGreaterThan(10);
+    assertThat(committed.compare(figures, new PrintWriter(grown, true))).as("%s", grown).isZero();
+  }
+
+  @Test
+  @Tag("deep")
   void noOperationCostsMoreThanTheCommittedFigure(@TempDir Path folder) throws Exception {
     BenchReport report = GasBench.run(folder, false);
     StringWriter grown = new StringWriter();
     int code =
         GasFile.read(AssayHome.find().resolve("contracts/gas.json"))
-            .compare(report, new PrintWriter(grown, true));
+            .compare(report.figures(), new PrintWriter(grown, true));
     report
         .goals()
         .forEach(g ->

@@ -1,6 +1,7 @@
 package network.assay.oracle.verify.attest.eventlog;
 
 import static network.assay.testing.TestScale.scaled;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
