@@ -1,4 +1,4 @@
-// Pays requests to Assay out of one prepaid session: docs/buy/x402.md. Needs viem, and a wallet that signs typed data.
+// Pays requests to Assay out of one prepaid session: docs/reference/built-in-workloads.md. Needs viem, and a wallet that signs typed data.
 //
 //   const pay = sessionFetch(fetch, privateKeyToAccount(key), { requests: 1000 });
 //   await pay("https://coordinator.example/v1/embeddings", { method: "POST", body, headers });

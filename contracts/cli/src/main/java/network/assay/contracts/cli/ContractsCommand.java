@@ -1,6 +1,5 @@
 package network.assay.contracts.cli;
 
-import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
@@ -15,6 +14,7 @@ import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.JsonProblem;

@@ -1,6 +1,5 @@
 package network.assay.coordinator.app;
 
-import network.assay.contracts.service.AssayVersion;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.spring.ServiceStartException;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;

@@ -20,7 +20,9 @@ public record InsuredQuote(
   private static final BigInteger HUNDRED = BigInteger.valueOf(100);
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
 
-  /** The premium is 1 % of the order, rounded up. The payouts follow docs/design/protocol/funds.md. */
+  /**
+   * The premium is 1 % of the order, rounded up. The payouts follow docs/design/protocol/funds.md.
+   */
   static InsuredQuote of(ConsumerClient.Quote quote, MarketParams market) {
     BigInteger amount = quote.order().amount();
     BigInteger premium = amount.add(HUNDRED).subtract(BigInteger.ONE).divide(HUNDRED);

@@ -1,6 +1,5 @@
 package network.assay.agent.app;
 
-import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -9,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.spring.ServiceStartException;
 import org.springframework.boot.logging.LogLevel;

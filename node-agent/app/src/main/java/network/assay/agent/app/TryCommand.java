@@ -42,7 +42,8 @@ final class TryCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SPEC",
-      description = "JSON file with image, argv, inputs, outputs and limits. See docs/provide/sandbox.md.")
+      description =
+          "JSON file with image, argv, inputs, outputs and limits. See docs/provide/sandbox.md.")
   Path file = Path.of("spec.json");
 
   @Option(

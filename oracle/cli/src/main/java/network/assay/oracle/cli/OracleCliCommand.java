@@ -1,11 +1,11 @@
 package network.assay.oracle.cli;
 
-import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import java.util.Arrays;
 import network.assay.contracts.client.rpc.ScanProgress;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.oracle.cli.attest.AttestVerifyCommand;
 import network.assay.oracle.cli.device.DeviceCommand;
 import network.assay.oracle.cli.rewards.RewardsCommand;

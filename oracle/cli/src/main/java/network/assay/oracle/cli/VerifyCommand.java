@@ -1,6 +1,5 @@
 package network.assay.oracle.cli;
 
-import network.assay.contracts.service.AssayVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -31,6 +30,7 @@ import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.text.SavedText;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;

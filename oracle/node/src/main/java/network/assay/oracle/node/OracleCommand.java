@@ -1,10 +1,10 @@
 package network.assay.oracle.node;
 
-import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.spring.ServiceStartException;
 import network.assay.oracle.node.cli.AppointCommand;

@@ -36,9 +36,9 @@
  *
  * <p>Assumptions that break safety: more than f members lie; a store loses what it said was
  * durable, or several members' stores are replaced by older copies at once (of one it is found out:
- * docs/design/decisions/0020); one key runs in two processes. That break liveness: more than f members are
- * away; messages between honest members never arrive; chain times of honest members differ by more
- * than 60 s.
+ * docs/design/decisions/0020); one key runs in two processes. That break liveness: more than f
+ * members are away; messages between honest members never arrive; chain times of honest members
+ * differ by more than 60 s.
  */
 @NullMarked
 package network.assay.oracle.report;

@@ -23,7 +23,10 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code POST /v1/embeddings} for built-in models, paid over HTTP 402; see docs/buy/x402.md. */
+/**
+ * {@code POST /v1/embeddings} for built-in models, paid over HTTP 402; see
+ * docs/reference/built-in-workloads.md.
+ */
 @RestController
 public class EmbeddingsController {
   /** The input with every character escaped, and room for the other fields. */

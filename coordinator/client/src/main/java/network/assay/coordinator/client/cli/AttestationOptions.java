@@ -24,7 +24,8 @@ final class AttestationOptions {
   @Option(
       names = "--attestation-policy",
       paramLabel = "FILE",
-      description = "Policy that the device's TEE must meet. See docs/reference/attestation-policy.md.")
+      description =
+          "Policy that the device's TEE must meet. See docs/reference/attestation-policy.md.")
   private @Nullable Path policy;
 
   @Option(

@@ -1,6 +1,5 @@
 package network.assay.coordinator.client.cli;
 
-import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.Console;
@@ -15,6 +14,7 @@ import network.assay.contracts.client.rpc.ScanProgress;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.oracle.inference.manifest.ModelException;

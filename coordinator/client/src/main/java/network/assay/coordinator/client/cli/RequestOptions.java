@@ -287,7 +287,9 @@ final class RequestOptions {
     Bytes32 hash = KnownModels.hash(model);
     if (ModelNames.answers(hash)) {
       throw new ConsumerException(
-          "WRONG_MODEL", model + " is a chat model and cannot embed text. See docs/buy/x402.md.");
+          "WRONG_MODEL",
+          model
+              + " is a chat model and cannot embed text. See docs/reference/built-in-workloads.md.");
     }
     return embeddings(
         file,

@@ -3,7 +3,10 @@ package network.assay.agent.app.inference;
 import java.math.BigInteger;
 import network.assay.oracle.inference.workload.RequestRefused;
 
-/** The errors that tell a client what to do next; see "HTTP API" in docs/design/protocol/inference.md. */
+/**
+ * The errors that tell a client what to do next; see "HTTP API" in
+ * docs/design/protocol/inference.md.
+ */
 final class Refusals {
   private Refusals() {}
 

@@ -1,6 +1,5 @@
 package network.assay.oracle.cli.attest;
 
-import network.assay.contracts.service.AssayVersion;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.contracts.service.AssayVersion;
 import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.AttestException;
@@ -40,8 +40,8 @@ import network.assay.oracle.verify.attest.x509.VerifyKey;
  */
 final class Appraiser {
   /** What an EAR says of its verifier. */
-
   private static final int KEPT_MAX = 16;
+
   private static final int ROOTS_MAX = 16;
 
   private final Attestation production = Verifiers.all();

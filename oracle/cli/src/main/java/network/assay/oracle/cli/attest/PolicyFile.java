@@ -38,7 +38,8 @@ final class PolicyFile {
   }
 
   /**
-   * The shipped policy: TCB floors, and no measurement. docs/reference/attestation-policy.md has the sources.
+   * The shipped policy: TCB floors, and no measurement. docs/reference/attestation-policy.md has
+   * the sources.
    */
   static PolicyFile defaults() {
     try (InputStream in = PolicyFile.class.getResourceAsStream("default-policy.json")) {

@@ -11,8 +11,8 @@ import network.assay.oracle.inference.llama.TopLogits;
 import network.assay.oracle.inference.workload.Usage;
 
 /**
- * What an audit needs besides the request; docs/design/protocol/model-audits.md has the encoding. Logits
- * are stored as fixed-point distances from the largest, so no transcript can hold a NaN.
+ * What an audit needs besides the request; docs/design/protocol/model-audits.md has the encoding.
+ * Logits are stored as fixed-point distances from the largest, so no transcript can hold a NaN.
  *
  * @param logits for each token of the answer; {@link TopLogits#NONE} where none are reported
  */

@@ -35,7 +35,7 @@ public final class ConfigReference {
 
   private ConfigReference() {}
 
-  /** The table of docs/operate/oracle-handbook.md. */
+  /** The table of docs/reference/configuration.md. */
   static String table() {
     return "| setting | type | default | meaning |\n| --- | --- | --- | --- |\n"
         + rows("", OracleConfig.class);
@@ -59,7 +59,8 @@ public final class ConfigReference {
 
   /** A file with the given settings, as JSON by key, and the others as comments. */
   public static String template(Map<String, String> values) {
-    StringBuilder out = new StringBuilder("{\n  // docs/operate/oracle-handbook.md explains every setting.\n");
+    StringBuilder out =
+        new StringBuilder("{\n  // docs/reference/configuration.md explains every setting.\n");
     for (RecordComponent setting : OracleConfig.class.getRecordComponents()) {
       String key = setting.getName();
       String fallback = defaultOf(setting);

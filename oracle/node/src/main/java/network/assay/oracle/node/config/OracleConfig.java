@@ -28,7 +28,8 @@ import org.springframework.validation.annotation.Validated;
 
 /**
  * The settings of one node, from its JSON file and the {@code ASSAY_ORACLE_} variables. The table
- * in docs/operate/oracle-handbook.md and the file that {@code assay oracle init} writes are generated from them.
+ * in docs/reference/configuration.md and the file that {@code assay oracle init} writes are
+ * generated from them.
  */
 @ConfigurationProperties("assay.oracle")
 @Validated
@@ -80,7 +81,8 @@ public record OracleConfig(
         @Range(min = 60, max = 315_360_000)
         long retentionS,
     @Help("TEE rules; without them ATTESTED gets no verdict") Optional<Attestation> attestation,
-    @Help("GPU classes to challenge; see docs/provide/gpu-classes.md") @DefaultValue List<Challenge> challenges,
+    @Help("GPU classes to challenge; see docs/provide/gpu-classes.md") @DefaultValue
+        List<Challenge> challenges,
     @Help("limits on the cost of sending reports") @DefaultValue Gas gas,
     @Help(value = "another account that sends and pays for reports", orElse = "the oracle's key")
         Optional<Payer> payer,

@@ -26,7 +26,9 @@ public final class ExternalFormats {
       Address payer,
       @Nullable BigInteger amount) {}
 
-  @Schema(description = "Messages are their 32-byte words in hex; see docs/design/protocol/inference.md")
+  @Schema(
+      description =
+          "Messages are their 32-byte words in hex; see docs/design/protocol/inference.md")
   public record InferenceReceipt(
       @Schema(allowableValues = "assay-inference-receipt/1") String format,
       long chainId,
@@ -61,7 +63,8 @@ public final class ExternalFormats {
   public record AuditResult(String result, Signature signature) {}
 
   @Schema(
-      description = "The OpenAI request for a manifest model. docs/buy/inference.md lists the fields.",
+      description =
+          "The OpenAI request for a manifest model. docs/buy/inference.md lists the fields.",
       additionalProperties = AdditionalPropertiesValue.TRUE)
   public record ManifestRequest(@Schema(description = "A name or id") String model) {}
 
