@@ -86,7 +86,7 @@
       <dependency><groupId>network.assay</groupId><artifactId>assay-collateral</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-node</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-tools</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-match</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-pay</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-coordinator-app</artifactId><version>${project.version}</version></dependency>

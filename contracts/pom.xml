@@ -30,7 +30,7 @@
                     <exclude>network.assay:assay-replay</exclude>
                     <exclude>network.assay:assay-report</exclude>
                     <exclude>network.assay:assay-oracle-node</exclude>
-                    <exclude>network.assay:assay-oracle-cli</exclude>
+                    <exclude>network.assay:assay-oracle-tools</exclude>
                     <exclude>network.assay:assay-match</exclude>
                     <exclude>network.assay:assay-pay</exclude>
                     <exclude>network.assay:assay-coordinator-app</exclude>

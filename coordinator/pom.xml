@@ -25,7 +25,7 @@
                   <excludes>
                     <exclude>network.assay:assay-report</exclude>
                     <exclude>network.assay:assay-oracle-node</exclude>
-                    <exclude>network.assay:assay-oracle-cli</exclude>
+                    <exclude>network.assay:assay-oracle-tools</exclude>
                     <exclude>network.assay:assay-execute</exclude>
                     <exclude>network.assay:assay-runtime</exclude>
                     <exclude>network.assay:assay-evidence</exclude>

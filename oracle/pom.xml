@@ -13,7 +13,7 @@
     <module>inference</module>
     <module>report</module>
     <module>node</module>
-    <module>cli</module>
+    <module>tools</module>
   </modules>
   <build>
     <plugins>

@@ -32,7 +32,7 @@
                     <exclude>network.assay:assay-service</exclude>
                     <exclude>network.assay:assay-report</exclude>
                     <exclude>network.assay:assay-oracle-node</exclude>
-                    <exclude>network.assay:assay-oracle-cli</exclude>
+                    <exclude>network.assay:assay-oracle-tools</exclude>
                   </excludes>
                   <message>collateral depends on verify and protocol only.</message>
                 </bannedDependencies>

@@ -47,7 +47,7 @@
                     <exclude>network.assay:assay-contracts-cli</exclude>
                     <exclude>network.assay:assay-report</exclude>
                     <exclude>network.assay:assay-oracle-node</exclude>
-                    <exclude>network.assay:assay-oracle-cli</exclude>
+                    <exclude>network.assay:assay-oracle-tools</exclude>
                   </excludes>
                   <message>replay depends on verify's ports and protocol only.</message>
                 </bannedDependencies>

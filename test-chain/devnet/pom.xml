@@ -12,7 +12,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-coordinator-app</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-consumer</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-agent-app</artifactId></dependency>
-    <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-cli</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-tools</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-contracts-cli</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>

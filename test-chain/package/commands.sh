@@ -57,9 +57,9 @@ select_command() {
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap=$short ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
     job | run | models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
-    verify | attest | device | rewards) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap=$short ;;
+    verify | attest | device | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, which needs the optimising compiler.
-    stats) module=oracle/cli main=network.assay.oracle.cli.OracleCliCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
+    stats) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
     *) return 1 ;;
   esac
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then

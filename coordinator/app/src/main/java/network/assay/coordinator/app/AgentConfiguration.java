@@ -16,7 +16,7 @@ import network.assay.coordinator.app.agents.Deliveries;
 import network.assay.coordinator.app.agents.Presence;
 import network.assay.coordinator.app.agents.SessionService;
 import network.assay.coordinator.app.chain.Chain;
-import network.assay.coordinator.app.figures.Seen;
+import network.assay.coordinator.app.figures.OnlineTimeRecorder;
 import network.assay.coordinator.app.offers.DeviceConfirmations;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.placement.AcceptRequests;
@@ -68,7 +68,7 @@ class AgentConfiguration {
   @Bean
   PeriodicTask uptimeTask(
       PeriodicTasks tasks, Database database, LeaseManager leases, AssignmentHub hub) {
-    var seen = new Seen(database, leases.holder(), hub::devices);
+    var seen = new OnlineTimeRecorder(database, leases.holder(), hub::devices);
     return tasks.background("seen", Duration.ofSeconds(5), seen::step);
   }
 

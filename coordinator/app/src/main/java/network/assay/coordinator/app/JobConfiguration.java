@@ -13,7 +13,6 @@ import network.assay.coordinator.app.jobs.JobKeeper;
 import network.assay.coordinator.app.jobs.StallDetector;
 import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.offers.OfferService;
-import network.assay.coordinator.app.pay.PaymentModule;
 import network.assay.coordinator.app.placement.Placer;
 import network.assay.coordinator.app.receipts.ReceiptCollector;
 import network.assay.coordinator.app.scheduling.PeriodicTask;

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app;
 
+import network.assay.coordinator.app.vouchers.PaidSessions;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,6 @@ import network.assay.coordinator.app.chain.ContractsChain;
 import network.assay.coordinator.app.orders.OrderIntake;
 import network.assay.coordinator.app.orders.QuoteService;
 import network.assay.coordinator.app.pay.PaidRequests;
-import network.assay.coordinator.app.pay.PaymentModule;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.Database;
@@ -55,6 +55,11 @@ class PaymentConfiguration {
   @Bean
   @Nullable PaidRequests paidRequests(PaymentModule payments) {
     return payments.requests().orElse(null);
+  }
+
+  @Bean
+  @Nullable PaidSessions paidSessions(PaymentModule payments) {
+    return payments.vouchers().orElse(null);
   }
 
   @Bean

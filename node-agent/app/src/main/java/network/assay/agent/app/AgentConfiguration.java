@@ -23,7 +23,7 @@ import network.assay.agent.app.link.GrpcCoordinator;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.link.PinnedChannels;
 import network.assay.agent.app.readings.ReadingsPublisher;
-import network.assay.agent.app.session.SessionLoop;
+import network.assay.agent.app.vouchers.SessionLoop;
 import network.assay.agent.evidence.SystemClock;
 import network.assay.agent.execute.AcceptancePolicy;
 import network.assay.agent.execute.DeviceSigner;
@@ -33,7 +33,7 @@ import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.WorkloadRuntime;
 import network.assay.agent.execute.container.Containers;
-import network.assay.agent.gpu.Cards;
+import network.assay.agent.gpu.GpuDiscovery;
 import network.assay.agent.gpu.matrix.EngineMultiplier;
 import network.assay.agent.gpu.matrix.Engines;
 import network.assay.agent.gpu.matrix.MatrixEngine;
@@ -141,7 +141,7 @@ class AgentConfiguration {
 
   @Bean
   Gpu gpu() {
-    return Cards.open();
+    return GpuDiscovery.open();
   }
 
   @Bean

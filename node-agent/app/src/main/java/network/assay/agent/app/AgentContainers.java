@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Journal;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
@@ -86,7 +86,7 @@ final class AgentContainers {
    */
   static Containers open(Choice choice, Path dataFolder, Journal journal, Gpu gpu) {
     try {
-      CardPool cards = cards(gpu.uuids(), Cdi.standard().names());
+      GpuPool cards = cards(gpu.uuids(), Cdi.standard().names());
       Sandbox sandbox = sandbox(choice, dataFolder, cards);
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {
@@ -110,7 +110,7 @@ final class AgentContainers {
     }
   }
 
-  static Sandbox sandbox(Choice choice, Path dataFolder, CardPool cards)
+  static Sandbox sandbox(Choice choice, Path dataFolder, GpuPool cards)
       throws SandboxException, IOException, InterruptedException {
     if (choice.engine().equals("kubernetes") != choice.kubernetes().isPresent()) {
       throw new ConfigProblem(
@@ -136,10 +136,10 @@ final class AgentContainers {
   }
 
   /** Offers announce the pool's size, so it holds only as many GPUs as a pod can get. */
-  private static CardPool schedulable(CardPool pool, Sandbox pods, ContainerLimits most) {
-    List<CardPool.Card> cards = pool.cards();
+  private static GpuPool schedulable(GpuPool pool, Sandbox pods, ContainerLimits most) {
+    List<GpuPool.Card> cards = pool.cards();
     while (!cards.isEmpty()) {
-      List<String> devices = cards.stream().map(CardPool.Card::device).toList();
+      List<String> devices = cards.stream().map(GpuPool.Card::device).toList();
       Optional<String> refusal = pods.refusal(largest(most).withDevices(devices));
       if (refusal.isEmpty()) {
         break;
@@ -147,22 +147,22 @@ final class AgentContainers {
       LOG.warn("One GPU less is offered for containers. {}", refusal.get());
       cards = cards.subList(0, cards.size() - 1);
     }
-    return new CardPool(cards);
+    return new GpuPool(cards);
   }
 
   private static ContainerSpec largest(ContainerLimits most) {
     return ContainerSpec.of(new RunId("most"), new ImageDigest("sha256:" + "0".repeat(64)), most);
   }
 
-  private static CardPool cards(List<String> uuids, Set<String> cdiNames) {
-    CardPool pool = CardPool.of(uuids, cdiNames);
+  private static GpuPool cards(List<String> uuids, Set<String> cdiNames) {
+    GpuPool pool = GpuPool.of(uuids, cdiNames);
     for (int index = 0; index < uuids.size(); index++) {
       String uuid = uuids.get(index);
       if (pool.cards().stream().noneMatch(card -> card.uuid().equals(uuid))) {
         LOG.warn(
             "GPU {} is {}.",
             index,
-            CardPool.unsupported(uuid, index, cdiNames)
+            GpuPool.unsupported(uuid, index, cdiNames)
                 .orElse(
                     "not offered for containers: it has no nvidia.com/gpu CDI name (nvidia-ctk cdi generate)"));
       }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import network.assay.agent.execute.Gpu;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /**
@@ -43,9 +43,9 @@ public record CardLine(
               card.memoryBytes() == UNKNOWN_U64
                   ? Optional.empty()
                   : Optional.of(card.memoryBytes()),
-              CardPool.device(card.uuid(), index, cdiNames, "nvidia.com/gpu"),
+              GpuPool.device(card.uuid(), index, cdiNames, "nvidia.com/gpu"),
               reading.map(CardLine::health).orElse("gone: the driver does not list it any more")
-                  + CardPool.unsupported(card.uuid(), index, cdiNames)
+                  + GpuPool.unsupported(card.uuid(), index, cdiNames)
                       .map(why -> "; " + why)
                       .orElse("")));
     }

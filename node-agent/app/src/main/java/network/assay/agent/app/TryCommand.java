@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.OutputFile;
@@ -116,8 +116,8 @@ final class TryCommand implements Callable<Integer> {
                 new ConfigProblem(
                     "--engine kubernetes needs --config with an agent.json that has containers.kubernetes."));
     // A trial writes no evidence, so the CDI names serve as the GPUs' identifiers.
-    var cards = Cdi.standard().names().stream().map(name -> new CardPool.Card(name, name)).toList();
-    return Sandboxes.kubernetes(home, cluster, new CardPool(cards), egress);
+    var cards = Cdi.standard().names().stream().map(name -> new GpuPool.Card(name, name)).toList();
+    return Sandboxes.kubernetes(home, cluster, new GpuPool(cards), egress);
   }
 
   private void show(Sandbox sandbox, ContainerOutcome outcome) throws IOException {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.link.Endpoint;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
@@ -122,7 +122,7 @@ class AgentCommandTest {
     Map<String, String> settings = Map.of("ASSAY_AGENT_CONTAINERS__KUBERNETES", cluster);
     for (Map<String, String> half : List.of(engine, settings)) {
       AgentContainers.Choice choice = AgentSettings.read(file, half).containers().orElseThrow();
-      assertThatThrownBy(() -> AgentContainers.sandbox(choice, file.getParent(), CardPool.none()))
+      assertThatThrownBy(() -> AgentContainers.sandbox(choice, file.getParent(), GpuPool.none()))
           .hasMessageContaining("set both the engine \"kubernetes\" and containers.kubernetes");
     }
     assertThat(AgentSettings.read(file, settings).containers().orElseThrow().kubernetes())

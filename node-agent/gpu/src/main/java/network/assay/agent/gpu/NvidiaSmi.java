@@ -5,12 +5,12 @@ import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U64;
 
 import java.util.List;
 import network.assay.agent.execute.Gpu;
-import network.assay.agent.gpu.Cards.Said;
+import network.assay.agent.gpu.GpuDiscovery.Said;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 
 /** {@code nvidia-smi --query-gpu}, one line a card; its man page names the fields. */
-final class NvidiaSmi implements Cards.Vendor {
+final class NvidiaSmi implements GpuDiscovery.Vendor {
   private static final String FIELDS =
       "uuid,name,memory.total,compute_cap,driver_version,utilization.gpu,power.draw,memory.used,"
           + "temperature.gpu";

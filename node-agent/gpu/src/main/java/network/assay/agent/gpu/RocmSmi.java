@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.Gpu;
-import network.assay.agent.gpu.Cards.Said;
+import network.assay.agent.gpu.GpuDiscovery.Said;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 import tools.jackson.core.JacksonException;
@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
  * AMD's {@code rocm-smi --json}: an object with a member for each card. Names of readings changed
  * over its versions (5 to 7), so each is looked for by all that it had.
  */
-final class RocmSmi implements Cards.Vendor {
+final class RocmSmi implements GpuDiscovery.Vendor {
 
   @Override
   public List<String> command() {

@@ -23,7 +23,7 @@ import network.assay.contracts.wire.JobQuery;
 import network.assay.contracts.wire.OraclePeerGrpc;
 import network.assay.contracts.wire.PeerMessage;
 import network.assay.contracts.wire.SignedStruct;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.peer.PinnedTls;
 import network.assay.oracle.node.store.SampleStore;
@@ -147,13 +147,13 @@ class OpeningClusterTest {
     assertThat(unopened(1)).hasSize(HONEST.size());
     answer(1);
     assertThat(unopened(1)).isEmpty();
-    HandedEvidence.Judged appeal =
+    AppealEvidence.Judged appeal =
         committee
             .engine(1)
             .inside()
             .parts()
             .store()
-            .inTransaction(tx -> HandedEvidence.of(tx, job.id()))
+            .inTransaction(tx -> AppealEvidence.of(tx, job.id()))
             .orElseThrow()
             .judge(
                 new EvidenceVerifier(new ToyModel())::assess,

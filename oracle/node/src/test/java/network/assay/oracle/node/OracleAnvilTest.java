@@ -63,7 +63,7 @@ import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.chain.JobOnChain;
 import network.assay.oracle.node.cli.NodeClient;
 import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.operate.OperatorFile;
 import network.assay.oracle.node.read.Responses;
 import network.assay.oracle.node.testing.AnvilJobs;
@@ -264,8 +264,8 @@ class OracleAnvilTest {
     assertThat(run(command)).contains("bytes of evidence").endsWith("exit 0");
     assertThat(run(command)).contains("cannot write").endsWith("exit 1");
     try (OnnxModelRunner models = new OnnxModelRunner()) {
-      HandedEvidence.Judged found =
-          HandedEvidence.read(Files.readAllBytes(file))
+      AppealEvidence.Judged found =
+          AppealEvidence.read(Files.readAllBytes(file))
               .judge(
                   new EvidenceVerifier(models)::assess,
                   JobOnChain.judged(jobs.contracts(), anvil.rpc(), job.id()),

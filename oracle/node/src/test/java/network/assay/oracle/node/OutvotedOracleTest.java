@@ -31,7 +31,7 @@ import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.store.EvidenceStore;
 import network.assay.oracle.node.testing.AnvilJobs;
@@ -193,7 +193,7 @@ class OutvotedOracleTest {
   }
 
   private static void keep(OracleConfig member, TestJob job, boolean isOpened) {
-    HandedEvidence held = job.evidence(COMMITTEE, COMMITTEE.size());
+    AppealEvidence held = job.evidence(COMMITTEE, COMMITTEE.size());
     Bytes32 bundle = EvidenceBundle.hash(held.bundle());
     try (SqliteStore store = SqliteStore.open(member.dataFolder().resolve("oracle.db"))) {
       store.inTransaction(tx -> {

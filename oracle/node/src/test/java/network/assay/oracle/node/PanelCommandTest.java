@@ -31,7 +31,7 @@ import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.testing.AnvilJobs;
 import network.assay.oracle.node.testing.TestJob;
 import network.assay.oracle.replay.OnnxModelRunner;
@@ -152,7 +152,7 @@ class PanelCommandTest {
 
   /** What an oracle of the committee would hand over, with openings of so many oracles' draws. */
   private static String evidence(TestJob job, int opened) throws Exception {
-    HandedEvidence handed = job.evidence(COMMITTEE.subList(0, 3), opened);
+    AppealEvidence handed = job.evidence(COMMITTEE.subList(0, 3), opened);
     return Files.write(Files.createTempFile(folder, "evidence", ""), handed.toBytes()).toString();
   }
 

@@ -141,7 +141,7 @@ public final class CommitteeLog implements OutcomeAgreement.Values {
    * nothing until {@link #speakAbove}.
    */
   List<Effect> listen() {
-    silentUntil = Recollection.NOT_KNOWN;
+    silentUntil = StoreRollbackCheck.NOT_KNOWN;
     for (int i = 1; i <= view.weakQuorum(); i++) {
       out.add(new Effect.RequestDecision((view.self() + i) % view.n(), height()));
     }

@@ -27,7 +27,7 @@ public final class CommitteeMember {
   private final Observations observations;
   private final CommitteeLog log;
   private final ReportSigning reports;
-  private final Recollection recollection;
+  private final StoreRollbackCheck recollection;
   private final Timings timings;
   private Set<Integer> removed = Set.of();
 
@@ -65,7 +65,7 @@ public final class CommitteeMember {
             view, settlement, ports.signer(), ports.signOnce(), timings, log::wasAbsent);
     long abstains = restore(persisted);
     this.recollection =
-        new Recollection(view, committee, log.height(), log.ownVotes(), abstains, nonce);
+        new StoreRollbackCheck(view, committee, log.height(), log.ownVotes(), abstains, nonce);
   }
 
   /** Returns up to which height nothing may be signed, for all that an earlier life knew. */
@@ -132,7 +132,7 @@ public final class CommitteeMember {
       return;
     }
     if (recollection.older() && !before) {
-      out.add(new Effect.Persist(new Durable.Abstains(view.epoch(), Recollection.NOT_KNOWN)));
+      out.add(new Effect.Persist(new Durable.Abstains(view.epoch(), StoreRollbackCheck.NOT_KNOWN)));
     }
     if (answer.last().isPresent()) {
       take(out, log.onMessage(from, answer.last().get()));

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.protocol.Receipt;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.Devnet;
 
@@ -40,7 +40,7 @@ final class CheckedReceipt {
     StringWriter out = new StringWriter();
     PrintWriter to = new PrintWriter(out, true);
     int code =
-        OracleCliCommand.execute(
+        OracleToolsCommand.execute(
             to,
             to,
             "verify",

@@ -8,7 +8,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.testchain.devnet.Demo;
 import network.assay.testchain.devnet.DemoReport;
 import network.assay.testchain.devnet.Progress;
@@ -72,7 +72,7 @@ class DemoTest {
     for (String receipt : report.receipts()) {
       StringWriter out = new StringWriter();
       int code =
-          OracleCliCommand.execute(
+          OracleToolsCommand.execute(
               new PrintWriter(out, true),
               new PrintWriter(out, true),
               "verify",

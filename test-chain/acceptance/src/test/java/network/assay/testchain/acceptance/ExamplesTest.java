@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Ports;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.runtime.container.Cdi;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
@@ -302,7 +302,7 @@ class ExamplesTest {
           }
         };
     try {
-      CardPool pool = CardPool.of(gpu.uuids(), Cdi.standard().names(), KIND);
+      GpuPool pool = GpuPool.of(gpu.uuids(), Cdi.standard().names(), KIND);
       return ports
           .withGpu(gpu)
           .withContainers(ports.containers().map(here -> here.withCards(pool)));

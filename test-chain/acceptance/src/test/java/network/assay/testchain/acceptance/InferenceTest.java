@@ -32,7 +32,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.coordinator.client.inference.ApiRequest;
 import network.assay.coordinator.client.inference.Completion;
 import network.assay.coordinator.client.inference.InferenceClient;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.TrustAnchors;
@@ -106,7 +106,7 @@ class InferenceTest extends ConsumerStories {
     StringWriter out = new StringWriter();
     PrintWriter to = new PrintWriter(out, true);
     int code =
-        OracleCliCommand.execute(
+        OracleToolsCommand.execute(
             to,
             to,
             "verify",

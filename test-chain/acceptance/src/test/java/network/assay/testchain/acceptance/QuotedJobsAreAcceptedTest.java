@@ -22,7 +22,7 @@ import network.assay.agent.execute.Moment;
 import network.assay.agent.execute.Policy;
 import network.assay.agent.execute.Signed;
 import network.assay.agent.execute.WorkloadRuntime;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
@@ -213,10 +213,10 @@ class QuotedJobsAreAcceptedTest {
             scaled.apply(1_000),
             scaled.apply(1_800_000),
             scaled.apply(MIB));
-    List<CardPool.Card> cards = List.of(new CardPool.Card("GPU-0", "nvidia.com/gpu=0"));
+    List<GpuPool.Card> cards = List.of(new GpuPool.Card("GPU-0", "nvidia.com/gpu=0"));
     return new Containers(sandbox, most)
         .with(new PaymentTerms(largest || random.nextBoolean(), 15))
-        .withCards(random.nextBoolean() ? new CardPool(cards) : CardPool.none())
+        .withCards(random.nextBoolean() ? new GpuPool(cards) : GpuPool.none())
         .withPorts(
             Optional.of(new PublicPorts("localhost", 20_000, 20_000))
                 .filter(_ -> random.nextBoolean()));

@@ -17,7 +17,7 @@ import network.assay.contracts.client.reports.NetworkFeeds;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.verify.attest.job.Simulator;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
@@ -118,7 +118,7 @@ class TelemetryStoryTest {
                 Stream.of(words), Stream.of("--json", "--network=" + devnet.layout().description()))
             .toArray(String[]::new);
     int code =
-        OracleCliCommand.execute(new PrintWriter(out, true), new PrintWriter(err, true), line);
+        OracleToolsCommand.execute(new PrintWriter(out, true), new PrintWriter(err, true), line);
     assertThat(code).as("%s%s", out, err).isZero();
     return JsonMapper.shared().readTree(out.toString());
   }

@@ -1,5 +1,10 @@
 package network.assay.testchain.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleNameStartingWith;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -58,6 +63,17 @@ class ArchitectureTest {
       }
     });
     assertThat(violations).isEmpty();
+  }
+
+  @Test
+  void inferenceIsApartFromTheBuiltInWorkloadsAndVouchers() {
+    var inference = resideInAPackage("..inference..").and(resideOutsideOfPackage("..testchain.."));
+    var builtIn =
+        resideInAnyPackage("..builtin..", "..vouchers..", "..oracle.replay..")
+            .or(simpleNameStartingWith("BuiltIn").and(resideInAPackage("..agent.app.job")));
+
+    noClasses().that(inference).should().dependOnClassesThat(builtIn).check(Modules.CLASSES);
+    noClasses().that(builtIn).should().dependOnClassesThat(inference).check(Modules.CLASSES);
   }
 
   @Test

@@ -56,7 +56,7 @@ final class Direction {
           entry("node-agent/gpu", Set.of(EXECUTE, PROTOCOL, WIRE, VERIFY, REPLAY)),
           entry("node-agent/app", union(union(SHARED, AGENT_PARTS), Set.of(COLLATERAL))),
           entry("oracle/node", union(SHARED, Set.of(REPORT, COLLATERAL))),
-          entry("oracle/cli", union(SHARED, Set.of(REPORT, COLLATERAL))),
+          entry("oracle/tools", union(SHARED, Set.of(REPORT, COLLATERAL))),
           entry("coordinator/app", union(SHARED, Set.of(MATCH, PAY))),
           entry("coordinator/client", union(SHARED, Set.of(PAY))));
 

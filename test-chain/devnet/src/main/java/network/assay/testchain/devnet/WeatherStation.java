@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -38,7 +38,7 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
       Files.writeString(file, readings());
       PrintWriter out = new PrintWriter(log, true);
       var _ =
-          OracleCliCommand.execute(
+          OracleToolsCommand.execute(
               out,
               out,
               "device",
@@ -72,7 +72,7 @@ record WeatherStation(Devnet devnet, String name, IntToDoubleFunction celsiusOfR
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     String[] line = Stream.concat(Stream.of(words), options).toArray(String[]::new);
-    if (OracleCliCommand.execute(new PrintWriter(out, true), new PrintWriter(err, true), line)
+    if (OracleToolsCommand.execute(new PrintWriter(out, true), new PrintWriter(err, true), line)
         != 0) {
       throw new DevnetException("assay " + String.join(" ", words) + " failed: " + err + out);
     }

@@ -29,7 +29,7 @@ import network.assay.contracts.wire.SessionAsk;
 import network.assay.contracts.wire.SessionHello;
 import network.assay.contracts.wire.SessionRequest;
 import network.assay.contracts.wire.SignedStruct;
-import network.assay.coordinator.app.pay.SessionDevices;
+import network.assay.coordinator.app.vouchers.SessionDevices;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 

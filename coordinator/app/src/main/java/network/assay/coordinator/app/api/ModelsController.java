@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ModelNames;
-import network.assay.coordinator.app.api.openai.ModelResponse;
+import network.assay.coordinator.app.api.model.ModelResponse;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.pay.Work;
 import network.assay.coordinator.app.problem.RefusedException;

@@ -9,7 +9,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
 import network.assay.coordinator.app.api.model.OrderRequest;
 import network.assay.coordinator.app.api.model.QuoteRequest;
-import network.assay.coordinator.app.api.openai.PaidRoute;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.pay.PaidRequests;
 import network.assay.coordinator.app.pay.Work;

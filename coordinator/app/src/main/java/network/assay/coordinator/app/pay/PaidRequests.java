@@ -44,7 +44,7 @@ public final class PaidRequests {
 
   private final PaymentService desk;
   private final PaymentFollower follower;
-  private final Optional<PaidSessions> sessions;
+  private final Optional<? extends SessionScheme> sessions;
   private final Facilitator facilitator;
   private final Timeouts timeouts;
 
@@ -64,7 +64,7 @@ public final class PaidRequests {
   public PaidRequests(
       PaymentService desk,
       PaymentFollower follower,
-      Optional<PaidSessions> sessions,
+      Optional<? extends SessionScheme> sessions,
       Facilitator facilitator) {
     this(desk, follower, sessions, facilitator, Timeouts.DEFAULT);
   }
@@ -72,7 +72,7 @@ public final class PaidRequests {
   PaidRequests(
       PaymentService desk,
       PaymentFollower follower,
-      Optional<PaidSessions> sessions,
+      Optional<? extends SessionScheme> sessions,
       Facilitator facilitator,
       Timeouts timeouts) {
     this.timeouts = timeouts;
@@ -84,12 +84,6 @@ public final class PaidRequests {
 
   public Facilitator facilitator() {
     return facilitator;
-  }
-
-  /** The per-request sessions of the built-in models. */
-  public PaidSessions sessions() {
-    return sessions.orElseThrow(
-        () -> RefusedException.notFound("NO_SESSIONS", "This coordinator does not sell sessions."));
   }
 
   /**
@@ -222,9 +216,7 @@ public final class PaidRequests {
       Asked asked, Optional<Address> payer, String error, String response) {
     Address who = payer.orElseThrow(PaidRequests::noPayer);
     Optional<Requirements> session =
-        sessions
-            .filter(_ -> asked.work().passages() <= PaidSessions.TEXTS_MAX)
-            .flatMap(open -> open.desk().price(who, asked.work()));
+        sessions.flatMap(scheme -> scheme.price(who, asked.work()));
     List<Requirements> ways = new ArrayList<>();
     Optional<RefusedException> busy = Optional.empty();
     try {

@@ -424,11 +424,11 @@ public final class PaymentService {
   }
 
   /** The transfer as a transaction that is owed, once for an order. */
-  static Outbox.Entry entry(Bytes32 orderHash, Call transfer) {
+  public static Outbox.Entry entry(Bytes32 orderHash, Call transfer) {
     return new Outbox.Entry(key(orderHash), Outbox.Kind.PAY, JobIds.of(orderHash, 1), transfer);
   }
 
-  static String key(Bytes32 orderHash) {
+  public static String key(Bytes32 orderHash) {
     return "pay/" + orderHash.hex();
   }
 }

@@ -148,7 +148,7 @@ public record Work(
    *
    * @throws RefusedException WRONG_RESULT if it does not
    */
-  void requireResult(byte[] plaintext) {
+  public void requireResult(byte[] plaintext) {
     try {
       if (Workload.ofModel(modelHash) == Workload.CHAT) {
         var _ = ChatAnswer.parse(plaintext);

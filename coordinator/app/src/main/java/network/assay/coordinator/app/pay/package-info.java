@@ -1,4 +1,4 @@
-/** Compute paid over HTTP 402: one payment a request, or a session of many. */
+/** Compute paid over HTTP 402, with one payment for each request. */
 @NullMarked
 package network.assay.coordinator.app.pay;
 

@@ -92,8 +92,8 @@ public class FiguresPages {
             times,
             soldS,
             soldS.stream().anyMatch(each -> each >= 3_600) ? 3_600 : 60,
-            time -> Words.at(time, grainS),
-            Words::time));
+            time -> PageFormats.at(time, grainS),
+            PageFormats::time));
     model.addAttribute(
         "paid",
         Plot.of(
@@ -102,8 +102,8 @@ public class FiguresPages {
             times,
             figures.steps().stream().map(step -> step.sums().paid().longValue()).toList(),
             CENT,
-            time -> Words.at(time, grainS),
-            value -> Words.money(java.math.BigInteger.valueOf(value))));
+            time -> PageFormats.at(time, grainS),
+            value -> PageFormats.money(java.math.BigInteger.valueOf(value))));
     List<JobLine> jobs = desk.jobs(asked(figures), Optional.empty(), Optional.empty(), JOBS_SHOWN);
     model.addAttribute("jobs", jobs);
     model.addAttribute("plots", TelemetryPlots.of(figures));
@@ -153,7 +153,7 @@ public class FiguresPages {
     return node.telemetry()
         .filter(_ -> node.model().isEmpty())
         .map(DeviceTotals::className)
-        .orElseGet(() -> Words.device(node.deviceClass(), node.model()));
+        .orElseGet(() -> PageFormats.device(node.deviceClass(), node.model()));
   }
 
   /** What checked a job's result. */
@@ -176,12 +176,12 @@ public class FiguresPages {
   public static String standing(NodeLine node, long throughS) {
     Long retiredS = node.retiredS();
     if (retiredS != null) {
-      return "out of service since " + Words.at(retiredS);
+      return "out of service since " + PageFormats.at(retiredS);
     }
     Long seenS = node.seenToS();
     if (seenS == null) {
       return "unknown: never on offer at this server";
     }
-    return throughS - seenS <= NOW_S ? "on offer" : "away since " + Words.at(seenS);
+    return throughS - seenS <= NOW_S ? "on offer" : "away since " + PageFormats.at(seenS);
   }
 }

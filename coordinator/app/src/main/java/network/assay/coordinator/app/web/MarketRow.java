@@ -112,7 +112,7 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
     if (perSecond.isPresent()) {
       return "by the second";
     }
-    return perHour().map(_ -> "in jobs of " + Words.time(runS())).orElse("");
+    return perHour().map(_ -> "in jobs of " + PageFormats.time(runS())).orElse("");
   }
 
   boolean has(Grade grade) {

@@ -17,7 +17,7 @@ final class TelemetryPlots {
 
   private record Measure(String id, String title, long unit, LongFunction<String> text) {
     Plot plot(List<Long> times, List<Long> values, long grainS) {
-      return Plot.of(id, title, times, values, unit, time -> Words.at(time, grainS), text);
+      return Plot.of(id, title, times, values, unit, time -> PageFormats.at(time, grainS), text);
     }
   }
 
@@ -69,6 +69,6 @@ final class TelemetryPlots {
   }
 
   private static String percent(long perMille) {
-    return Words.share(perMille, 1_000);
+    return PageFormats.share(perMille, 1_000);
   }
 }

@@ -15,8 +15,8 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.work.Conversation;
 import network.assay.contracts.protocol.work.Passages;
-import network.assay.coordinator.app.api.openai.ChatRequest;
-import network.assay.coordinator.app.api.openai.EmbeddingsRequest;
+import network.assay.coordinator.app.builtin.BuiltInChatRequest;
+import network.assay.coordinator.app.builtin.EmbeddingsRequest;
 import network.assay.coordinator.app.flow.TestParties;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.Work;
@@ -79,7 +79,7 @@ class ConsumerRequestsTest {
   @ParameterizedTest
   @ValueSource(strings = {"chat-parts.json", "chat-neutral-fields.json"})
   void theModelReadsHello(String file) throws IOException {
-    assertThat(ChatRequest.of(RequestBodies.parse(read(file))).conversation().messages())
+    assertThat(BuiltInChatRequest.of(RequestBodies.parse(read(file))).conversation().messages())
         .containsExactly(new Conversation.Message(Conversation.Role.USER, "Hello"));
   }
 

@@ -1,5 +1,9 @@
 package network.assay.coordinator.app.pay;
 
+import network.assay.coordinator.app.vouchers.SmallSessionsTest;
+import network.assay.coordinator.app.vouchers.SessionCounter;
+import network.assay.coordinator.app.vouchers.PaymentSessionService;
+import network.assay.coordinator.app.vouchers.PaidSessions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

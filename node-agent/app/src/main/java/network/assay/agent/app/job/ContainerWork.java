@@ -18,7 +18,7 @@ import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.WorkloadRuntime.WorkRefusedException;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
@@ -68,7 +68,7 @@ final class ContainerWork implements JobWork {
   private volatile @Nullable StoredUnit witnessed;
 
   /** What it was lent: the cards, and the ports outside that lead to those that it serves. */
-  private record Lent(List<CardPool.Card> cards, SortedMap<Integer, Integer> ports) {}
+  private record Lent(List<GpuPool.Card> cards, SortedMap<Integer, Integer> ports) {}
 
   ContainerWork(Ticket ticket, Ports ports) {
     this.ticket = ticket;
@@ -233,7 +233,7 @@ final class ContainerWork implements JobWork {
     ContainerSpec plain = Containers.of(run, job);
     return plain
         .withFiles(inputs, plain.outputs())
-        .withDevices(lent.cards().stream().map(CardPool.Card::device).toList())
+        .withDevices(lent.cards().stream().map(GpuPool.Card::device).toList())
         .withServe(lent.ports())
         .withOptions(new RunOptions(job.features(), secrets));
   }

@@ -18,11 +18,11 @@ interface JobWork {
 
   static JobWork of(Ticket ticket, Ports ports) {
     return switch (ticket.spec().kind()) {
-      case EMBEDDINGS -> new EmbeddingsWork(ticket, ports);
+      case EMBEDDINGS -> new BuiltInEmbeddingsWork(ticket, ports);
       case CONTAINER -> new ContainerWork(ticket, ports);
-      case MATRIX -> new MatrixWork(ticket, ports);
-      case TRAINING -> new TrainingWork(ticket, ports);
-      case CHAT -> new ChatWork(ticket, ports);
+      case MATRIX -> new BuiltInMatrixWork(ticket, ports);
+      case TRAINING -> new BuiltInTrainingWork(ticket, ports);
+      case CHAT -> new BuiltInChatWork(ticket, ports);
     };
   }
 

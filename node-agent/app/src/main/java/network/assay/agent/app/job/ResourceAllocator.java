@@ -15,8 +15,8 @@ import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Journal.Artifact;
 import network.assay.agent.execute.Phase;
 import network.assay.agent.execute.PortException;
-import network.assay.agent.execute.container.CardPool;
-import network.assay.agent.execute.container.CardPool.Card;
+import network.assay.agent.execute.container.GpuPool;
+import network.assay.agent.execute.container.GpuPool.Card;
 import network.assay.agent.execute.container.PublicPorts;
 
 /**
@@ -41,7 +41,7 @@ final class ResourceAllocator {
    *
    * @throws PortException where too few are free now
    */
-  List<Card> cards(long jobId, int count, CardPool pool) throws PortException {
+  List<Card> cards(long jobId, int count, GpuPool pool) throws PortException {
     if (count == 0) {
       return List.of();
     }

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.TreeMap;
 import network.assay.agent.execute.Ticket;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.contracts.protocol.Bytes32;
@@ -27,7 +27,7 @@ final class RunEvidence {
    *
    * @param cards lent to the job; if a cluster assigned others, the evidence names those
    */
-  static ContainerEvidence of(Ticket ticket, ContainerOutcome outcome, List<CardPool.Card> cards) {
+  static ContainerEvidence of(Ticket ticket, ContainerOutcome outcome, List<GpuPool.Card> cards) {
     ContainerJob job = ticket.spec().container().orElseThrow();
     TreeMap<String, ContainerEvidence.File> files = new TreeMap<>();
     for (OutputFile file : outcome.outputs()) {
@@ -46,7 +46,7 @@ final class RunEvidence {
         outcome.log().root(),
         List.copyOf(files.values()),
         outcome.assignedGpus().isEmpty()
-            ? cards.stream().map(CardPool.Card::uuid).sorted().toList()
+            ? cards.stream().map(GpuPool.Card::uuid).sorted().toList()
             : outcome.assignedGpus(),
         ticket.spec().replicas().map(_ -> new ContainerEvidence.Blind(ticket.jobId(), salt())));
   }

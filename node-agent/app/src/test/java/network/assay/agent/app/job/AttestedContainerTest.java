@@ -30,7 +30,7 @@ import network.assay.agent.execute.Journal.Artifact;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Tee;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.Containers;
 import network.assay.contracts.client.store.SqliteStore;
@@ -82,11 +82,11 @@ class AttestedContainerTest {
   private static final String DRIVER = "535.86.09";
   private static final String VBIOS = "96.00.5E.00.01";
   private static final ContainerJob JOB = program(List.of("/bin/work"), Map.of());
-  private static final CardPool CARDS =
-      new CardPool(
+  private static final GpuPool CARDS =
+      new GpuPool(
           List.of(
-              new CardPool.Card("GPU-a", "nvidia.com/gpu=0"),
-              new CardPool.Card("GPU-b", "nvidia.com/gpu=1")));
+              new GpuPool.Card("GPU-a", "nvidia.com/gpu=0"),
+              new GpuPool.Card("GPU-b", "nvidia.com/gpu=1")));
   private static final Clock CLOCK =
       new Clock() {
         @Override

@@ -13,7 +13,7 @@ import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Journal.Entry;
 import network.assay.agent.execute.Phase;
 import network.assay.agent.execute.PortException;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -34,12 +34,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Container jobs as the agent drives them; what a sandbox itself does is tested with real ones. */
 class ContainerStoriesTest {
-  private static final CardPool CARDS =
-      new CardPool(
+  private static final GpuPool CARDS =
+      new GpuPool(
           List.of(
-              new CardPool.Card("GPU-c", "nvidia.com/gpu=2"),
-              new CardPool.Card("GPU-a", "nvidia.com/gpu=0"),
-              new CardPool.Card("GPU-b", "nvidia.com/gpu=1")));
+              new GpuPool.Card("GPU-c", "nvidia.com/gpu=2"),
+              new GpuPool.Card("GPU-a", "nvidia.com/gpu=0"),
+              new GpuPool.Card("GPU-b", "nvidia.com/gpu=1")));
 
   @TempDir Path folder;
 
@@ -191,21 +191,21 @@ class ContainerStoriesTest {
         journal.phase(one.jobId(), Phase.EXECUTING, "");
       }
       assertThat(loans.cards(first.jobId(), 2, CARDS))
-          .extracting(CardPool.Card::uuid)
+          .extracting(GpuPool.Card::uuid)
           .containsExactly("GPU-a", "GPU-b");
       assertThatThrownBy(() -> loans.cards(second.jobId(), 2, CARDS))
           .as(JobIds.text(second.jobId()))
           .isInstanceOf(PortException.class)
           .hasMessageContaining("Too few CARDS are free");
       assertThat(loans.cards(second.jobId(), 1, CARDS))
-          .extracting(CardPool.Card::uuid)
+          .extracting(GpuPool.Card::uuid)
           .containsExactly("GPU-c");
       assertThat(new ResourceAllocator(journal).cards(first.jobId(), 2, CARDS)).hasSize(2);
       net.order = Order.fromWords(Structs.with(net.order, "salt", 9L));
       journal.open(net.assignment());
       journal.phase(first.jobId(), Phase.COMMITTED, "");
       assertThat(loans.cards(net.assignment().jobId(), 2, CARDS))
-          .extracting(CardPool.Card::uuid)
+          .extracting(GpuPool.Card::uuid)
           .containsExactly("GPU-a", "GPU-b");
     }
   }

@@ -59,23 +59,23 @@ public record ContainerSpec(
     atMost("inputs", inputs.size(), FilePackage.FILES_MAX_EXTENDED);
     atMost("outputs", outputs.size(), FILES_MAX);
     atMost("devices", devices.size(), FILES_MAX);
-    argv.forEach(word -> Texts.requireNoNul("a command argument", word, TEXT_MAX));
+    argv.forEach(word -> ArgumentRules.requireNoNul("a command argument", word, TEXT_MAX));
     env.forEach((name, value) -> {
       if (!ContainerRules.isEnvName(name)) {
         throw new IllegalArgumentException(
             ("An environment variable's name must consist of letters, digits and"
                     + " '_', but is \"%s\".")
-                .formatted(Texts.cut(name)));
+                .formatted(ArgumentRules.cut(name)));
       }
-      Texts.requireNoNul("an environment variable", value, TEXT_MAX);
+      ArgumentRules.requireNoNul("an environment variable", value, TEXT_MAX);
     });
     if (imageName.isPresent() && !ImageReference.isName(imageName.get())) {
       throw new IllegalArgumentException(
           "\"%s\" is not an image name such as docker.io/library/busybox."
-              .formatted(Texts.cut(imageName.get())));
+              .formatted(ArgumentRules.cut(imageName.get())));
     }
     devices.forEach(ContainerSpec::requireCdiName);
-    Texts.requireNoNul("a working directory", workingDirectory, TEXT_MAX);
+    ArgumentRules.requireNoNul("a working directory", workingDirectory, TEXT_MAX);
     apart(inputs.stream().map(InputFile::path).toList(), "inputs");
     apart(outputs.stream().map(OutputRule::path).toList(), "outputs");
   }
@@ -262,7 +262,7 @@ public record ContainerSpec(
   private static void requireCdiName(String got) {
     if (got.length() > TEXT_MAX || !CDI_NAME.matcher(got).matches()) {
       throw new IllegalArgumentException(
-          "\"" + Texts.cut(got) + "\" is not a CDI device name such as nvidia.com/gpu=0.");
+          "\"" + ArgumentRules.cut(got) + "\" is not a CDI device name such as nvidia.com/gpu=0.");
     }
   }
 

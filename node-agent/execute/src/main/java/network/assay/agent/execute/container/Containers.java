@@ -22,14 +22,14 @@ public record Containers(
     Sandbox sandbox,
     ContainerLimits most,
     InputKeys keys,
-    CardPool cards,
+    GpuPool cards,
     Optional<PublicPorts> ports,
     PaymentTerms payment) {
   private static final RunId ASKED = new RunId("asked");
 
   /** Of an agent that opens no sealed inputs, and has neither cards nor served ports. */
   public Containers(Sandbox sandbox, ContainerLimits most) {
-    this(sandbox, most, InputKeys.none(), CardPool.none(), Optional.empty(), PaymentTerms.TRUSTING);
+    this(sandbox, most, InputKeys.none(), GpuPool.none(), Optional.empty(), PaymentTerms.TRUSTING);
   }
 
   public Containers with(InputKeys other) {
@@ -41,7 +41,7 @@ public record Containers(
   }
 
   /** The same with these cards. */
-  public Containers withCards(CardPool pool) {
+  public Containers withCards(GpuPool pool) {
     return new Containers(sandbox, most, keys, pool, ports, payment);
   }
 
@@ -74,7 +74,7 @@ public record Containers(
           "The input is sealed to a key that this agent does not hold. Order again.");
     }
     try {
-      Optional<List<CardPool.Card>> some = cards.choose(job.gpus(), Set.of());
+      Optional<List<GpuPool.Card>> some = cards.choose(job.gpus(), Set.of());
       if (some.isEmpty()) {
         return Optional.of(
             "The job requests %s GPUs, but this device has %s."
@@ -87,7 +87,7 @@ public record Containers(
                 .formatted(job.serve().size(), free));
       }
       ContainerSpec container =
-          of(ASKED, job).withDevices(some.get().stream().map(CardPool.Card::device).toList());
+          of(ASKED, job).withDevices(some.get().stream().map(GpuPool.Card::device).toList());
       return over(container.limits()).or(() -> sandbox.refusal(container));
     } catch (IllegalArgumentException e) {
       return Optional.of(String.valueOf(e.getMessage()));

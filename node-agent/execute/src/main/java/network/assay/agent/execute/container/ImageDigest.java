@@ -14,7 +14,7 @@ public record ImageDigest(String text) {
     if (!SHAPE.matcher(text).matches()) {
       throw new IllegalArgumentException(
           "An image digest must be sha256: and 64 hexadecimal digits, but is \"%s\"."
-              .formatted(Texts.cut(text)));
+              .formatted(ArgumentRules.cut(text)));
     }
   }
 

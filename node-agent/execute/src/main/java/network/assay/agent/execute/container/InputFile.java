@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Bytes32;
  */
 public record InputFile(String path, long bytes, Bytes32 root) {
   public InputFile {
-    Texts.requirePath("an input", path);
+    ArgumentRules.requirePath("an input", path);
     if (bytes < 0) {
       throw new IllegalArgumentException("expected an input of 0 bytes or more, got " + bytes);
     }

@@ -22,7 +22,7 @@ public sealed interface NetworkRule {
       for (String target : targets) {
         if (!ContainerRules.isEgressTarget(target)) {
           throw new IllegalArgumentException(
-              "An egress target must be host:port, but is \"" + Texts.cut(target) + "\".");
+              "An egress target must be host:port, but is \"" + ArgumentRules.cut(target) + "\".");
         }
       }
     }

@@ -16,7 +16,7 @@ public record OutputRule(String path, int filesMax, long bytesMax) {
 
   public OutputRule {
     if (!path.equals(ContainerJob.Output.EVERYTHING)) {
-      Texts.requirePath("an output", path);
+      ArgumentRules.requirePath("an output", path);
     }
     if (filesMax < 1 || filesMax > FILES_MAX || bytesMax < 0) {
       throw new IllegalArgumentException(

@@ -27,7 +27,7 @@ public record PublicPorts(String host, int first, int last) {
       throw new IllegalArgumentException(
           ("Serving needs a host and at most %d ports from 1024 to 65535, but has"
                   + " \"%s\" and %d to %d.")
-              .formatted(RANGE_MAX, Texts.cut(host), first, last));
+              .formatted(RANGE_MAX, ArgumentRules.cut(host), first, last));
     }
   }
 

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
@@ -41,8 +41,8 @@ public class KubernetesContract extends SandboxContract {
   public static final Path CONTAINERD = Path.of("/run/containerd/containerd.sock");
 
   private static final String GPU = "nvidia.com/gpu=0";
-  private static final CardPool.Card FIRST = new CardPool.Card("GPU-a", GPU);
-  private static final CardPool.Card SECOND = new CardPool.Card("GPU-b", "nvidia.com/gpu=1");
+  private static final GpuPool.Card FIRST = new GpuPool.Card("GPU-a", GPU);
+  private static final GpuPool.Card SECOND = new GpuPool.Card("GPU-b", "nvidia.com/gpu=1");
   private static final String UNTIL_GO = "until [ -e /tmp/go ]; do sleep 0.1; done";
 
   @Override
@@ -56,11 +56,11 @@ public class KubernetesContract extends SandboxContract {
 
   private Sandbox open(String namespace, Optional<String> runtime, Optional<EgressPolicy> egress)
       throws SandboxException, IOException, InterruptedException {
-    return open(namespace, runtime, egress, new CardPool(List.of(FIRST, SECOND)));
+    return open(namespace, runtime, egress, new GpuPool(List.of(FIRST, SECOND)));
   }
 
   private Sandbox open(
-      String namespace, Optional<String> runtime, Optional<EgressPolicy> egress, CardPool cards)
+      String namespace, Optional<String> runtime, Optional<EgressPolicy> egress, GpuPool cards)
       throws SandboxException, IOException, InterruptedException {
     Path kubeconfig = Path.of(System.getProperty(AGENT_KUBECONFIG));
     return Sandboxes.kubernetes(
@@ -130,7 +130,7 @@ public class KubernetesContract extends SandboxContract {
     assertThat(open(home).run(one, Sandbox.InputSource.none()).assignedGpus())
         .containsExactly("GPU-b");
     ContainerOutcome unknown =
-        open("assay-jobs", Optional.of("gpu"), Optional.empty(), new CardPool(List.of(FIRST)))
+        open("assay-jobs", Optional.of("gpu"), Optional.empty(), new GpuPool(List.of(FIRST)))
             .run(shell(small(), "true").withDevices(List.of(GPU)), Sandbox.InputSource.none());
     assertThat(unknown.detail()).isEqualTo("the pod got an unknown GPU, but requested 1");
     ContainerSpec two = shell(small(), "true").withDevices(List.of(GPU, "nvidia.com/gpu=1"));

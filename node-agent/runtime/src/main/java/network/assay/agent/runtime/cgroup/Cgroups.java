@@ -50,7 +50,7 @@ public final class Cgroups {
         removeBelow(child);
       }
     }
-    HandCgroup.killIn(List.of(group));
+    ManualCgroup.killIn(List.of(group));
     try {
       Files.delete(group);
     } catch (DirectoryNotEmptyException e) {

@@ -22,7 +22,7 @@ import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
-import network.assay.agent.runtime.cgroup.HandCgroup;
+import network.assay.agent.runtime.cgroup.ManualCgroup;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
@@ -81,7 +81,7 @@ final class BubblewrapEngine implements Engine {
     Files.write(file, filter.get());
     return new BubblewrapEngine(
         home,
-        HandCgroup.unfit().or(() -> closed(home.state())).or(() -> tried()),
+        ManualCgroup.unfit().or(() -> closed(home.state())).or(() -> tried()),
         "bubblewrap with control groups by hand");
   }
 
@@ -188,7 +188,7 @@ final class BubblewrapEngine implements Engine {
   }
 
   private boolean evict(String handle) throws IOException {
-    if (!HandCgroup.below(cgroup()).isEmpty()) {
+    if (!ManualCgroup.below(cgroup()).isEmpty()) {
       // Some container may still have it as its root.
       return false;
     }
@@ -200,8 +200,8 @@ final class BubblewrapEngine implements Engine {
     return "assay-" + home.journalId();
   }
 
-  private HandCgroup group(RunFolder folder) {
-    return HandCgroup.of(cgroup(), folder.run().text());
+  private ManualCgroup group(RunFolder folder) {
+    return ManualCgroup.of(cgroup(), folder.run().text());
   }
 
   private static Path statusFile(RunFolder folder) {
@@ -224,12 +224,12 @@ final class BubblewrapEngine implements Engine {
     String begin = begin(config, spec);
     Optional<String> program = program(rootFs(image).resolve("root"), begin, argv, env);
     if (program.isEmpty()) {
-      return new Launch.NotStarted(Details.notFound(spec));
+      return new Launch.NotStarted(EndMessages.notFound(spec));
     }
     if (!isMounted(begin) && !RootFs.hasFolder(rootFs(image).resolve("root"), begin)) {
       return new Launch.NotStarted("the working directory " + begin + " is not in the image");
     }
-    HandCgroup group = group(folder);
+    ManualCgroup group = group(folder);
     group.make(spec.limits());
     List<String> inner = new ArrayList<>(List.of("sh", "-c", SUPERVISOR, "sh"));
     inner.add(folder.engineId().toString());
@@ -457,7 +457,7 @@ final class BubblewrapEngine implements Engine {
 
   @Override
   public void remove(RunFolder folder) throws IOException, InterruptedException {
-    HandCgroup group = group(folder);
+    ManualCgroup group = group(folder);
     group.kill();
     group.remove();
     Files.deleteIfExists(exitFile(folder));
@@ -466,7 +466,7 @@ final class BubblewrapEngine implements Engine {
   @Override
   public Set<RunId> mine() throws IOException {
     Set<RunId> runs = new HashSet<>();
-    HandCgroup.below(cgroup()).forEach(name -> runs.add(new RunId(name)));
+    ManualCgroup.below(cgroup()).forEach(name -> runs.add(new RunId(name)));
     return runs;
   }
 }

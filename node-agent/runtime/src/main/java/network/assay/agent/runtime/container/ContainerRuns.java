@@ -77,7 +77,7 @@ public final class ContainerRuns implements Sandbox {
   public Optional<String> refusal(ContainerSpec spec) {
     return engine
         .unfit()
-        .or(() -> new Doors(spec, egress).refusal())
+        .or(() -> new NetworkAccess(spec, egress).refusal())
         .or(() -> engine.refusal(spec));
   }
 
@@ -116,7 +116,7 @@ public final class ContainerRuns implements Sandbox {
       return known.get();
     }
     if (begun.isPresent() && !(engine.state(folder, true) instanceof Engine.State.Absent)) {
-      try (Doors doors = new Doors(spec, egress)) {
+      try (NetworkAccess doors = new NetworkAccess(spec, egress)) {
         doors.reopen(engine.pid(folder));
         return end(spec, folder, Watch.resumed(begun.get().wallMs()), doors);
       }
@@ -172,7 +172,7 @@ public final class ContainerRuns implements Sandbox {
     // The run time starts here, also for an agent that resumes the run.
     Begun.write(folder, mark(spec));
     Watch watch = Watch.begun();
-    try (Doors doors = new Doors(spec, egress)) {
+    try (NetworkAccess doors = new NetworkAccess(spec, egress)) {
       doors.lay(folder);
       return switch (started(spec, image, folder, doors)) {
         case Engine.Launch.Started _ -> end(spec, folder, afterStart(spec, folder, watch), doors);
@@ -191,7 +191,7 @@ public final class ContainerRuns implements Sandbox {
   }
 
   /** What could not be started leaves nothing behind. */
-  private Engine.Launch started(ContainerSpec spec, String image, RunFolder folder, Doors doors)
+  private Engine.Launch started(ContainerSpec spec, String image, RunFolder folder, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     try {
       return engine.start(spec, image, folder, doors::open);
@@ -213,7 +213,7 @@ public final class ContainerRuns implements Sandbox {
     return ContainerOutcome.notRun(reason, why);
   }
 
-  private ContainerOutcome end(ContainerSpec spec, RunFolder folder, Watch watch, Doors doors)
+  private ContainerOutcome end(ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     Engine.State.Ended ended;
     watches.put(spec.run(), watch);
@@ -231,7 +231,7 @@ public final class ContainerRuns implements Sandbox {
   }
 
   private static ContainerOutcome judge(
-      ContainerSpec spec, RunFolder folder, Engine.State.Ended ended, long wallMs, Doors doors)
+      ContainerSpec spec, RunFolder folder, Engine.State.Ended ended, long wallMs, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     ContainerOutcome.Log log = Logs.keep(folder.log(), spec.limits().logBytesMax());
     Optional<EndReason> stopped = StateFiles.read(folder.stopped()).map(EndReason::valueOf);
@@ -250,7 +250,7 @@ public final class ContainerRuns implements Sandbox {
       reason = EndReason.EXITED;
     }
     List<OutputFile> outputs = List.of();
-    String detail = Details.of(reason, ended.exitCode(), spec.limits());
+    String detail = EndMessages.of(reason, ended.exitCode(), spec.limits());
     if ((reason == EndReason.EXITED && ended.exitCode() == 0) || reason == EndReason.ENDED) {
       try {
         outputs =

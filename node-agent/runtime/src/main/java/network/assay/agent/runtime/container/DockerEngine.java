@@ -183,7 +183,7 @@ final class DockerEngine implements Engine {
     if (!isAboutTheCommand(e)) {
       throw failed("starting a container", e);
     }
-    return new Launch.NotStarted(Details.notStarted(spec, DockerSetup.said(e)));
+    return new Launch.NotStarted(EndMessages.notStarted(spec, DockerSetup.said(e)));
   }
 
   private static boolean isAboutTheCommand(DockerException e) {

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.ImageDigest;
@@ -41,7 +41,7 @@ final class KubernetesEngine implements Engine {
   private final Map<RunId, PodRun> runs = new HashMap<>();
 
   private KubernetesEngine(
-      ContainerHome home, KubernetesSettings settings, CardPool cards, Cluster cluster)
+      ContainerHome home, KubernetesSettings settings, GpuPool cards, Cluster cluster)
       throws SandboxException {
     this.cluster = cluster;
     this.node = new ClusterNode(cluster.node(settings.node()), cards.cards().size());
@@ -51,7 +51,7 @@ final class KubernetesEngine implements Engine {
   }
 
   /** Fails, with the reason, unless this cluster and this machine can isolate a job. */
-  static Engine open(ContainerHome home, KubernetesSettings settings, CardPool cards)
+  static Engine open(ContainerHome home, KubernetesSettings settings, GpuPool cards)
       throws SandboxException, IOException, InterruptedException {
     Cluster cluster = Cluster.connect(settings);
     try {
@@ -161,7 +161,7 @@ final class KubernetesEngine implements Engine {
     }
     StateFiles.write(folder.assignedGpus(), String.join("\n", assigned.get()));
     return switch (process.report()) {
-      case PodSupervisor.NO_PROGRAM -> new Launch.NotStarted(Details.notFound(spec));
+      case PodSupervisor.NO_PROGRAM -> new Launch.NotStarted(EndMessages.notFound(spec));
       case PodSupervisor.NO_FOLDER ->
           new Launch.NotStarted(
               "the working directory " + spec.workingDirectory() + " is not in the image");

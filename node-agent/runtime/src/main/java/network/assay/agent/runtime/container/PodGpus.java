@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 
 /** The device plug-in chooses a pod's GPUs. Their device numbers tell which ones it chose. */
-record PodGpus(CardPool known, Cdi cdi) {
+record PodGpus(GpuPool known, Cdi cdi) {
   private static final String DEVICE_FILE = "nvidia\\d+";
 
   /**
@@ -33,7 +33,7 @@ record PodGpus(CardPool known, Cdi cdi) {
   }
 
   private Optional<String> uuidOf(Path file) throws IOException {
-    for (CardPool.Card card : known.cards()) {
+    for (GpuPool.Card card : known.cards()) {
       for (Cdi.Node node : cdi.nodes(card.device()).orElse(List.of())) {
         if (node.inside().matches("/dev/" + DEVICE_FILE) && Cdi.sameDevice(file, node.outside())) {
           return Optional.of(card.uuid());

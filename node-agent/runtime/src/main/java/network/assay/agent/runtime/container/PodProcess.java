@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.SandboxException;
-import network.assay.agent.runtime.cgroup.HandCgroup;
+import network.assay.agent.runtime.cgroup.ManualCgroup;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -124,7 +124,7 @@ record PodProcess(long pid, String containerId, String startTicks) {
             .toArray(String[]::new));
   }
 
-  HandCgroup cgroup() throws IOException {
+  ManualCgroup cgroup() throws IOException {
     String path =
         read("cgroup")
             .lines()
@@ -133,7 +133,7 @@ record PodProcess(long pid, String containerId, String startTicks) {
             .findFirst()
             .orElseThrow(() -> new IOException("The pod's container has ended."));
     int slash = path.lastIndexOf('/');
-    return HandCgroup.of(path.substring(0, Math.max(0, slash)), path.substring(slash + 1));
+    return ManualCgroup.of(path.substring(0, Math.max(0, slash)), path.substring(slash + 1));
   }
 
   /** The container's {@code /dev}. */

@@ -268,7 +268,7 @@ final class PodmanEngine implements Engine {
             || complaint.contains("workdir")
             || complaint.contains("permission denied");
     if (notThere) {
-      return new Launch.NotStarted(Details.notStarted(spec, complaint));
+      return new Launch.NotStarted(EndMessages.notStarted(spec, complaint));
     }
     throw new SandboxException(
         "podman failed with " + answer.exitCode() + ": " + complaint + answer.complaint());

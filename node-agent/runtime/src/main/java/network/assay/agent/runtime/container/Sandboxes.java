@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import network.assay.agent.execute.container.CardPool;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.Cgroups;
@@ -48,7 +48,7 @@ public final class Sandboxes {
   public static Sandbox kubernetes(
       ContainerHome home,
       KubernetesSettings settings,
-      CardPool cards,
+      GpuPool cards,
       Optional<EgressPolicy> egress)
       throws SandboxException, IOException, InterruptedException {
     return new ContainerRuns(home, KubernetesEngine.open(home, settings, cards), egress);

@@ -22,11 +22,11 @@ public final class EgressProxy implements AutoCloseable {
   private static final int HEAD_MS = 30_000;
   private static final long LOOPBACK_PATIENCE_NS = 5_000_000_000L;
 
-  private final EgressDoor door;
+  private final EgressFilter door;
   private final Relay relay;
 
   private EgressProxy(NetworkRule.Egress rule, EgressPolicy policy) {
-    this.door = new EgressDoor(rule, policy);
+    this.door = new EgressFilter(rule, policy);
     this.relay = new Relay(policy.connectionsMax(), policy.bytesMax());
   }
 
@@ -85,7 +85,7 @@ public final class EgressProxy implements AutoCloseable {
     Socket server;
     try {
       server = door.connect(request.host(), request.port());
-    } catch (EgressDoor.RefusedException e) {
+    } catch (EgressFilter.RefusedException e) {
       answer(client, "403 Forbidden", String.valueOf(e.getMessage()));
       return;
     } catch (IOException e) {
@@ -103,7 +103,7 @@ public final class EgressProxy implements AutoCloseable {
   }
 
   private void lead(Socket client, String host, int port)
-      throws IOException, EgressDoor.RefusedException, InterruptedException {
+      throws IOException, EgressFilter.RefusedException, InterruptedException {
     try (Socket server = door.connect(host, port)) {
       relay.join(client, client.getInputStream(), server);
     }

@@ -31,7 +31,7 @@ final class Relay implements AutoCloseable {
 
   /** What is done with a client that was let in. */
   interface Service {
-    void serve(Socket client) throws IOException, EgressDoor.RefusedException, InterruptedException;
+    void serve(Socket client) throws IOException, EgressFilter.RefusedException, InterruptedException;
   }
 
   Relay(int connectionsMax, long bytesMax) {
@@ -71,7 +71,7 @@ final class Relay implements AutoCloseable {
   private void serve(Socket client, Service service) {
     try {
       service.serve(client);
-    } catch (IOException | EgressDoor.RefusedException e) {
+    } catch (IOException | EgressFilter.RefusedException e) {
       // The client hears of it by its connection; of refusals the door keeps the names.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -4,7 +4,7 @@
  * in, a port of this machine that leads to a port inside.
  *
  * <p>To read in this order: {@code EgressPolicy} (what the operator allows), {@code EgressPlan}
- * (what the container sees), {@code EgressDoor} (who is let out), {@code EgressProxy}, {@code
+ * (what the container sees), {@code EgressFilter} (who is let out), {@code EgressProxy}, {@code
  * ServedPorts}; {@code Relay} is what both share.
  */
 @NullMarked

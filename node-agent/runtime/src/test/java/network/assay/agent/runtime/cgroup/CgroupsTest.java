@@ -75,8 +75,8 @@ class CgroupsTest {
   @Test
   void aGroupOfVersion2GetsItsLimits() throws Exception {
     Files.writeString(root.resolve("cgroup.controllers"), "cpuset cpu io memory pids\n");
-    assertThat(HandCgroup.unfit(root)).isEmpty();
-    HandCgroup group = HandCgroup.below(root, "assay-x", "run-1");
+    assertThat(ManualCgroup.unfit(root)).isEmpty();
+    ManualCgroup group = ManualCgroup.below(root, "assay-x", "run-1");
     // The kernel's swap file, which a machine without swap does not have.
     Path folder = root.resolve("assay-x/run-1");
     Files.createDirectories(folder);
@@ -95,8 +95,8 @@ class CgroupsTest {
     for (String controller : List.of("memory", "pids", "cpu", "cpuacct")) {
       Files.createDirectories(root.resolve(controller));
     }
-    assertThat(HandCgroup.unfit(root)).isEmpty();
-    HandCgroup.below(root, "assay-x", "run-1").make(ContainerLimits.small().withCpuMillis(500));
+    assertThat(ManualCgroup.unfit(root)).isEmpty();
+    ManualCgroup.below(root, "assay-x", "run-1").make(ContainerLimits.small().withCpuMillis(500));
     assertThat(root.resolve("memory/assay-x/run-1/memory.limit_in_bytes")).hasContent("268435456");
     assertThat(root.resolve("pids/assay-x/run-1/pids.max")).hasContent("64");
     assertThat(root.resolve("cpu/assay-x/run-1/cpu.cfs_quota_us")).hasContent("50000");
@@ -105,18 +105,18 @@ class CgroupsTest {
 
   @Test
   void aMachineWithoutTheControllersIsUnfit() throws Exception {
-    assertThat(HandCgroup.unfit(root)).get().asString().contains("the cgroup controllers");
+    assertThat(ManualCgroup.unfit(root)).get().asString().contains("the cgroup controllers");
     Files.writeString(root.resolve("cgroup.controllers"), "cpuset io\n");
-    assertThat(HandCgroup.unfit(root)).get().asString().contains("[cpuset, io]");
+    assertThat(ManualCgroup.unfit(root)).get().asString().contains("[cpuset, io]");
   }
 
   /** A test that failed half-way must not fail again, and hide why, when it cleans up. */
   @Test
   void whatStillRunsEndsWithItsGroup() throws Exception {
-    Optional<String> unfit = HandCgroup.unfit();
+    Optional<String> unfit = ManualCgroup.unfit();
     Assumptions.assumeTrue(unfit.isEmpty(), () -> "SKIPPED: " + unfit.orElse(""));
     String parent = "assay-test-" + ProcessHandle.current().pid();
-    HandCgroup group = HandCgroup.of(parent, "run-1");
+    ManualCgroup group = ManualCgroup.of(parent, "run-1");
     group.make(ContainerLimits.small());
     Process process = new ProcessBuilder("sleep", "600").start();
     for (Path folder : group.folders()) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.agent.execute.container.Sandbox;
-import network.assay.agent.runtime.cgroup.HandCgroup;
+import network.assay.agent.runtime.cgroup.ManualCgroup;
 import org.junit.jupiter.api.Tag;
 
 @Tag("integration")
@@ -18,7 +18,7 @@ class BubblewrapSandboxTest extends SandboxContract {
   @Override
   List<String> leftovers() throws Exception {
     String name = "assay-" + home.journalId();
-    List<String> left = new ArrayList<>(HandCgroup.below(name));
+    List<String> left = new ArrayList<>(ManualCgroup.below(name));
     left.addAll(LeftProcesses.inCgroup(name));
     return left;
   }

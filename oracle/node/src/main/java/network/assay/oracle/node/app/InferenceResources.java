@@ -5,7 +5,7 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.send.TransactionSender;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.inference.DeployedMarket;
 import network.assay.oracle.node.inference.InferenceAudits;
@@ -19,7 +19,7 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
 
   /** Empty where inference is not configured, or the deployment has no inference market. */
   static Optional<InferenceResources> open(
-      OracleConfig config, AssayContracts contracts, TransactionSender sender, Purse purse) {
+      OracleConfig config, AssayContracts contracts, TransactionSender sender, GasAllowance purse) {
     if (config.inference().isEmpty()) {
       return Optional.empty();
     }

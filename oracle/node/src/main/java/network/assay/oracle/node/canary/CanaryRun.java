@@ -40,7 +40,7 @@ public final class CanaryRun {
   private final RpcEndpoints rpc;
   private final AssayContracts contracts;
   private final ModelRunner models;
-  private final CanaryPurse purse;
+  private final CanaryWallet purse;
   private final Map<Address, Listen> oracles;
   private final Consumer<String> progress;
   private final SecureRandom random = new SecureRandom();
@@ -55,7 +55,7 @@ public final class CanaryRun {
       RpcEndpoints rpc,
       AssayContracts contracts,
       ModelRunner models,
-      CanaryPurse purse,
+      CanaryWallet purse,
       Map<Address, Listen> oracles,
       Consumer<String> progress) {
     this.rpc = rpc;
@@ -76,7 +76,7 @@ public final class CanaryRun {
     long windowS = Math.clamp(WINDOW_S, params.windowMinS(), params.windowMaxS());
     Committee committee = contracts.committee().committee(contracts.committee().currentEpoch());
     Domains domains = Domains.of(contracts.deployment());
-    try (Courier courier = new Courier(committee, domains.ofCommittee(), oracles)) {
+    try (EvidenceSubmitter courier = new EvidenceSubmitter(committee, domains.ofCommittee(), oracles)) {
       progress.accept("depositing the funds");
       purse.prepare(parties, DEVICE_CLASS, nowS() + windowS);
       for (ModelId weights : inAnyOrder()) {

@@ -81,7 +81,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   private final RpcEndpoints rpc;
   private final TransactionSender sender;
   private final int confirmations;
-  private final Purse purse;
+  private final GasAllowance purse;
   private final ReportGas gas;
   private final long overlapS;
   private final Map<Long, Committee> committees = new ConcurrentHashMap<>();
@@ -100,7 +100,7 @@ public final class FollowedChain implements Chain, ChainHandler {
       RpcEndpoints rpc,
       TransactionSender sender,
       int confirmations,
-      Purse purse) {
+      GasAllowance purse) {
     this.contracts = contracts;
     this.table =
         new ChainTable(

@@ -33,7 +33,7 @@ import network.assay.oracle.node.canary.Canary;
 import network.assay.oracle.node.canary.Canary.Member;
 import network.assay.oracle.node.canary.Canary.Standing;
 import network.assay.oracle.node.canary.CanaryJudge;
-import network.assay.oracle.node.canary.CanaryPurse;
+import network.assay.oracle.node.canary.CanaryWallet;
 import network.assay.oracle.node.canary.CanaryRun;
 import network.assay.oracle.node.config.OracleConfig.Listen;
 import network.assay.oracle.node.error.OracleProblem;
@@ -153,7 +153,7 @@ public final class CanaryCommand implements Runnable {
                 AssayErrors.reasons())) {
       sender.start();
       AssayContracts contracts = new AssayContracts(chain, addressBook());
-      CanaryPurse purse = new CanaryPurse(contracts, sender, most);
+      CanaryWallet purse = new CanaryWallet(contracts, sender, most);
       return answer(new CanaryRun(chain, contracts, models, purse, at, this::progress));
     } finally {
       delete(journal);

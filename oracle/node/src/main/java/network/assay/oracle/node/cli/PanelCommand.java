@@ -15,7 +15,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.ManualVotes;
 import network.assay.oracle.node.dispute.ManualVotes.Ruling;
 import network.assay.oracle.node.error.OracleProblem;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -85,7 +85,7 @@ public final class PanelCommand implements Runnable {
       throw new OracleProblem("A job id must be in decimal digits, but is " + job + ".");
     }
     try (NodeClient node = NodeClient.of(OracleConfig.read(config, System.getenv()))) {
-      byte[] bytes = node.bytes("/operator/evidence/" + job, HandedEvidence.BYTES_MAX);
+      byte[] bytes = node.bytes("/operator/evidence/" + job, AppealEvidence.BYTES_MAX);
       write(file, bytes);
       print(
           json

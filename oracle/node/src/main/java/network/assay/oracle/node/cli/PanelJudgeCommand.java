@@ -18,7 +18,7 @@ import network.assay.oracle.node.dispute.AppealVerifier;
 import network.assay.oracle.node.dispute.ManualVotes;
 import network.assay.oracle.node.dispute.ManualVotes.Ruling;
 import network.assay.oracle.node.error.OracleProblem;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.replay.OnnxModelRunner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,7 +99,7 @@ final class PanelJudgeCommand implements Runnable {
           .judge(
               appeal,
               shown,
-              file(from, HandedEvidence.BYTES_MAX),
+              file(from, AppealEvidence.BYTES_MAX),
               ConfiguredFiles.verifier(session.config(), models)::assess);
     } catch (IOException e) {
       throw new OracleProblem("Cannot vote without the evidence: " + e.getMessage(), e);

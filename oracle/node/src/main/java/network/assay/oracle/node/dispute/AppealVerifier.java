@@ -15,7 +15,7 @@ import network.assay.oracle.node.chain.Domains;
 import network.assay.oracle.node.chain.JobOnChain;
 import network.assay.oracle.node.dispute.ManualVotes.Ruling;
 import network.assay.oracle.node.error.OracleProblem;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Judge;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.ChainJob;
@@ -43,10 +43,10 @@ public final class AppealVerifier {
    */
   public Ruling judge(Appeal appeal, Shown shown, byte[] file, Judge judge) {
     ChainJob job = JobOnChain.judged(contracts, rpc, shown.jobId());
-    HandedEvidence.Judged found;
+    AppealEvidence.Judged found;
     try {
       found =
-          HandedEvidence.read(file)
+          AppealEvidence.read(file)
               .judge(
                   judge,
                   job,
@@ -69,7 +69,7 @@ public final class AppealVerifier {
 
   /** Proof of a fraud can be left out of a file, and then nothing in it is wrong. */
   private Ruling done(
-      Appeal appeal, Shown shown, PackedVerdict verdict, HandedEvidence.Judged found, String why) {
+      Appeal appeal, Shown shown, PackedVerdict verdict, AppealEvidence.Judged found, String why) {
     if (shown.verdict() == VerdictCode.FRAUD) {
       throw byHand(
           shown,

@@ -21,7 +21,7 @@ import network.assay.contracts.service.dispute.JobRounds;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.chain.FollowedChain;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleParts;
 import network.assay.oracle.node.store.DisputeFiles;
@@ -52,7 +52,7 @@ public final class Disputes implements AutoCloseable {
       AssayContracts contracts,
       RpcEndpoints rpc,
       Retries sender,
-      Purse purse,
+      GasAllowance purse,
       Bytes32 pin) {}
 
   /** Migrates the store and observes the chain, which must not have been started yet. */

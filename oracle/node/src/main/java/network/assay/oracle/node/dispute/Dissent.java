@@ -16,7 +16,7 @@ import network.assay.contracts.service.dispute.Retries;
 import network.assay.oracle.node.chain.ChainObserver;
 import network.assay.oracle.node.chain.ChainRecord;
 import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.store.CaseStore;
 import network.assay.oracle.node.store.EvidenceStore;
 import network.assay.oracle.node.store.SampleStore;
@@ -138,7 +138,7 @@ final class Dissent implements ChainObserver {
   private Optional<FileReview> ownReview(ReportedVerdict verdict) {
     return tools
         .store()
-        .inTransaction(tx -> HandedEvidence.of(tx, verdict.jobId()))
+        .inTransaction(tx -> AppealEvidence.of(tx, verdict.jobId()))
         .flatMap(own -> new Inquiry(tools, verdict, List.of()).review(own.toBytes()));
   }
 

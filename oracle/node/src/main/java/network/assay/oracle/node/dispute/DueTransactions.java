@@ -8,7 +8,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.dispute.CaseSteps;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.oracle.node.chain.Chain;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,12 +21,12 @@ final class DueTransactions {
   private static final int TURNS = 8;
 
   private final Retries sender;
-  private final Purse purse;
+  private final GasAllowance purse;
   private final Chain chain;
   private final Address self;
   private final Map<Long, Map<String, Integer>> waited = new ConcurrentHashMap<>();
 
-  DueTransactions(Retries sender, Purse purse, Chain chain, Address self) {
+  DueTransactions(Retries sender, GasAllowance purse, Chain chain, Address self) {
     this.chain = chain;
     this.self = self;
     this.sender = sender;

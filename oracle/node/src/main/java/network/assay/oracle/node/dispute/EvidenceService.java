@@ -27,7 +27,7 @@ import network.assay.contracts.wire.OracleDisputesGrpc;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TlsKeyQuery;
 import network.assay.oracle.node.error.Refusal;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.store.DisputeFiles;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -89,10 +89,10 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
   private List<SignedStruct> copyOwnEvidence(long jobId) {
     copying.acquireUninterruptibly();
     try {
-      Optional<HandedEvidence> own =
-          tools.store().inTransaction(tx -> HandedEvidence.of(tx, jobId));
+      Optional<AppealEvidence> own =
+          tools.store().inTransaction(tx -> AppealEvidence.of(tx, jobId));
       own.ifPresent(evidence -> store(jobId, EvidenceFiles.parts(evidence.toBytes())));
-      return own.map(HandedEvidence::signedReveals).orElse(List.of());
+      return own.map(AppealEvidence::signedReveals).orElse(List.of());
     } finally {
       copying.release();
     }

@@ -19,7 +19,7 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.chain.Domains;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Judge;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.ChainJob;
@@ -60,7 +60,7 @@ public final class FileReviewer {
    * @param reveals the file's reveals, checked, by member
    * @throws ProtocolException if the file is malformed or not certified
    */
-  public Optional<FileReview> review(HandedEvidence file, Map<Address, SignedStruct> reveals) {
+  public Optional<FileReview> review(AppealEvidence file, Map<Address, SignedStruct> reveals) {
     Assessment intake = judge.assess(file.toCase(job, committee, domains, List.of()));
     EvidenceBundle bundle = EvidenceBundle.parse(file.bundle());
     Optional<Checked> unverifiable =
@@ -115,7 +115,7 @@ public final class FileReviewer {
         .findFirst();
   }
 
-  private FileReview sampled(HandedEvidence file, EvidenceBundle bundle, List<RevealedDraw> draws) {
+  private FileReview sampled(AppealEvidence file, EvidenceBundle bundle, List<RevealedDraw> draws) {
     EvidenceCase evidence = file.toCase(job, committee, domains, draws);
     return switch (CaseRule.decide(evidence, Long.MAX_VALUE, judge::assess)) {
       case Ruling.Decided(Assessment assessment) ->

@@ -26,7 +26,7 @@ import network.assay.contracts.service.dispute.Reveals;
 import network.assay.contracts.wire.EvidenceList;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.chain.Chain;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Judge;
 import network.assay.oracle.node.store.DisputeFiles;
 import org.slf4j.Logger;
@@ -169,7 +169,7 @@ public final class Inquiry {
 
   private Optional<FileReview> reviewed(byte[] bytes) {
     try {
-      HandedEvidence file = HandedEvidence.read(bytes);
+      AppealEvidence file = AppealEvidence.read(bytes);
       Map<Address, SignedStruct> reveals = checked(file.signedReveals());
       Optional<FileReview> review = reviewer.review(file, reveals);
       keep(reveals);

@@ -5,14 +5,14 @@ import network.assay.oracle.node.evidence.Cases;
 import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.peer.PeerLinks;
-import network.assay.oracle.node.peer.PeerSight;
+import network.assay.oracle.node.peer.PeerProgress;
 
 /** The running parts that health, status and the read interface look at. */
 public record EngineState(
     OracleParts parts,
     EventLoop loop,
     PeerLinks links,
-    PeerSight sight,
+    PeerProgress sight,
     CommitteeManager committees,
     Cases cases,
     Metrics metrics) {}

@@ -43,7 +43,7 @@ import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.peer.Directory;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PeerService;
-import network.assay.oracle.node.peer.PeerSight;
+import network.assay.oracle.node.peer.PeerProgress;
 import network.assay.oracle.node.peer.Servers;
 import network.assay.oracle.node.store.CommitteeStore;
 import network.assay.oracle.node.store.NodeIdentity;
@@ -76,7 +76,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   private final Upkeep upkeep;
   private final OpeningWatch openings;
   private final JobViews views;
-  private final PeerSight sight;
+  private final PeerProgress sight;
   private final EngineState inside;
   private final OracleHealth health;
   private final ChallengeManager challenges;
@@ -120,7 +120,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             Servers.peerBytesMax(),
             metrics,
             this::peerConnected);
-    sight = new PeerSight(links::heard);
+    sight = new PeerProgress(links::heard);
     cases = new Cases(() -> chain.head().timestampS(), metrics);
     committees =
         new CommitteeManager(

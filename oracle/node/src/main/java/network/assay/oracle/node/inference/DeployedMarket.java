@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.oracle.node.chain.ChainException;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import org.springframework.util.function.SingletonSupplier;
 
 /** The InferenceMarket of a deployment. Transactions go through the node's journalled sender. */
@@ -27,10 +27,10 @@ public final class DeployedMarket implements Market {
   private final AssayContracts contracts;
   private final InferenceCalls calls;
   private final TransactionSender sender;
-  private final Purse purse;
+  private final GasAllowance purse;
   private final Supplier<InferenceParams> params;
 
-  public DeployedMarket(AssayContracts contracts, TransactionSender sender, Purse purse) {
+  public DeployedMarket(AssayContracts contracts, TransactionSender sender, GasAllowance purse) {
     this.contracts = contracts;
     this.calls = contracts.inference();
     this.sender = sender;

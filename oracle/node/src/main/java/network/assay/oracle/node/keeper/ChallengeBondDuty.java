@@ -4,7 +4,6 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.PanelCalls;
 import network.assay.contracts.protocol.JobIds;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.verify.Check;
 
 /** Settles the bonds that the end of a case leaves behind: it settles only the first eight. */

@@ -9,7 +9,6 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.FeeCalls;
 import network.assay.contracts.client.assay.SettlementCalls;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.verify.Check;
 
 /** Claims final fees, routes them, and pays the oracles, once in each pay period. */

@@ -5,7 +5,6 @@ import network.assay.contracts.client.assay.InsuranceCalls;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.verify.Check;
 
 /** Pays the covers of jobs that ended by their provider's fault, and closes expired covers. */

@@ -23,7 +23,7 @@ import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.chain.ChainObserver;
 import network.assay.oracle.node.chain.ChainRecord;
 import network.assay.oracle.node.chain.FollowedChain;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.store.KeeperStore;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
       AssayContracts contracts,
       RpcEndpoints rpc,
       Retries sender,
-      Purse purse) {}
+      GasAllowance purse) {}
 
   /**
    * Migrates the store and observes the chain, which must not have been started yet. Empty for an

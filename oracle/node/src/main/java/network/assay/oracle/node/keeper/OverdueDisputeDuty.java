@@ -6,7 +6,6 @@ import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.DisputeCalls;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.node.chain.ChainRecord;
 import network.assay.oracle.node.dispute.ReportedVerdict;
 import network.assay.oracle.verify.Check;

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.MoneyCalls;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.verify.Check;
 
 /** Carries out the burn and the payment to insurance that slashes and penalties leave pending. */

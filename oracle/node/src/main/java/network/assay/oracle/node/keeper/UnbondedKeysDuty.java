@@ -6,7 +6,6 @@ import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.OracleStakeCalls;
 import network.assay.contracts.protocol.Address;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.verify.Check;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

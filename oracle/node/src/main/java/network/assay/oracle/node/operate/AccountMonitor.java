@@ -13,14 +13,14 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasReserve;
 import network.assay.contracts.client.store.Transactions;
 import network.assay.contracts.protocol.Address;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.store.GasStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Reads the gas balance, stake and standing of the key twice a minute, and caches them. */
-public final class AccountMonitor implements Purse {
+public final class AccountMonitor implements GasAllowance {
   private static final Logger LOG = LoggerFactory.getLogger(AccountMonitor.class);
 
   /** A look that is older says nothing of now. */

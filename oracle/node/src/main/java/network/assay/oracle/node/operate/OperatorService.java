@@ -22,12 +22,12 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.EngineState;
 import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.node.evidence.Cases.UnderWay;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.inference.ModelLoader;
 import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.operate.OperatorStatus.Role;
 import network.assay.oracle.node.peer.PeerLinks;
-import network.assay.oracle.node.peer.PeerSight.Sighting;
+import network.assay.oracle.node.peer.PeerProgress.Sighting;
 import network.assay.oracle.node.store.CaseStore;
 import network.assay.oracle.node.store.CommitteeStore;
 
@@ -191,7 +191,7 @@ public final class OperatorService {
     return inside
         .parts()
         .store()
-        .inTransaction(tx -> HandedEvidence.of(tx, jobId))
+        .inTransaction(tx -> AppealEvidence.of(tx, jobId))
         .orElseThrow(() ->
             new OracleProblem(
                 ("This node has no complete evidence of job %s. Ask another oracle"

@@ -41,7 +41,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
   private final Directory directory;
   private final Transactions store;
   private final Address self;
-  private final PeerSight sight;
+  private final PeerProgress sight;
 
   public PeerService(
       EvidenceIntake intake,
@@ -51,7 +51,7 @@ public final class PeerService extends OraclePeerGrpc.OraclePeerImplBase {
       Directory directory,
       Transactions store,
       Address self,
-      PeerSight sight) {
+      PeerProgress sight) {
     this.intake = intake;
     this.desk = desk;
     this.loop = loop;

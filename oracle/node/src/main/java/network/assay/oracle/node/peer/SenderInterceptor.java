@@ -31,10 +31,10 @@ final class SenderInterceptor implements ServerInterceptor {
 
   private final Directory directory;
   private final Metrics metrics;
-  private final PeerSight sight;
+  private final PeerProgress sight;
   private final Map<Address, Semaphore> underWay = new ConcurrentHashMap<>();
 
-  SenderInterceptor(Directory directory, Metrics metrics, PeerSight sight) {
+  SenderInterceptor(Directory directory, Metrics metrics, PeerProgress sight) {
     this.directory = directory;
     this.metrics = metrics;
     this.sight = sight;
@@ -60,7 +60,7 @@ final class SenderInterceptor implements ServerInterceptor {
           new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    Readings.Reading reading = Readings.current();
+    UnreadableMessageCounter.Reading reading = UnreadableMessageCounter.current();
     reading.from(sender.get());
     Context context = Context.current().withValue(SENDER, sender.get());
     return new Releasing<>(
@@ -71,9 +71,9 @@ final class SenderInterceptor implements ServerInterceptor {
   /** Counts the answers that say that the peer itself was wrong. */
   private final class Judged<Q, A> extends SimpleForwardingServerCall<Q, A> {
     private final Address sender;
-    private final Readings.Reading reading;
+    private final UnreadableMessageCounter.Reading reading;
 
-    Judged(ServerCall<Q, A> call, Address sender, Readings.Reading reading) {
+    Judged(ServerCall<Q, A> call, Address sender, UnreadableMessageCounter.Reading reading) {
       super(call);
       this.sender = sender;
       this.reading = reading;

@@ -50,7 +50,7 @@ public final class Servers implements AutoCloseable {
       Optional<LargeServices> large,
       Optional<BindableService> disputes,
       Metrics metrics,
-      PeerSight sight)
+      PeerProgress sight)
       throws IOException {
     Predicate<Bytes32> invited =
         pin -> {
@@ -81,7 +81,7 @@ public final class Servers implements AutoCloseable {
       ServerBuilder<?> forPeers =
           transport
               .forPeers(peersAt.host(), peersAt.port(), invited, crowdedOut)
-              .addStreamTracerFactory(new Readings(metrics))
+              .addStreamTracerFactory(new UnreadableMessageCounter(metrics))
               .maxInboundMessageSize(peerBytesMax())
               .addService(authenticated(peerService, directory, metrics, sight));
       large.ifPresent(services ->
@@ -97,7 +97,7 @@ public final class Servers implements AutoCloseable {
   }
 
   private static ServerServiceDefinition authenticated(
-      BindableService service, Directory directory, Metrics metrics, PeerSight sight) {
+      BindableService service, Directory directory, Metrics metrics, PeerProgress sight) {
     return ServerInterceptors.intercept( // the last is asked first
         service, new SenderInterceptor(directory, metrics, sight), PeerPin.interceptor());
   }

@@ -5,7 +5,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.contracts.service.stats.JobLedger;
-import network.assay.oracle.node.chain.Purse;
+import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,12 +17,12 @@ public record TelemetryParts(
     ReportCalls reports,
     JobLedger ledger,
     Retries sender,
-    Purse purse) {
+    GasAllowance purse) {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryParts.class);
 
   /** Empty if telemetry is off, which is logged with its reason. */
   public static Optional<TelemetryParts> open(
-      OracleConfig config, AssayContracts contracts, Retries sender, Purse purse) {
+      OracleConfig config, AssayContracts contracts, Retries sender, GasAllowance purse) {
     Optional<ReportCalls> reports = ReportCalls.of(contracts);
     if (reports.isEmpty()) {
       LOG.info("Telemetry is off, because the address book has no NetworkReports.");

@@ -68,7 +68,7 @@ class CanaryRulesTest {
   @ValueSource(longs = {20, 99_999, 100_000, 5_000_000})
   void whatARunCanTakeStaysWithinItsBudget(long budget) {
     for (MarketParams params : List.of(MarketParams.development(), MarketParams.testnet())) {
-      long price = CanaryPurse.price(BigInteger.valueOf(budget), params).longValueExact();
+      long price = CanaryWallet.price(BigInteger.valueOf(budget), params).longValueExact();
       long lock = Math.ceilDiv(price * params.lockBps(), 10_000);
       long slash = price * params.slashBps() / 10_000;
       assertThat(2 * price + lock + Math.max(lock, slash)).isPositive().isLessThanOrEqualTo(budget);
@@ -77,7 +77,7 @@ class CanaryRulesTest {
 
   @Test
   void aBudgetThatBuysNoJobIsRefused() {
-    assertThatThrownBy(() -> CanaryPurse.price(BigInteger.ONE, MarketParams.testnet()))
+    assertThatThrownBy(() -> CanaryWallet.price(BigInteger.ONE, MarketParams.testnet()))
         .isInstanceOf(OracleProblem.class)
         .hasMessageContaining("too small");
   }

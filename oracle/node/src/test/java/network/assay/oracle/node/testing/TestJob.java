@@ -35,7 +35,7 @@ import network.assay.contracts.protocol.work.Passages;
 import network.assay.contracts.wire.AckCertificate;
 import network.assay.oracle.node.chain.Domains;
 import network.assay.oracle.node.chain.JobOnChain;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.verify.ChainJob;
@@ -290,7 +290,7 @@ public final class TestJob {
   /**
    * Evidence certified and sampled by these oracles, with the first {@code opened} samples opened.
    */
-  public HandedEvidence evidence(List<Secp256k1.PrivateKey> oracles, int opened) {
+  public AppealEvidence evidence(List<Secp256k1.PrivateKey> oracles, int opened) {
     Bytes32 bundle = EvidenceBundle.hash(bundle());
     AckCertificate.Builder acks =
         AckCertificate.newBuilder().setJobId(id()).setBundleHash(Wire.bytes(bundle));
@@ -307,7 +307,7 @@ public final class TestJob {
         rows.addAll(Draw.rows(seed, id(), workRoot(), rows()));
       }
     }
-    return new HandedEvidence(
+    return new AppealEvidence(
         bundle(), acks.build(), reveals, List.of(TestAgent.message(open(rows))));
   }
 

@@ -42,7 +42,7 @@ import network.assay.coordinator.app.CoordinatorConfig;
 import network.assay.coordinator.app.CoordinatorNode;
 import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.coordinator.client.inference.InferenceClient;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
@@ -253,7 +253,7 @@ class ReleasedDataTest {
     JsonNode result =
         JSON.readTree(
             run(
-                OracleCliCommand::execute,
+                OracleToolsCommand::execute,
                 "stats",
                 "recompute",
                 "--json",
@@ -288,7 +288,7 @@ class ReleasedDataTest {
   }
 
   private void verify(Path receipt) {
-    assertThat(run(OracleCliCommand::execute, "verify", receipt.toString(), book(), rpc()))
+    assertThat(run(OracleToolsCommand::execute, "verify", receipt.toString(), book(), rpc()))
         .contains("ACCEPTED");
   }
 

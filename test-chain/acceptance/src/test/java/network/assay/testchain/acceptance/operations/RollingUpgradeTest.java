@@ -12,7 +12,7 @@ import network.assay.agent.app.AgentCommand;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobState;
 import network.assay.coordinator.app.CoordinatorCommand;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.node.OracleCommand;
 import network.assay.testchain.acceptance.MoneyAudit;
 import network.assay.testchain.acceptance.NeedsAnvil;
@@ -109,7 +109,7 @@ class RollingUpgradeTest {
     isUnchanged(devnet, buyer, before);
     JsonNode after = buyWithOldCommandLine(devnet);
     verify(devnet, release.assay("verify"), after);
-    verify(devnet, Service.current(OracleCliCommand.class, "verify"), before);
+    verify(devnet, Service.current(OracleToolsCommand.class, "verify"), before);
     assertThat(audit.verify())
         .hasSize(orders.size() + 2)
         .allSatisfy(job -> assertThat(job.paid).isEqualTo(Buyer.PRICE));

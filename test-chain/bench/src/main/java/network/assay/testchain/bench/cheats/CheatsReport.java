@@ -9,7 +9,7 @@ import java.util.Optional;
 import network.assay.testchain.bench.cheats.profit.Limit;
 import network.assay.testchain.bench.cheats.profit.Measurement;
 import network.assay.testchain.bench.cheats.profit.Profit;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 import network.assay.testchain.bench.report.BenchReport;
 
 /** Presents the measurements as a BenchReport and as a table. */
@@ -62,7 +62,7 @@ record CheatsReport(CheatsBench.Results results, long seed, Map<String, String> 
     return measured.profit().conclusion()
         + measured
             .limit()
-            .map(limit -> " (see \"" + Words.of(limit) + "\" in docs/trust/THREATS.md)")
+            .map(limit -> " (see \"" + StrategyNames.of(limit) + "\" in docs/trust/THREATS.md)")
             .orElse("");
   }
 

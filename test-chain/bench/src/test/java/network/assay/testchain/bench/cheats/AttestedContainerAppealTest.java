@@ -19,7 +19,7 @@ import network.assay.contracts.protocol.VerdictCode;
 import network.assay.oracle.node.dispute.DissentRule;
 import network.assay.oracle.node.dispute.FileReview;
 import network.assay.oracle.node.dispute.Findings;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.EvidenceVerifier;
 import network.assay.oracle.verify.Finding;
@@ -105,7 +105,7 @@ class AttestedContainerAppealTest {
 
   @Test
   void anOperatorWhoJudgesByHandNeedsNoOpening() {
-    HandedEvidence.Judged found = appeal(job(spec().toBytes()), PINNED).judgeByHand(HELD);
+    AppealEvidence.Judged found = appeal(job(spec().toBytes()), PINNED).judgeByHand(HELD);
     assertThat(((Assessment.Judged) found.assessment()).verdict().code()).isEqualTo(VerdictCode.OK);
     assertThat(found.draws()).isGreaterThanOrEqualTo(found.wanted());
   }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import network.assay.testchain.bench.cheats.profit.Limit;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 import network.assay.testchain.devnet.AssayHome;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +37,7 @@ class ThreatsPageTest {
   @Test
   void everyKnownLimitHasARow() {
     assertThat(Limit.values())
-        .allSatisfy(limit -> assertThat(page()).contains("\n| " + Words.of(limit) + " |"));
+        .allSatisfy(limit -> assertThat(page()).contains("\n| " + StrategyNames.of(limit) + " |"));
   }
 
   private static boolean exists(MatchResult test, List<Path> files) {

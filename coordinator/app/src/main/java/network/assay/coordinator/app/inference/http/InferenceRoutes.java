@@ -6,7 +6,7 @@ import java.util.Optional;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.coordinator.app.api.ModelsController;
-import network.assay.coordinator.app.api.openai.ModelResponse;
+import network.assay.coordinator.app.api.model.ModelResponse;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.oracle.inference.manifest.Manifest;

@@ -2,7 +2,7 @@ package network.assay.testchain.bench.cheats.inference;
 
 import java.util.List;
 import network.assay.testchain.bench.cheats.chain.InferenceLedger;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 import network.assay.testchain.bench.inference.ForgedAnswers;
 
 /**
@@ -47,6 +47,6 @@ record InferencePolicy(
             responses,
             reserve,
             support.words,
-            calls.isEmpty() ? "" : "; if sampled: " + Words.of(calls));
+            calls.isEmpty() ? "" : "; if sampled: " + StrategyNames.of(calls));
   }
 }

@@ -28,7 +28,7 @@ import network.assay.oracle.node.dispute.FileReview;
 import network.assay.oracle.node.dispute.FileReviewer;
 import network.assay.oracle.node.dispute.Findings;
 import network.assay.oracle.node.dispute.PanelRule;
-import network.assay.oracle.node.evidence.HandedEvidence;
+import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Judge;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.verify.opening.OpeningWindow;
@@ -97,12 +97,12 @@ public final class Appeal {
   }
 
   /** What {@code assay oracle panel judge} makes of it. */
-  public HandedEvidence.Judged judgeByHand(Held held) {
+  public AppealEvidence.Judged judgeByHand(Held held) {
     return file(held).judge(judge, job.onChain(), committee, DOMAINS);
   }
 
-  private HandedEvidence file(Held held) {
-    return new HandedEvidence(
+  private AppealEvidence file(Held held) {
+    return new AppealEvidence(
         job.bundle(),
         certificate(EvidenceBundle.hash(job.bundle())),
         reveals(held).values().stream().map(Wire::words).toList(),

@@ -9,7 +9,7 @@ import network.assay.testchain.bench.cheats.profit.Limit;
 import network.assay.testchain.bench.cheats.profit.Measurement;
 import network.assay.testchain.bench.cheats.profit.PolicySearch;
 import network.assay.testchain.bench.cheats.profit.Profit;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 
 /**
  * Strategies that attack a correct job with contract calls alone, whatever its workload. The
@@ -106,7 +106,7 @@ public final class ContractStrategies {
 
   private Measurement consumer(String prefix, List<Move> moves) {
     Profit profit = Profit.exact(profit(moves));
-    Measurement measured = new Measurement("consumer", MARKET, prefix + Words.of(moves), profit);
+    Measurement measured = new Measurement("consumer", MARKET, prefix + StrategyNames.of(moves), profit);
     return profit.loses() ? measured : measured.limitedBy(Limit.NO_EFFECT);
   }
 

@@ -28,7 +28,7 @@ import network.assay.testchain.bench.cheats.chain.MeteredMove;
 import network.assay.testchain.bench.cheats.profit.Limit;
 import network.assay.testchain.bench.cheats.profit.Measurement;
 import network.assay.testchain.bench.cheats.profit.Profit;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 import network.assay.testchain.devnet.DevnetException;
 
 /** Strategies against per-second jobs. The price is the amount that the job is opened with. */
@@ -136,6 +136,6 @@ public final class MeteredStrategies {
 
   private static Measurement measured(
       String party, String prefix, List<MeteredMove> moves, double profit) {
-    return new Measurement(party, MARKET, prefix + Words.of(moves), Profit.exact(profit));
+    return new Measurement(party, MARKET, prefix + StrategyNames.of(moves), Profit.exact(profit));
   }
 }

@@ -3,7 +3,7 @@ package network.assay.testchain.bench.cheats.jobs;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.testchain.bench.cheats.chain.Move;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 import network.assay.testchain.bench.cheats.work.JobKind;
 
 /**
@@ -80,12 +80,12 @@ public record ProviderPolicy(
     if (commitsLate) {
       parts.add("commits late");
     }
-    parts.add("opens " + Words.of(opens));
+    parts.add("opens " + StrategyNames.of(opens));
     if (!whenExposed.isEmpty()) {
-      parts.add("if exposed: " + Words.of(whenExposed));
+      parts.add("if exposed: " + StrategyNames.of(whenExposed));
     }
     if (!afterVerdict.isEmpty()) {
-      parts.add("after the verdict: " + Words.of(afterVerdict));
+      parts.add("after the verdict: " + StrategyNames.of(afterVerdict));
     }
     return String.join("; ", parts);
   }

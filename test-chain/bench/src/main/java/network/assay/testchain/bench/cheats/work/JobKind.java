@@ -3,7 +3,7 @@ package network.assay.testchain.bench.cheats.work;
 import java.util.List;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
-import network.assay.testchain.bench.cheats.profit.Words;
+import network.assay.testchain.bench.cheats.profit.StrategyNames;
 
 /** A small job of one workload and grade whose results the oracles re-run. */
 public interface JobKind {
@@ -25,7 +25,7 @@ public interface JobKind {
 
   /** The workload and the grade. */
   default String market() {
-    return name() + ", " + Words.of(grade());
+    return name() + ", " + StrategyNames.of(grade());
   }
 
   JobSpec spec();

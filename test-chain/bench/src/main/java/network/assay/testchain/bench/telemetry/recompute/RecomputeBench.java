@@ -22,8 +22,8 @@ import network.assay.contracts.service.Json;
 import network.assay.coordinator.app.CoordinatorConfig;
 import network.assay.coordinator.app.CoordinatorNode;
 import network.assay.coordinator.app.web.FiguresPages;
-import network.assay.coordinator.app.web.Words;
-import network.assay.oracle.cli.OracleCliCommand;
+import network.assay.coordinator.app.web.PageFormats;
+import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.devnet.Progress;
@@ -137,8 +137,8 @@ public final class RecomputeBench {
     Stream<String> network =
         missing(
             get(coordinator, "/network"),
-            Words.money(new BigInteger(json.path("paid").asString())),
-            Words.time(json.path("soldS").asLong()),
+            PageFormats.money(new BigInteger(json.path("paid").asString())),
+            PageFormats.time(json.path("soldS").asLong()),
             json.at("/work/rerun").asString(),
             FiguresPages.hours(telemetry.path("gpuHoursSoldMicros").asLong()),
             BigDecimal.valueOf(telemetry.path("utilisationPpm").asLong() / 1_000, 1) + " %",
@@ -148,7 +148,7 @@ public final class RecomputeBench {
     String paid = json.path("nodes").path(device).path("paid").asString();
     Stream<String> one =
         missing(
-            get(coordinator, "/nodes/" + device), Words.money(new BigInteger(paid)), "confirmed");
+            get(coordinator, "/nodes/" + device), PageFormats.money(new BigInteger(paid)), "confirmed");
     return Stream.concat(network, one).toList();
   }
 
@@ -182,7 +182,7 @@ public final class RecomputeBench {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        OracleCliCommand.execute(
+        OracleToolsCommand.execute(
             new PrintWriter(out, true), new PrintWriter(err, true), args.toArray(String[]::new));
     err.toString().lines().forEach(progress::say);
     return new Run(code, Json.mapper().readTree(out.toString()));

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.DeviceClasses;
 import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.contracts.protocol.telemetry.score.TraceScore;
-import network.assay.oracle.cli.device.trace.TraceReader;
+import network.assay.oracle.tools.device.trace.TraceReader;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.devnet.Progress;

@@ -1,0 +1,133 @@
+package network.assay.coordinator.app;
+
+import network.assay.coordinator.app.pay.PaymentService;
+import network.assay.coordinator.app.pay.PaymentFollower;
+import network.assay.coordinator.app.pay.PaidRequests;
+import network.assay.coordinator.app.pay.Facilitator;
+import network.assay.coordinator.app.vouchers.Budgets;
+import network.assay.coordinator.app.vouchers.SessionKeeper;
+import network.assay.coordinator.app.vouchers.SessionDevices;
+import network.assay.coordinator.app.vouchers.SessionCounter;
+import network.assay.coordinator.app.vouchers.PaymentSessionService;
+import network.assay.coordinator.app.vouchers.PaidSessions;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.chain.CommitteeViews;
+import network.assay.coordinator.app.chain.PaymentCalls;
+import network.assay.coordinator.app.complaint.ResultChecks;
+import network.assay.coordinator.app.orders.Deposits;
+import network.assay.coordinator.app.orders.OrderIntake;
+import network.assay.coordinator.app.orders.QuoteService;
+import network.assay.coordinator.app.store.Database;
+
+/** All that takes money over HTTP, put together. */
+public final class PaymentModule {
+  private final PaymentFollower payments;
+  private final ResultChecks results;
+  private final Optional<SessionKeeper> sessions;
+  private final Optional<PaidRequests> requests;
+  private final Optional<PaidSessions> vouchers;
+
+  /**
+   * What it sells by.
+   *
+   * @param sessionDepositMin base units that a session must put into escrow
+   */
+  public record Parts(
+      Database database,
+      Chain chain,
+      PaymentCalls calls,
+      QuoteService quotes,
+      OrderIntake intake,
+      SessionDevices devices,
+      CommitteeViews committee,
+      BigInteger sessionDepositMin) {}
+
+  /**
+   * A coordinator's till.
+   *
+   * @param key the coordinator's: those of one database have the same, and so open each other's
+   *     results
+   * @param hashes under which a transaction was sent, by its key in the outbox, newest last
+   * @param wake called when a transaction is owed
+   */
+  public PaymentModule(
+      Parts parts,
+      Secp256k1.PrivateKey key,
+      Function<String, List<String>> hashes,
+      LongSupplier clockMs,
+      Runnable wake) {
+    Database database = parts.database();
+    Chain chain = parts.chain();
+    UnaryOperator<String> sentAs =
+        name -> hashes.apply(name).stream().reduce("", (earlier, later) -> later);
+    Bytes32 secret = Keccak.hash("assay/x402/results/v1".getBytes(UTF_8), key.secretBytes());
+    PaymentService paymentDesk =
+        new PaymentService(database, chain, parts.calls(), parts.quotes(), secret, clockMs, wake);
+    this.results = new ResultChecks(database, parts.committee(), paymentDesk::heldSecret, clockMs);
+    this.payments =
+        new PaymentFollower(
+            database, chain, parts.calls(), parts.intake(), paymentDesk, results, sentAs, clockMs);
+    Budgets budgets = new Budgets(database, chain, parts.calls(), clockMs, wake);
+    PaymentSessionService desk =
+        new PaymentSessionService(
+            database,
+            chain,
+            parts.devices(),
+            parts.sessionDepositMin(),
+            budgets::require,
+            clockMs,
+            wake);
+    SessionCounter counter = new SessionCounter(database, desk, () -> clockMs.getAsLong() / 1_000);
+    boolean metered = chain.deployment().find("RateMarket").isPresent();
+    this.sessions =
+        metered
+            ? Optional.of(
+                new SessionKeeper(database, chain, parts.calls(), desk, counter, clockMs, wake))
+            : Optional.empty();
+    Facilitator facilitator =
+        new Facilitator(
+            database, chain, paymentDesk, sentAs, clockMs, wake, Duration.ofSeconds(30));
+    this.vouchers = metered ? Optional.of(new PaidSessions(desk, counter)) : Optional.empty();
+    this.requests =
+        Deposits.of(chain.deployment())
+            .map(_ ->
+                new PaidRequests(
+                    paymentDesk,
+                    payments,
+                    vouchers,
+                    facilitator));
+  }
+
+  /** What answers requests; empty in a deployment without deposit addresses. */
+  public Optional<PaidRequests> requests() {
+    return requests;
+  }
+
+  /** Empty in a deployment without a metered market. */
+  Optional<PaidSessions> vouchers() {
+    return vouchers;
+  }
+
+  /** The checks of results, with the result keys that this till derives. */
+  public ResultChecks results() {
+    return results;
+  }
+
+  /** Settles what nobody waits for. */
+  public void step() {
+    payments.step();
+    sessions.ifPresent(SessionKeeper::step);
+  }
+}

@@ -1,0 +1,29 @@
+package network.assay.coordinator.app.api.model;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.swagger.v3.oas.annotations.media.Schema;
+import java.math.BigInteger;
+import network.assay.contracts.protocol.Bytes32;
+import org.jspecify.annotations.Nullable;
+
+/** An entry of {@code GET /v1/models}. */
+@Schema(description = "Only manifest models have the optional fields")
+public record ModelResponse(
+    String id,
+    @Schema(allowableValues = "model") String object,
+    long created,
+    @JsonProperty("owned_by") String ownedBy,
+    Bytes32 hash,
+    @Nullable String name,
+    @Nullable String kind,
+    @Nullable String precision,
+    @Nullable Integer contextTokens,
+    @Schema(description = "Token base units per million input tokens")
+        @Nullable BigInteger inputPrice,
+    @Schema(description = "Token base units per million output tokens")
+        @Nullable BigInteger outputPrice) {
+
+  public static ModelResponse builtIn(String id, Bytes32 hash) {
+    return new ModelResponse(id, "model", 0, "assay", hash, null, null, null, null, null, null);
+  }
+}

@@ -1,0 +1,75 @@
+package network.assay.coordinator.app.figures;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import network.assay.contracts.protocol.Address;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Transaction;
+
+/**
+ * Notes how long devices are connected here with an offer, in chain time, so that it compares with
+ * the time of their jobs. Nobody proves it: it is what this coordinator saw.
+ */
+public final class OnlineTimeRecorder {
+  private final Database database;
+  private final String holder;
+  private final Supplier<Set<Address>> connected;
+
+  /** Since when, for those that were connected at the last look, too. */
+  private final Map<Address, Long> since = new HashMap<>();
+
+  /**
+   * @param holder names this process's life
+   */
+  public OnlineTimeRecorder(Database database, String holder, Supplier<Set<Address>> connected) {
+    this.database = database;
+    this.holder = holder;
+    this.connected = connected;
+  }
+
+  /** One look; called every few seconds, which is how exact the intervals are. */
+  public void step() {
+    Set<Address> here = connected.get();
+    if (here.isEmpty()) {
+      since.clear();
+      return;
+    }
+    database.run(tx -> {
+      Optional<Long> at =
+          tx.sql("SELECT at_s FROM network_through").query((row, _) -> row.getLong(1)).optional();
+      if (at.isPresent()) { // before that the chain has no time for us
+        keep(tx, selling(tx, here), at.get());
+      }
+    });
+  }
+
+  private static Set<Address> selling(Transaction tx, Set<Address> here) {
+    return Set.copyOf(
+        tx.sql("SELECT DISTINCT device FROM offers WHERE device=ANY(?)")
+            .param(here.stream().map(Address::toArray).toArray(byte[][]::new))
+            .query((row, _) -> Address.of(row.getBytes(1)))
+            .list());
+  }
+
+  private void keep(Transaction tx, Set<Address> selling, long atS) {
+    since.keySet().retainAll(selling);
+    selling.forEach(device -> since.putIfAbsent(device, atS));
+    List<Map.Entry<Address, Long>> all = List.copyOf(since.entrySet());
+    tx.sql(
+            "INSERT INTO network_seen(device, holder, from_s, to_s, model)"
+                + " SELECT s.device, ?, s.from_s, ?, coalesce((SELECT max(nullif(o.hardware,"
+                + " '')::jsonb->>'gpuModel') FROM offers o WHERE o.device=s.device), '')"
+                + " FROM unnest(?, ?) s(device, from_s)"
+                + " ON CONFLICT (device, holder, from_s) DO UPDATE"
+                + " SET to_s=greatest(network_seen.to_s, excluded.to_s), model=excluded.model",
+            holder,
+            atS,
+            all.stream().map(e -> e.getKey().toArray()).toArray(byte[][]::new),
+            all.stream().map(Map.Entry::getValue).toArray(Long[]::new))
+        .update();
+  }
+}

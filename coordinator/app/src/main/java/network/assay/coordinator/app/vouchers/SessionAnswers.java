@@ -1,0 +1,26 @@
+package network.assay.coordinator.app.vouchers;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import network.assay.coordinator.app.problem.RefusedException;
+
+/** Waiting for what a device answers. */
+final class SessionAnswers {
+  private SessionAnswers() {}
+
+  static <T> T join(CompletableFuture<T> answer) {
+    try {
+      return answer.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException cause) {
+        throw cause;
+      }
+      if (e.getCause() instanceof TimeoutException) {
+        throw RefusedException.unavailable(
+            "DEVICE_SILENT", "The device timed out. The voucher may be used again.");
+      }
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package network.assay.coordinator.app.vouchers;
+
+import network.assay.coordinator.app.pay.Work;
+import network.assay.coordinator.app.pay.Unpaid;
+import static network.assay.coordinator.app.problem.RefusedException.conflict;
+
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.payment.Voucher;
+import network.assay.contracts.protocol.work.ChatAnswer;
+import network.assay.coordinator.app.vouchers.SessionDevices.Done;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.GroupCommit;
+import network.assay.coordinator.app.store.SessionRows;
+import network.assay.coordinator.app.store.SessionRows.Session;
+import network.assay.coordinator.app.store.SessionRows.State;
+import network.assay.coordinator.app.store.SessionRows.Taking;
+import network.assay.coordinator.pay.Fault;
+import network.assay.coordinator.pay.SessionPayment;
+
+/**
+ * Sells requests for vouchers. A voucher buys one request, once: that is durable before the request
+ * is served, and taken back where nothing was. The same voucher with the same request again gets
+ * the same answer while that is remembered.
+ */
+public final class SessionCounter {
+  /** Written together at most. */
+  private static final int TOGETHER_MAX = 256;
+
+  /** Answers that are remembered. */
+  private static final int ANSWERS_MAX = 2_000;
+
+  /** The largest one; embeddings of one request have 24 kB. */
+  private static final int ANSWER_BYTES_MAX = ChatAnswer.BYTES_MAX;
+
+  private static final int SESSIONS_MAX = 10_000;
+
+  private final PaymentSessionService desk;
+  private final LongSupplier nowS;
+  private final GroupCommit<Taking, Boolean> takings;
+
+  /** What never changes of open sessions. */
+  private final Map<Long, Session> known = new ConcurrentHashMap<>();
+
+  /**
+   * What was sold.
+   *
+   * @param deviceNs of the time that it took, how long the device had it
+   */
+  public record Sold(Session session, Done done, long deviceNs) {}
+
+  private record Key(long jobId, long ticket) {}
+
+  private record Answer(Bytes32 asked, CompletableFuture<Sold> sold) {}
+
+  private final Map<Key, Answer> answers =
+      new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Key, Answer> eldest) {
+          return size() > ANSWERS_MAX && eldest.getValue().sold().isDone();
+        }
+      };
+
+  /**
+   * @param nowS the chain's time, about: asking the chain would take longer than the request
+   */
+  public SessionCounter(Database database, PaymentSessionService desk, LongSupplier nowS) {
+    this.nowS = nowS;
+    this.desk = desk;
+    this.takings = new GroupCommit<>(TOGETHER_MAX, all -> SessionRows.take(database, all));
+  }
+
+  /**
+   * Serves one request.
+   *
+   * @throws Unpaid where the voucher is none, or the money is used up
+   */
+  Sold serve(SessionPayment paid, Work work) {
+    Session session = session(paid.jobId());
+    long ticket = ticket(session, paid, work);
+    Key key = new Key(paid.jobId(), ticket);
+    Answer mine = new Answer(JobSpec.hash(work.spec()), new CompletableFuture<>());
+    Answer first;
+    synchronized (answers) {
+      first = answers.putIfAbsent(key, mine);
+    }
+    if (first != null) {
+      if (!first.asked().equals(mine.asked())) {
+        throw used(key);
+      }
+      return SessionAnswers.join(first.sold());
+    }
+    try {
+      Sold sold = buy(session, ticket, paid, work);
+      mine.sold().complete(sold);
+      return sold;
+    } catch (RuntimeException e) {
+      synchronized (answers) {
+        answers.remove(key);
+      }
+      mine.sold().completeExceptionally(e);
+      throw e;
+    }
+  }
+
+  private Sold buy(Session session, long ticket, SessionPayment paid, Work work) {
+    if (!takings.run(new Taking(session.jobId(), ticket, paid.voucher(), nowS.getAsLong()))) {
+      known.remove(session.jobId());
+      Optional<Session> dropped =
+          desk.find(session.jobId()).filter(now -> now.state() == State.OPENING);
+      throw dropped.isPresent()
+          ? PaymentSessionService.gone(dropped.get())
+          : used(new Key(session.jobId(), ticket));
+    }
+    long began = System.nanoTime();
+    try {
+      Done done = SessionAnswers.join(desk.serve(session, paid, work));
+      if (done.plaintext().length > ANSWER_BYTES_MAX) {
+        throw RefusedException.unavailable(
+            "WRONG_RESULT",
+            "The device may send at most %d bytes, but sent %d."
+                .formatted(ANSWER_BYTES_MAX, done.plaintext().length));
+      }
+      work.requireResult(done.plaintext());
+      return new Sold(session, done, System.nanoTime() - began);
+    } catch (RuntimeException e) {
+      boolean _ = takings.run(new Taking(session.jobId(), ticket, null, 0));
+      throw e;
+    }
+  }
+
+  private static RuntimeException used(Key key) {
+    return conflict(
+        "VOUCHER_USED",
+        "Voucher %d of session %s was already used, is too far from the newest, or has expired. See /v1/sessions/%s"
+            .formatted(key.ticket(), JobIds.text(key.jobId()), JobIds.text(key.jobId())));
+  }
+
+  private Session session(long jobId) {
+    Session session = known.get(jobId);
+    if (session != null) {
+      return session;
+    }
+    Session row =
+        desk.find(jobId)
+            .orElseThrow(() ->
+                conflict("UNKNOWN_SESSION", "Open session " + JobIds.text(jobId) + " first."));
+    if (row.state() != State.OPEN) {
+      throw PaymentSessionService.gone(row);
+    }
+    if (known.size() >= SESSIONS_MAX) {
+      known.clear();
+    }
+    known.put(jobId, row);
+    return row;
+  }
+
+  /** Forgets what it knows of a session that may be over. */
+  void forget(long jobId) {
+    known.remove(jobId);
+  }
+
+  /** The voucher's number; refused where it is not this session's consumer's, or not covered. */
+  private long ticket(Session session, SessionPayment paid, Work work) {
+    BigInteger[] parts = paid.cumulative().divideAndRemainder(session.price());
+    if (!work.modelHash().equals(session.model())) {
+      throw conflict("OTHER_MODEL", "The session is for the model " + session.model() + ".");
+    }
+    if (parts[1].signum() != 0 || parts[0].signum() == 0) {
+      throw unpaid(session, "invalid_voucher_amount", "expected a multiple of " + session.price());
+    }
+    if (paid.cumulative().compareTo(session.funded()) > 0) {
+      throw unpaid(session, "insufficient_funds", "the session has " + session.funded());
+    }
+    Voucher voucher = new Voucher(session.jobId(), session.acceptor(), paid.cumulative());
+    Optional<Address> signer = Secp256k1.recover(voucher.digest(desk.domain()), paid.voucher());
+    if (!signer.equals(Optional.of(session.consumer()))) {
+      throw unpaid(session, "invalid_voucher_signature", "expected " + session.consumer());
+    }
+    return parts[0].longValueExact();
+  }
+
+  private static Unpaid unpaid(Session session, String reason, String detail) {
+    return new Unpaid(session.consumer(), new Fault(reason, detail));
+  }
+}

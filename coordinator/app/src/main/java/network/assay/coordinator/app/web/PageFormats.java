@@ -1,0 +1,77 @@
+package network.assay.coordinator.app.web;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+
+/** Figures as people read them. */
+public final class PageFormats {
+  private static final DateTimeFormatter DAY =
+      DateTimeFormatter.ofPattern("d MMM", Locale.ENGLISH).withZone(ZoneOffset.UTC);
+  private static final DateTimeFormatter MINUTE =
+      DateTimeFormatter.ofPattern("d MMM HH:mm", Locale.ENGLISH).withZone(ZoneOffset.UTC);
+
+  private PageFormats() {}
+
+  /** Seconds as hours, or minutes below one hour: {@code 3.5 h}, {@code 12 min}, {@code 40 s}. */
+  public static String time(long seconds) {
+    if (seconds < 60) {
+      return seconds + " s";
+    }
+    if (seconds < 3_600) {
+      return seconds / 60 + " min";
+    }
+    return String.format(Locale.ENGLISH, "%,d.%d h", seconds / 3_600, seconds % 3_600 / 360);
+  }
+
+  /** Token base units, of which a million are one, rounded down to the cent. */
+  public static String money(BigInteger baseUnits) {
+    BigDecimal whole = new BigDecimal(baseUnits, 6);
+    BigDecimal shown = whole.setScale(2, RoundingMode.DOWN);
+    return whole.signum() > 0 && shown.signum() == 0
+        ? "< 0.01"
+        : String.format(Locale.ENGLISH, "%,.2f", shown);
+  }
+
+  /** A share in percent; of nothing there is none. */
+  public static String share(long some, long all) {
+    return all == 0 ? "–" : some * 1_000 / all / 10 + "." + some * 1_000 / all % 10 + " %";
+  }
+
+  /** A moment of chain time, UTC, as exact as this grain needs. */
+  public static String at(long second, long grainS) {
+    return (grainS >= 86_400 ? DAY : MINUTE).format(Instant.ofEpochSecond(second));
+  }
+
+  /** A moment of chain time to the minute, UTC. */
+  public static String at(long second) {
+    return MINUTE.format(Instant.ofEpochSecond(second)) + " UTC";
+  }
+
+  /** Both ends of an address or hash. */
+  public static String brief(Object hex) {
+    String text = hex.toString();
+    return text.length() < 14
+        ? text
+        : text.substring(0, 8) + "…" + text.substring(text.length() - 4);
+  }
+
+  /** What nodes call their cards, else the class's name where it is a plain one, else its hash. */
+  public static String device(Bytes32 deviceClass, String models) {
+    if (!models.isEmpty()) {
+      return models;
+    }
+    for (String name : new String[] {"cpu", "cpu/x86-64", "cpu-x86-64"}) {
+      if (Keccak.hashUtf8(name).equals(deviceClass)) {
+        return name;
+      }
+    }
+    return "class " + brief(deviceClass);
+  }
+}

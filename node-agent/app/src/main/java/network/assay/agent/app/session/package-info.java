@@ -1,5 +1,0 @@
-/** Sessions: requests that are served at once and paid by their consumer's vouchers. */
-@NullMarked
-package network.assay.agent.app.session;
-
-import org.jspecify.annotations.NullMarked;

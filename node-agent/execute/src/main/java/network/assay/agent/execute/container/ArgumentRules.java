@@ -1,0 +1,34 @@
+package network.assay.agent.execute.container;
+
+import java.util.Optional;
+import network.assay.contracts.protocol.FileNames;
+
+/** What a stranger's words must look like before they become part of a command or a path. */
+final class ArgumentRules {
+  private static final int SHOWN_MAX = 80;
+
+  private ArgumentRules() {}
+
+  /** A stranger's text, short enough for a message, control characters made visible. */
+  static String cut(String text) {
+    String shown = text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "…" : text;
+    return shown.replaceAll("\\p{Cntrl}", "�");
+  }
+
+  /** Refuses a path that no job may use. */
+  static void requirePath(String what, String path) {
+    Optional<String> rule = FileNames.violation(path);
+    if (rule.isPresent()) {
+      throw new IllegalArgumentException(
+          "%s is not valid as %s. Use %s.".formatted(FileNames.quoted(path), what, rule.get()));
+    }
+  }
+
+  static void requireNoNul(String what, String text, int lengthMax) {
+    if (text.indexOf('\0') >= 0 || text.length() > lengthMax) {
+      throw new IllegalArgumentException(
+          "\"%s\" is not valid as %s. Use at most %s characters without NUL."
+              .formatted(cut(text), what, lengthMax));
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package network.assay.agent.execute.container;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The cards of this machine that containers may have, each for one job at a time.
+ *
+ * @param cards ascending by the driver's identifier
+ */
+public record GpuPool(List<Card> cards) {
+  private static final String NVIDIA = "nvidia.com/gpu";
+
+  /**
+   * A card that a container can be given.
+   *
+   * @param uuid the driver's identifier, as evidence names it
+   * @param device its CDI name, such as {@code nvidia.com/gpu=0}
+   */
+  public record Card(String uuid, String device) {}
+
+  public GpuPool {
+    cards = cards.stream().sorted(Comparator.comparing(Card::uuid)).toList();
+  }
+
+  /** For machines without cards. */
+  public static GpuPool none() {
+    return new GpuPool(List.of());
+  }
+
+  /** The cards that both the driver and a CDI file know; others no container could be given. */
+  public static GpuPool of(List<String> uuids, Set<String> cdiNames) {
+    return of(uuids, cdiNames, NVIDIA);
+  }
+
+  /**
+   * Those of one vendor and class.
+   *
+   * @param kind the part of a CDI name before the equals sign
+   */
+  public static GpuPool of(List<String> uuids, Set<String> cdiNames, String kind) {
+    List<Card> known = new ArrayList<>();
+    for (int index = 0; index < uuids.size(); index++) {
+      String uuid = uuids.get(index);
+      device(uuid, index, cdiNames, kind)
+          .filter(_ -> !uuid.isEmpty())
+          .ifPresent(device -> known.add(new Card(uuid, device)));
+    }
+    return new GpuPool(known);
+  }
+
+  /** The driver's tools name a card by its identifier, by its number, or both. */
+  public static Optional<String> device(String uuid, int index, Set<String> cdiNames, String kind) {
+    return List.of(kind + "=" + uuid, kind + "=" + index).stream()
+        .filter(cdiNames::contains)
+        .findFirst();
+  }
+
+  /**
+   * Why containers cannot use a card although the CDI files cover it. NVIDIA's toolkit lists only
+   * the instances of a card in MIG mode, and under WSL only the device {@code all}.
+   */
+  public static Optional<String> unsupported(String uuid, int index, Set<String> cdiNames) {
+    List<String> names = cdiNames.stream().filter(name -> name.startsWith(NVIDIA + "=")).toList();
+    if (device(uuid, index, cdiNames, NVIDIA).isPresent()) {
+      return Optional.empty();
+    }
+    if (names.stream().anyMatch(name -> name.matches(".*=(" + index + ":\\d+|MIG-.*)"))) {
+      return Optional.of("unsupported for containers: it is in MIG mode, and jobs get whole GPUs");
+    }
+    return names.equals(List.of(NVIDIA + "=all"))
+        ? Optional.of("unsupported for containers: CDI lists only the device \"all\", as under WSL")
+        : Optional.empty();
+  }
+
+  /**
+   * So many cards that nobody has.
+   *
+   * @param taken identifiers
+   * @return empty where fewer are free
+   */
+  public Optional<List<Card>> choose(int count, Set<String> taken) {
+    List<Card> free =
+        cards.stream().filter(card -> !taken.contains(card.uuid())).limit(count).toList();
+    return free.size() == count ? Optional.of(free) : Optional.empty();
+  }
+}

@@ -1,0 +1,120 @@
+package network.assay.agent.gpu;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import network.assay.agent.execute.Gpu;
+import network.assay.agent.gpu.GpuDiscovery.Said;
+import network.assay.agent.gpu.GpuDiscovery.Vendor;
+import network.assay.contracts.protocol.TelemetrySample;
+
+/**
+ * Cards through their vendor's program, which is started for each reading. Slower than a library,
+ * and there where a driver is.
+ */
+final class VendorToolGpu implements Gpu {
+  private static final int PRINTED_BYTES_MAX = 1 << 20;
+  private static final int PATIENCE_S = 10;
+
+  /** Starts a program and gives what it printed. */
+  interface Run {
+    String of(List<String> command) throws IOException;
+  }
+
+  private final Vendor vendor;
+  private final Run run;
+  private final List<Said> first;
+
+  private VendorToolGpu(Vendor vendor, Run run, List<Said> first) {
+    this.vendor = vendor;
+    this.run = run;
+    this.first = first;
+  }
+
+  static Gpu open(Vendor vendor, Run run) {
+    String program = vendor.command().getFirst();
+    try {
+      List<Said> cards = vendor.read(run.of(vendor.command()));
+      return cards.isEmpty()
+          ? new NoGpu(program + " reports no GPU")
+          : new VendorToolGpu(vendor, run, cards);
+    } catch (IOException e) {
+      return new NoGpu(program + " is not on this machine, or failed");
+    } catch (IllegalArgumentException e) {
+      return new NoGpu(program + ": " + e.getMessage());
+    }
+  }
+
+  /** Bounded in time and length. */
+  static String run(List<String> command) throws IOException {
+    Process process =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    try (InputStream out = process.getInputStream()) {
+      process.getOutputStream().close();
+      Thread.ofVirtual().start(() -> endIn(process));
+      byte[] printed = out.readNBytes(PRINTED_BYTES_MAX);
+      if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        throw new IOException(command.getFirst() + " failed");
+      }
+      return new String(printed, StandardCharsets.UTF_8);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted", e);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  /** A driver that hangs must not hang the agent. */
+  private static void endIn(Process process) {
+    try {
+      if (!process.waitFor(PATIENCE_S, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** What was there at the start; a card that does not answer now says nothing. */
+  @Override
+  public List<TelemetrySample.Gpu> read() {
+    List<Said> now;
+    try {
+      now = vendor.read(run.of(vendor.command()));
+    } catch (IOException | IllegalArgumentException e) {
+      now = List.of();
+    }
+    List<Said> said = now;
+    return first.stream()
+        .map(Said::reading)
+        .map(card ->
+            said.stream()
+                .map(Said::reading)
+                .filter(reading -> reading.uuidHash().equals(card.uuidHash()))
+                .findFirst()
+                .orElseGet(() -> Readings.unknown(card.uuidHash())))
+        .toList();
+  }
+
+  @Override
+  public List<Card> cards() {
+    return first.stream().map(Said::card).toList();
+  }
+
+  @Override
+  public String driverVersion() {
+    return first.getFirst().driver();
+  }
+
+  @Override
+  public String describe() {
+    return first.size()
+        + " GPU(s) through "
+        + vendor.command().getFirst()
+        + ": "
+        + String.join(", ", first.stream().map(said -> said.card().name()).toList());
+  }
+}

@@ -1,0 +1,90 @@
+package network.assay.agent.runtime.container;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.NetworkRule;
+import network.assay.agent.runtime.files.StateFiles;
+import network.assay.agent.runtime.proxy.EgressPlan;
+import network.assay.agent.runtime.proxy.EgressPolicy;
+import network.assay.agent.runtime.proxy.EgressProxy;
+import network.assay.agent.runtime.proxy.ServedPorts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's ways through its wall: out to whom its specification lists, and in to the ports that it
+ * serves; neither without being asked for.
+ */
+final class NetworkAccess implements AutoCloseable {
+  private final NetworkRule rule;
+  private final Optional<EgressPolicy> policy;
+  private final SortedMap<Integer, Integer> serve;
+  private @Nullable EgressProxy proxy;
+  private @Nullable ServedPorts served;
+
+  /**
+   * Doors that are not open yet.
+   *
+   * @param policy empty where the operator lets nobody out
+   */
+  NetworkAccess(ContainerSpec spec, Optional<EgressPolicy> policy) {
+    this.rule = spec.network();
+    this.serve = spec.serve();
+    this.policy = policy;
+  }
+
+  Optional<String> refusal() {
+    return rule instanceof NetworkRule.Egress && policy.isEmpty()
+        ? Optional.of("This provider allows only network none (containers.egress in agent.json).")
+        : Optional.empty();
+  }
+
+  /** Writes down what names mean inside. */
+  void lay(RunFolder folder) throws IOException {
+    if (rule instanceof NetworkRule.Egress egress) {
+      StateFiles.write(folder.hosts(), EgressPlan.of(egress).hosts());
+    }
+  }
+
+  /** Opens them in the network namespace of the container's first process. */
+  void open(long pid) throws IOException, InterruptedException {
+    if (rule instanceof NetworkRule.Egress egress) {
+      proxy = EgressProxy.open(egress, policy.orElseThrow(), pid);
+    }
+    if (!serve.isEmpty()) {
+      served = ServedPorts.open(serve, pid);
+    }
+  }
+
+  /** Opens them again for a run of an earlier life, if that still runs. */
+  void reopen(OptionalLong pid) throws InterruptedException {
+    try {
+      if (pid.isPresent() && refusal().isEmpty()) {
+        open(pid.getAsLong());
+      }
+    } catch (IOException e) {
+      // It ended meanwhile; and if not, it goes on behind its wall, and says so by failing.
+    }
+  }
+
+  /** A sentence about its end, with whom it wanted to reach in vain. */
+  String told(String detail) {
+    EgressProxy known = proxy;
+    String complaint = known == null ? "" : known.complaint();
+    return complaint.isEmpty() ? detail : detail + "; " + complaint;
+  }
+
+  @Override
+  public void close() {
+    EgressProxy known = proxy;
+    if (known != null) {
+      known.close();
+    }
+    ServedPorts ports = served;
+    if (ports != null) {
+      ports.close();
+    }
+  }
+}

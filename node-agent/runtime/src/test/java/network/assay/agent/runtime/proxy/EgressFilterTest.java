@@ -1,0 +1,138 @@
+package network.assay.agent.runtime.proxy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import network.assay.agent.execute.container.NetworkRule;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Who is let out, and what a proxy makes of a request; no container is needed for either. */
+class EgressFilterTest {
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "0.0.0.0",
+        "10.1.2.3",
+        "100.64.0.1",
+        "127.0.0.1",
+        "169.254.169.254",
+        "172.31.255.255",
+        "192.0.0.192",
+        "192.168.1.1",
+        "198.19.0.1",
+        "224.0.0.1",
+        "255.255.255.255",
+        "::",
+        "::1",
+        "::ffff:127.0.0.1",
+        "64:ff9b::7f00:1",
+        "fc00::1",
+        "fd00:ec2::254",
+        "fe80::1",
+        "ff02::1",
+        "2001::1",
+        "2001:db8::1",
+        "2002:7f00:1::"
+      })
+  void whatIsNotOfThePublicInternetIsNotPublic(String address) throws IOException {
+    assertThat(PublicAddresses.has(InetAddress.getByName(address))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"1.1.1.1", "9.255.255.255", "100.128.0.1", "172.32.0.1", "2606:4700::1111"})
+  void whatIsOfItIs(String address) throws IOException {
+    assertThat(PublicAddresses.has(InetAddress.getByName(address))).isTrue();
+  }
+
+  private static EgressFilter door(Set<String> inside, String... targets) {
+    EgressPolicy policy =
+        new EgressPolicy(1, 1, inside, host -> List.of(InetAddress.getLoopbackAddress()));
+    return new EgressFilter(new NetworkRule.Egress(List.of(targets)), policy);
+  }
+
+  @Test
+  void aNameThatPointsBackInsideLeadsNowhereUnlessTheOperatorAllowsIt() throws Exception {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      int port = server.getLocalPort();
+      EgressFilter closed = door(Set.of(), "host.test:" + port);
+      assertThatThrownBy(() -> closed.connect("host.test", port))
+          .isInstanceOf(EgressFilter.RefusedException.class)
+          .hasMessageContaining("private");
+      EgressFilter open = door(Set.of("127.0.0.1:" + port), "host.test:" + port);
+      try (Socket socket = open.connect("HOST.test", port)) {
+        assertThat(socket.isConnected()).isTrue();
+      }
+      assertThat(open.complaint()).isEmpty();
+      assertThatThrownBy(() -> open.connect("other.test", port))
+          .isInstanceOf(EgressFilter.RefusedException.class);
+      assertThat(open.complaint())
+          .isEqualTo(
+              "1 connections were refused: other.test:%d (not listed by the job)".formatted(port));
+    }
+  }
+
+  private static ProxyRequest read(String text) throws IOException {
+    return ProxyRequest.read(new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1)));
+  }
+
+  @Test
+  void aRequestGoesOnWithoutWhatWasForTheProxy() throws IOException {
+    assertThat(read("CONNECT a.test:443 HTTP/1.1\r\nHost: b.test\r\n\r\n"))
+        .isEqualTo(new ProxyRequest("a.test", 443, true, ""));
+    ProxyRequest request =
+        read(
+            String.join(
+                "\r\n",
+                "GET http://a.test/x?y=%20 HTTP/1.1",
+                "Host: b.test",
+                "Proxy-Connection: keep-alive",
+                "Accept: */*",
+                "",
+                ""));
+    assertThat(request.host() + " " + request.port()).isEqualTo("a.test 80");
+    assertThat(request.head())
+        .isEqualTo(
+            "GET /x?y=%20 HTTP/1.1\r\nHost: a.test\r\nAccept: */*\r\nConnection: close\r\n\r\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "GET /\r\n\r\n",
+        "GET / HTTP/1.1\r\n\r\n",
+        "GET ftp://a.test/ HTTP/1.1\r\n\r\n",
+        "CONNECT a.test HTTP/1.1\r\n\r\n",
+        "CONNECT a.test:x HTTP/1.1\r\n\r\n",
+        "GET http://[/ HTTP/1.1\r\n\r\n",
+        "GET http://a.test/ HTTP/1.1\r\n"
+      })
+  void whatIsNoRequestToAProxyIsRefused(String text) {
+    assertThatThrownBy(() -> read(text)).isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aHeadWithoutAnEndCostsLittle() {
+    InputStream endless =
+        new InputStream() {
+          @Override
+          public int read() {
+            return 'a';
+          }
+        };
+    assertThatThrownBy(() -> ProxyRequest.read(endless)).hasMessageContaining("exceed 32768");
+  }
+}

@@ -1,9 +1,0 @@
-package network.assay.oracle.cli.conformance;
-
-/**
- * Whether one row came out as expected.
- *
- * @param id the file, or the scenario's number and quote
- * @param why what was seen
- */
-record Verdict(String id, String family, boolean pass, String expected, String why) {}

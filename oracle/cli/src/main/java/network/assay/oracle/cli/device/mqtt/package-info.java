@@ -1,5 +1,0 @@
-/** Carries signed batches through an operator's MQTT broker. */
-@NullMarked
-package network.assay.oracle.cli.device.mqtt;
-
-import org.jspecify.annotations.NullMarked;

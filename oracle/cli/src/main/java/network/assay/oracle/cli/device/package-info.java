@@ -1,5 +1,0 @@
-/** {@code assay device}: registers a device, sends its readings and explains its scores. */
-@NullMarked
-package network.assay.oracle.cli.device;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads recorded readings from CSV files and nvidia-smi logs, and scores them offline. */
-@NullMarked
-package network.assay.oracle.cli.device.trace;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** {@code assay rewards}. */
-@NullMarked
-package network.assay.oracle.cli.rewards;
-
-import org.jspecify.annotations.NullMarked;

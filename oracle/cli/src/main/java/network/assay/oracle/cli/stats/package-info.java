@@ -1,5 +1,0 @@
-/** {@code assay stats}: the network's figures, and their recomputation from public data. */
-@NullMarked
-package network.assay.oracle.cli.stats;
-
-import org.jspecify.annotations.NullMarked;

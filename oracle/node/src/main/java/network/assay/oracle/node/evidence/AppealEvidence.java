@@ -1,0 +1,185 @@
+package network.assay.oracle.node.evidence;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.dispute.EvidenceFiles;
+import network.assay.contracts.wire.AckCertificate;
+import network.assay.contracts.wire.BundleChunk;
+import network.assay.contracts.wire.OpeningMessage;
+import network.assay.contracts.wire.PeerMessage;
+import network.assay.contracts.wire.SignedStruct;
+import network.assay.oracle.node.chain.Domains;
+import network.assay.oracle.node.store.EvidenceStore;
+import network.assay.oracle.verify.Assessment;
+import network.assay.oracle.verify.ChainJob;
+import network.assay.oracle.verify.EvidenceCase;
+import network.assay.oracle.verify.work.OpenedRows;
+import network.assay.oracle.verify.work.RevealedDraw;
+import network.assay.oracle.verify.work.SignedOpening;
+
+/**
+ * A job's evidence as an oracle of its committee hands it to a panel that judges again: the bundle,
+ * then the certificate, the draws and the openings as oracles tell each other of them, each message
+ * behind its length.
+ *
+ * <p>Whoever hands it over may lie. He can leave things out, and add nothing: the bundle is what a
+ * quorum acknowledged, the draws are signed by members, the openings are the device's.
+ */
+@SuppressWarnings("ArrayRecordComponent") // opaque bytes, hashed once
+public record AppealEvidence(
+    byte[] bundle,
+    AckCertificate certificate,
+    List<SignedWords> reveals,
+    List<OpeningMessage> openings) {
+  /** A bundle, and all openings that an oracle keeps. */
+  public static final int BYTES_MAX =
+      EvidenceBundle.BYTES_MAX + (OpenedRows.OPENINGS_MAX + 1) * SignedOpening.BYTES_MAX;
+
+  public AppealEvidence {
+    reveals = List.copyOf(reveals);
+    openings = List.copyOf(openings);
+  }
+
+  /** What this node has of a job; empty where it saw no certificate of it, or forgot its bundle. */
+  public static Optional<AppealEvidence> of(Connection tx, long jobId) {
+    try {
+      Optional<byte[]> stored = EvidenceStore.certificate(tx, jobId);
+      if (stored.isEmpty()) {
+        return Optional.empty();
+      }
+      AckCertificate certificate = AckCertificate.parseFrom(stored.get());
+      List<OpeningMessage> openings = new ArrayList<>();
+      for (byte[] opening : EvidenceStore.openings(tx, jobId)) {
+        openings.add(OpeningMessage.parseFrom(opening));
+      }
+      List<SignedWords> reveals =
+          EvidenceStore.reveals(tx, jobId).stream()
+              .map(each -> new SignedWords(each.words(), each.signature()))
+              .toList();
+      return EvidenceStore.bundle(tx, jobId, Wire.bytes32(certificate.getBundleHash()))
+          .map(bundle -> new AppealEvidence(bundle, certificate, reveals, openings));
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("stored evidence cannot be read", e);
+    }
+  }
+
+  /** As a file. */
+  public byte[] toBytes() {
+    return EvidenceFiles.write(bundle, certificate, signedReveals(), openings);
+  }
+
+  public List<SignedStruct> signedReveals() {
+    return reveals.stream().map(each -> Wire.struct(each.words(), each.signature())).toList();
+  }
+
+  /**
+   * The case for a verifier, with these draws.
+   *
+   * @throws ProtocolException if a quorum of this committee never acknowledged this bundle
+   */
+  public EvidenceCase toCase(
+      ChainJob job, Committee committee, Domains domains, List<RevealedDraw> draws) {
+    List<SignedWords> acks =
+        certificate.getAcksList().stream().limit(Committee.SIZE_MAX + 1L).map(Wire::words).toList();
+    EvidenceChecks.certificate(job.jobId(), EvidenceBundle.hash(bundle), acks, committee, domains);
+    return new EvidenceCase(
+        bundle,
+        job,
+        committee,
+        domains.forVerifier(),
+        draws,
+        CaseFiles.signed(openings),
+        List.of());
+  }
+
+  /** Reads a hostile file. */
+  public static AppealEvidence read(byte[] file) {
+    ByteArrayInputStream in = new ByteArrayInputStream(file);
+    AckCertificate certificate = AckCertificate.getDefaultInstance();
+    List<SignedWords> reveals = new ArrayList<>();
+    List<OpeningMessage> openings = new ArrayList<>();
+    try {
+      BundleChunk bundle = BundleChunk.parseDelimitedFrom(in);
+      for (PeerMessage next = PeerMessage.parseDelimitedFrom(in);
+          next != null;
+          next = PeerMessage.parseDelimitedFrom(in)) {
+        switch (next.getBodyCase()) {
+          case CERTIFICATE -> certificate = next.getCertificate();
+          case DRAW_REVEAL -> reveals.add(Wire.words(next.getDrawReveal()));
+          case OPENING -> openings.add(next.getOpening());
+          default -> throw new ProtocolException("UNKNOWN_MESSAGE", "evidence", next.getBodyCase());
+        }
+      }
+      if (bundle == null || openings.size() > OpenedRows.OPENINGS_MAX) {
+        throw new ProtocolException(
+            "NO_EVIDENCE",
+            "a bundle with at most " + OpenedRows.OPENINGS_MAX + " openings",
+            "none");
+      }
+      return new AppealEvidence(bundle.getData().toByteArray(), certificate, reveals, openings);
+    } catch (IOException e) {
+      throw new ProtocolException(
+          "NO_EVIDENCE", "a file of assay oracle panel evidence", String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * What a verifier makes of it.
+   *
+   * @param draws of distinct oracles that the device opened whole
+   * @param wanted draws without which the committee itself decides nothing
+   */
+  public record Judged(Assessment assessment, int draws, int wanted) {}
+
+  /**
+   * Judges it as the committee does. A missing opening is held against nobody: it may be missing in
+   * this file alone.
+   *
+   * @param job as the committee had it
+   * @throws ProtocolException where a quorum of this committee never acknowledged this bundle
+   */
+  public Judged judge(Judge judge, ChainJob job, Committee committee, Domains domains) {
+    Bytes32 bundleHash = EvidenceBundle.hash(bundle);
+    List<SignedWords> acks =
+        certificate.getAcksList().stream().limit(Committee.SIZE_MAX + 1L).map(Wire::words).toList();
+    EvidenceChecks.certificate(job.jobId(), bundleHash, acks, committee, domains);
+    CaseFacts facts = CaseFacts.of(job.epoch(), bundleHash, EvidenceBundle.parse(bundle));
+    List<Predicate<Bytes32>> opened =
+        openings.stream().map(message -> opened(message, facts, domains)).toList();
+    List<RevealedDraw> draws =
+        CaseFiles.draws(reveals, facts, committee, domains).stream()
+            .filter(draw -> opened.stream().anyMatch(one -> one.test(draw.seed())))
+            .toList();
+    EvidenceCase evidence =
+        new EvidenceCase(
+            bundle,
+            job,
+            committee,
+            domains.forVerifier(),
+            draws,
+            CaseFiles.signed(openings),
+            List.of());
+    int wanted = facts.coverage().needsOpening() ? committee.quorum() : 0;
+    return new Judged(judge.assess(evidence), draws.size(), wanted);
+  }
+
+  /** Which draws an opening answers; one that the device did not sign answers none. */
+  private static Predicate<Bytes32> opened(
+      OpeningMessage message, CaseFacts facts, Domains domains) {
+    try {
+      return EvidenceChecks.opening(message, facts, domains).seeds();
+    } catch (ProtocolException nobodys) {
+      return _ -> false;
+    }
+  }
+}

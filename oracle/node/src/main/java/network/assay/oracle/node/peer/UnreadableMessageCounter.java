@@ -1,0 +1,74 @@
+package network.assay.oracle.node.peer;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Objects;
+import network.assay.contracts.protocol.Address;
+import network.assay.oracle.node.metrics.Metrics;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts by its sender what could not be read: a message above the bound, or bytes that are none.
+ * gRPC ends such a call itself; no method and no interceptor hears why.
+ */
+final class UnreadableMessageCounter extends ServerStreamTracer.Factory {
+  private static final Context.Key<Reading> CURRENT = Context.key("assay-reading");
+
+  private final Metrics metrics;
+
+  UnreadableMessageCounter(Metrics metrics) {
+    this.metrics = metrics;
+  }
+
+  /** Of the call in whose context this runs. */
+  static Reading current() {
+    return Objects.requireNonNull(CURRENT.get(), "a server without its tracer");
+  }
+
+  @Override
+  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+    return new Reading(metrics);
+  }
+
+  /** One call, until it is answered. */
+  static final class Reading extends ServerStreamTracer {
+    private final Metrics metrics;
+    private volatile @Nullable Address sender;
+    private volatile boolean answered;
+
+    private Reading(Metrics metrics) {
+      this.metrics = metrics;
+    }
+
+    @Override
+    public Context filterContext(Context context) {
+      return context.withValue(CURRENT, this);
+    }
+
+    void from(Address oracle) {
+      sender = oracle;
+    }
+
+    void answered() {
+      answered = true;
+    }
+
+    @Override
+    public void streamClosed(Status status) {
+      Address from = sender;
+      boolean unreadable =
+          switch (status.getCode()) {
+            case RESOURCE_EXHAUSTED, INTERNAL -> !answered;
+            // Of the parser; the method may have been told of a call without a message since.
+            case UNKNOWN -> status.getCause() instanceof StatusRuntimeException;
+            default -> false;
+          };
+      if (from != null && unreadable) {
+        metrics.fault(from);
+      }
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package network.assay.oracle.tools;
+
+import java.io.PrintWriter;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
+import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
+
+/** What {@code assay verify} finds in an inference receipt, and how it says so. */
+final class InferenceVerdict {
+  private final InferenceReceipt receipt;
+  private final List<Check> checks = new ArrayList<>();
+  private Optional<String> doubt = Optional.empty();
+
+  /** The state that signatures or the chain prove; empty where they prove no audit. */
+  private Optional<AuditState> audit = Optional.empty();
+
+  private InferenceVerdict(InferenceReceipt receipt) {
+    this.receipt = receipt;
+  }
+
+  /** What the chain says about a receipt's session and request. */
+  record ChainFacts(boolean sessionOpened, List<Address> oracles, boolean failed) {
+    static ChainFacts read(AssayContracts contracts, InferenceReceipt receipt) {
+      InferenceState.Session session =
+          contracts.inference().session(receipt.request().message().session());
+      if (session.phase() == InferenceState.Phase.NONE) {
+        return new ChainFacts(false, List.of(), false);
+      }
+      return new ChainFacts(
+          true,
+          contracts.committee().committee(session.epoch()).keys(),
+          contracts.inference().failure(receipt.id()) != 0);
+    }
+  }
+
+  /**
+   * Checks a receipt; {@code chain} is asked only if it is consistent and of the book's network.
+   */
+  static InferenceVerdict of(
+      InferenceReceipt receipt,
+      Optional<Deployment> book,
+      Optional<Function<Deployment, ChainFacts>> chain) {
+    var verdict = new InferenceVerdict(receipt);
+    List<String> problems = InferenceReceiptCheck.problems(receipt);
+    if (!verdict.check("signatures", problems.isEmpty(), String.join(" ", problems))) {
+      return verdict;
+    }
+    if (book.isEmpty()) {
+      verdict.doubt = Optional.of("Anyone can deploy a market. Name yours with --deployment FILE.");
+    } else if (verdict.checkNetwork(book.get())) {
+      chain.ifPresentOrElse(
+          facts -> verdict.checkOnChain(() -> facts.apply(book.get())),
+          () -> verdict.checkOffline(book.get()));
+    }
+    return verdict;
+  }
+
+  private boolean checkNetwork(Deployment book) {
+    return check(
+        "network",
+        book.chainId() == receipt.chainId()
+            && book.find(InferenceCalls.CONTRACT).equals(Optional.of(receipt.market())),
+        "The receipt's chain or market is not the one in the address book.");
+  }
+
+  /** Without the chain, only an oracle's signature ties a receipt to the network. */
+  private void checkOffline(Deployment book) {
+    if (receipt.audit().state() == AuditState.FAILED) {
+      doubt = Optional.of("The receipt reports a failed audit. Confirm it with --rpc URL.");
+    } else if (!auditors().isEmpty() && book.firstCommitteeKeys().containsAll(auditors())) {
+      checks.add(new Check("oracles", true, ""));
+      audit = signedOutcome();
+    } else {
+      doubt =
+          Optional.of(
+              "No oracle from the address book signed this receipt. Use --rpc URL to check its"
+                  + " session and committee on chain.");
+    }
+  }
+
+  private void checkOnChain(Supplier<ChainFacts> chain) {
+    ChainFacts facts;
+    try {
+      facts = chain.get();
+    } catch (RpcException | ProtocolException e) {
+      doubt = Optional.of("The chain could not be read: " + e.getMessage());
+      return;
+    }
+    if (!check("session", facts.sessionOpened(), "The session was never opened on chain.")
+        || !check(
+            "oracles",
+            facts.oracles().containsAll(auditors()),
+            "An audit result is signed by a key outside the session's committee.")) {
+      return;
+    }
+    audit = facts.failed() ? Optional.of(AuditState.FAILED) : signedOutcome();
+    if (facts.failed()) {
+      checks.add(new Check("audit", false, "The committee found this response wrong or withheld."));
+    } else if (receipt.audit().state() == AuditState.FAILED) {
+      checks.add(new Check("audit", false, "The chain has no failure for this request."));
+    }
+  }
+
+  /** A failure that a single oracle signed proves nothing until the chain has applied it. */
+  private Optional<AuditState> signedOutcome() {
+    List<SignedMessage<AuditResult>> results = receipt.audit().results();
+    boolean passed =
+        results.stream().allMatch(result -> result.message().outcome() == AuditResult.PASSED);
+    return results.isEmpty()
+        ? Optional.empty()
+        : Optional.of(passed ? AuditState.PASSED : AuditState.INCONCLUSIVE);
+  }
+
+  private List<Address> auditors() {
+    return receipt.audit().results().stream()
+        .flatMap(result -> InferenceReceiptCheck.auditor(receipt.domain(), result).stream())
+        .distinct()
+        .toList();
+  }
+
+  private boolean check(String name, boolean passed, String problem) {
+    checks.add(new Check(name, passed, passed ? "" : problem));
+    return passed;
+  }
+
+  private Optional<String> failedCheck() {
+    return checks.stream().filter(check -> !check.passed()).map(Check::name).findFirst();
+  }
+
+  int exitCode() {
+    return failedCheck().isPresent() ? 1 : doubt.isPresent() ? 2 : 0;
+  }
+
+  private String auditSentence() {
+    if (audit.isEmpty()) {
+      return switch (receipt.audit().state()) {
+        case PENDING -> "NOT AUDITED YET: the audit was pending when this receipt was written.";
+        case NOT_SAMPLED -> "NOT AUDITED: no oracle selected this response.";
+        case UNCLAIMED -> "NOT AUDITED: the provider never claimed this response.";
+        case PASSED, FAILED, INCONCLUSIVE ->
+            "AUDIT NOT CONFIRMED: the receipt says \"" + receipt.audit().state().jsonName() + "\".";
+      };
+    }
+    return switch (audit.get()) {
+      case PASSED ->
+          "AUDITED: it passed the re-run by " + auditors().size() + " of the committee's oracles.";
+      case FAILED -> "AUDITED: it FAILED, and its price was refunded.";
+      default -> "AUDITED: the re-run gave no clear result.";
+    };
+  }
+
+  Map<String, Object> toJson() {
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("accepted", exitCode() == 0);
+    failedCheck().ifPresent(name -> out.put("failed", name));
+    doubt.ifPresent(why -> out.put("undecided", why));
+    out.put("id", receipt.id().hex());
+    out.put("device", receipt.session().device().hex());
+    out.put("model", receipt.session().model().hex());
+    out.put("cost", receipt.cost().toString());
+    out.put("audited", audit.isPresent());
+    out.put("audit", auditSentence());
+    audit.ifPresent(state -> out.put("auditResult", state.jsonName()));
+    out.put("checks", checks);
+    return out;
+  }
+
+  void print(PrintWriter out) {
+    for (Check check : checks) {
+      out.printf("  %s %-14s %s%n", check.passed() ? "ok  " : "FAIL", check.name(), check.detail());
+    }
+    InferenceResponse response = receipt.response().message();
+    out.printf("request %s%n", receipt.id());
+    out.printf("model %s on device %s%n", receipt.session().model(), receipt.session().device());
+    out.printf(
+        "%d input and %d output tokens for $%s%n",
+        response.inputTokens(),
+        response.outputTokens(),
+        new BigDecimal(receipt.cost(), 6).toPlainString());
+    out.println(auditSentence());
+    out.println(
+        failedCheck()
+            .map(name -> "REJECTED: " + name)
+            .or(() -> doubt.map(why -> "UNDECIDED: " + why))
+            .orElse("ACCEPTED: the device signed this response."));
+  }
+}

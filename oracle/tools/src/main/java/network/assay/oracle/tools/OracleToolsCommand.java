@@ -1,0 +1,69 @@
+package network.assay.oracle.tools;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.PrintWriter;
+import java.util.Arrays;
+import network.assay.contracts.client.rpc.ScanProgress;
+import network.assay.contracts.service.AssayVersion;
+import network.assay.oracle.tools.attest.AttestVerifyCommand;
+import network.assay.oracle.tools.device.DeviceCommand;
+import network.assay.oracle.tools.rewards.RewardsCommand;
+import network.assay.oracle.tools.stats.StatsCommand;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** The checker's command line. The first argument is the word that the launcher was called with. */
+@Command(
+    name = "assay",
+    mixinStandardHelpOptions = true,
+    version = AssayVersion.TEXT,
+    scope = CommandLine.ScopeType.INHERIT,
+    description = "Verify receipts and TEE evidence.",
+    subcommands = {
+      VerifyCommand.class,
+      AttestCommand.class,
+      DeviceCommand.class,
+      RewardsCommand.class,
+      StatsCommand.class
+    })
+public final class OracleToolsCommand {
+
+  /** Runs with these arguments and returns the exit code. */
+  public static int execute(PrintWriter out, PrintWriter err, String... args) {
+    if (args.length > 0 && args[0].equals("verify")) {
+      // Building the attest commands would load classes that a receipt does not need.
+      return new CommandLine(new VerifyCommand())
+          .setCommandName("assay verify")
+          .setOut(out)
+          .setErr(err)
+          .execute(Arrays.copyOfRange(args, 1, args.length));
+    }
+    CommandLine line = new CommandLine(new OracleToolsCommand()).setOut(out).setErr(err);
+    if (Arrays.asList(args).contains("--json") && args[0].equals("attest")) {
+      line.setParameterExceptionHandler(
+          (refused, words) -> AttestVerifyCommand.unusable(out, refused.getMessage()));
+    }
+    if (args.length > 0 && !args[0].equals("attest")) {
+      line.setExecutionExceptionHandler(Failures::explain);
+    }
+    return line.execute(args);
+  }
+
+  public static void main(String[] args) {
+    // A command line has no log; its library's word about that is not for the user.
+    System.setProperty("slf4j.internal.verbosity", "ERROR");
+    // No option has one of these types, and picocli would load their classes.
+    System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
+    // This starts the logging library, which an offline check does not need.
+    if (Arrays.stream(args).anyMatch(arg -> arg.startsWith("--rpc"))) {
+      ScanProgress.reportTo(System.err::println);
+    }
+    int code =
+        execute(
+            new PrintWriter(System.out, true, UTF_8),
+            new PrintWriter(System.err, true, UTF_8),
+            args);
+    System.exit(code);
+  }
+}

@@ -1,0 +1,196 @@
+package network.assay.oracle.tools;
+
+import java.math.BigInteger;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import network.assay.contracts.bindings.abi.JobMarketAbi;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.AssayEvent;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.DeviceCalls;
+import network.assay.contracts.client.assay.JobFacts;
+import network.assay.contracts.client.assay.RateFacts;
+import network.assay.contracts.client.rpc.BlockSearch;
+import network.assay.contracts.client.rpc.CallRequest;
+import network.assay.contracts.client.rpc.ChainLog;
+import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.EvidenceLeaf;
+import network.assay.contracts.protocol.Hex;
+import network.assay.contracts.protocol.JobCard;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobOutcome;
+import network.assay.contracts.protocol.JobState;
+import network.assay.contracts.protocol.PackedVerdict;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.protocol.Report;
+import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What only a chain can say of a receipt that is good offline: whose committee, whether it settled,
+ * whether it is final.
+ */
+final class ReceiptOnChain {
+  /** A report is good for an hour; whoever writes a receipt could name an age. */
+  private static final int BLOCKS_MAX = 100_000;
+
+  private final Receipt.Authenticated receipt;
+  private final RpcEndpoints rpc;
+  private final AssayContracts contracts;
+  private final List<Check> checks = new ArrayList<>();
+
+  private ReceiptOnChain(
+      Receipt.Authenticated receipt, RpcEndpoints rpc, Optional<Deployment> book) {
+    this.receipt = receipt;
+    this.rpc = rpc;
+    this.contracts =
+        new AssayContracts(rpc, book.orElseGet(() -> deployment(receipt.deployment(), rpc)));
+  }
+
+  /**
+   * Asks one endpoint; an endpoint of another chain, or none, leaves the findings incomplete.
+   *
+   * @param book the reader's address book, which the receipt agrees with
+   */
+  static ChainFindings check(Receipt receipt, URI endpoint, Optional<Deployment> book) {
+    Receipt.Authenticated part = receipt.authenticated();
+    try (RpcEndpoints rpc =
+        RpcEndpoints.open(RpcConfig.of(List.of(endpoint), part.deployment().chain()))) {
+      return new ReceiptOnChain(part, rpc, book).run();
+    } catch (RpcException | ProtocolException e) {
+      return new ChainFindings(
+          List.of(new Check("chain", false, String.valueOf(e.getMessage()))), "UNKNOWN", false);
+    }
+  }
+
+  private ChainFindings run() {
+    EvidenceLeaf leaf = EvidenceLeaf.parse(Hex.decode(receipt.leaf().data(), EvidenceLeaf.SIZE));
+    same(
+        "chain.code",
+        code(contracts.deployment().market()) && code(contracts.deployment().settlement()),
+        true);
+    if (!checks.getFirst().passed()) {
+      return new ChainFindings(checks, "UNKNOWN", true);
+    }
+    long epoch = Long.parseUnsignedLong(receipt.committee().epoch());
+    same(
+        "chain.committee",
+        Bytes32.fromHex(receipt.committee().digest()),
+        contracts.committee().epochDigest(epoch));
+    Found job = find(leaf.jobId());
+    same("chain.job", isThisJob(leaf, job), true);
+    same("chain.epoch", job.epoch(), epoch);
+    same("chain.settled", job.state() == JobState.REPORTED || job.state() == JobState.FINAL, true);
+    Report report = Report.fromWords(Report.TYPE.wordsFromText(receipt.report().message()));
+    Bytes32 digest =
+        report.digest(
+            Eip712Domain.assay(
+                contracts.deployment().chainId(), contracts.deployment().settlement()));
+    same("chain.report", reported(report, digest), true);
+    String state = job.slashed() ? job.state() + ", slashed" : job.state().toString();
+    return new ChainFindings(checks, state, true);
+  }
+
+  /** A job of either market. */
+  private record Found(JobState state, long deadline, long epoch, boolean slashed) {}
+
+  private Found find(long jobId) {
+    if (JobIds.isMetered(jobId)) {
+      RateFacts job = contracts.metered().job(jobId);
+      return new Found(job.state(), 0, job.epoch(), false);
+    }
+    JobFacts job = contracts.market().job(jobId);
+    return new Found(job.state(), job.deadline(), job.epoch(), job.slashed());
+  }
+
+  /**
+   * The market keeps a hash of card and outcome: all of it is in the receipt but the device's owner
+   * and number, which never change.
+   */
+  private boolean isThisJob(EvidenceLeaf leaf, Found job) {
+    DeviceCalls.Device device = contracts.devices().device(leaf.device());
+    JobCard card =
+        new JobCard(
+            JobCard.termsOf(leaf.orderHash(), leaf.offerHash()),
+            Address.fromHex(receipt.order().getOrDefault("consumer", "")),
+            device.provider(),
+            device.index(),
+            new BigInteger(receipt.offer().message().getOrDefault("price", "")));
+    if (JobIds.isMetered(leaf.jobId())) {
+      return contracts.metered().isBoundTo(leaf.jobId(), card);
+    }
+    byte[] verdicts =
+        Hex.decode(receipt.report().verdicts(), PackedVerdict.SIZE * PackedVerdict.COUNT_MAX);
+    PackedVerdict verdict = PackedVerdict.unpackAll(verdicts).get(receipt.leaf().index());
+    return contracts
+        .market()
+        .isReportedAs(
+            leaf.jobId(),
+            card,
+            new JobOutcome(
+                verdict.code().code(),
+                verdict.cumulativePaid(),
+                verdict.resultHash(),
+                job.deadline()));
+  }
+
+  private boolean code(Address address) {
+    return rpc.read("code", node -> node.code(address.hex())).length() > 2;
+  }
+
+  /** A report is taken between the two times that it names. */
+  private boolean reported(Report report, Bytes32 digest) {
+    long from = BlockSearch.lastUpTo(rpc, report.observedAt() - 1) + 1;
+    long to = Math.min(from + BLOCKS_MAX - 1, BlockSearch.lastUpTo(rpc, report.validUntil()));
+    LogFilter filter = LogFilter.of(List.of(contracts.deployment().settlement()));
+    Predicate<ChainLog> isIt =
+        log ->
+            contracts.events().decode(log).orElse(null) instanceof AssayEvent.ReportAccepted it
+                && it.digest().equals(digest);
+    return rpc.logs().oldest(filter.about(report.epoch()), from, to, isIt).stream().anyMatch(isIt);
+  }
+
+  private void same(String name, @Nullable Object got, @Nullable Object want) {
+    boolean equal = Objects.equals(got, want);
+    checks.add(new Check(name, equal, equal ? "" : "got " + got + ", expected " + want));
+  }
+
+  /** As the receipt has it; the market says who registers devices. */
+  private static Deployment deployment(Receipt.Deployment d, RpcEndpoints rpc) {
+    Address none = Address.ZERO;
+    String selector = JobMarketAbi.devices().data();
+    String devices =
+        rpc.read("the device registry", node -> node.call(CallRequest.view(d.market(), selector)));
+    return new Deployment(
+        d.chain(),
+        0,
+        Address.fromHex(d.token()),
+        d.tokenName(),
+        d.tokenVersion(),
+        devices.length() == 66 ? JobMarketAbi.devices().decode(devices) : none,
+        Address.fromHex(d.committee()),
+        Address.fromHex(d.vault()),
+        none,
+        Address.fromHex(d.market()),
+        Address.fromHex(d.settlement()),
+        d.meteredMarket().isEmpty() ? Map.of() : Map.of("RateMarket", metered(d)));
+  }
+
+  /** Only its address is known of it, and needed. */
+  private static Deployment.Contract metered(Receipt.Deployment d) {
+    return new Deployment.Contract(
+        Address.fromHex(d.meteredMarket()), Bytes32.ZERO, Bytes32.ZERO, "", List.of());
+  }
+}

@@ -1,0 +1,391 @@
+package network.assay.oracle.tools;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.EvidenceLeaf;
+import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.Hex;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.PackedVerdict;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.text.SavedText;
+import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.network.NetworkAddress;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.oracle.verify.receipt.ReceiptVerdict;
+import network.assay.oracle.verify.receipt.ReceiptVerifier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * {@code assay verify receipt.json}: exit 0 accepted, 1 rejected, 2 undecided, 3 unusable input.
+ */
+@Command(
+    name = "verify",
+    mixinStandardHelpOptions = true,
+    version = AssayVersion.TEXT,
+    description = {
+      "Verify the receipt of a job or an inference response.",
+      "Signatures, the Merkle path and digests are checked offline. With --rpc, the "
+          + "receipt is also checked on chain. Name the network that you trust with "
+          + "--deployment or --committee."
+    },
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:Every check passed, and the committee belongs to the trusted network.",
+      "1:A check failed. Its name is printed.",
+      "2:Undecided: no trusted network was given, or the chain could not be read.",
+      "3:The file is not a receipt, or the arguments are invalid."
+    })
+final class VerifyCommand implements Callable<Integer> {
+
+  private static final int BOOK_BYTES_MAX = 4 << 20;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(paramLabel = "RECEIPT", description = "The receipt file.")
+  private Path file = Path.of("");
+
+  @Option(
+      names = "--committee",
+      paramLabel = "DIGEST",
+      description = "Epoch digest of the committee that you trust (0x…).")
+  private @Nullable String committee;
+
+  @Option(
+      names = "--network",
+      paramLabel = "URL|FILE",
+      defaultValue = "${ASSAY_NETWORK}",
+      description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK.")
+  private @Nullable String networkAddress;
+
+  @Option(
+      names = "--deployment",
+      paramLabel = "FILE",
+      defaultValue = "${ASSAY_DEPLOYMENT}",
+      description = "Deployment file with the contract addresses (or $ASSAY_DEPLOYMENT).")
+  private @Nullable Path deployment;
+
+  @Option(
+      names = "--rpc",
+      paramLabel = "URL",
+      description = "JSON-RPC endpoint of the receipt's chain.")
+  private @Nullable URI rpc;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    Receipt receipt;
+    @Nullable Bytes32 trusted;
+    Optional<Deployment> book;
+    try {
+      trusted = committee == null ? null : Bytes32.fromHex(committee);
+      book = addressBook();
+      byte[] bytes = read(file, InferenceReceipt.BYTES_MAX);
+      if (isInferenceReceipt(bytes)) {
+        return verifyInference(InferenceReceipt.parse(utf8(bytes)), book);
+      }
+      receipt = Receipt.parse(bytes.length > Receipt.BYTES_MAX ? bytes : utf8(bytes));
+    } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
+      return unusable(e.getMessage());
+    } catch (IOException e) {
+      return unusable("cannot read " + e.getMessage());
+    }
+    ReceiptNetwork network = new ReceiptNetwork(receipt.authenticated(), book);
+    ReceiptVerdict offline = with(network, ReceiptVerifier.verify(receipt, trusted));
+    @Nullable URI endpoint = rpc;
+    Optional<ChainFindings> chain =
+        endpoint == null || !offline.accepted()
+            ? Optional.empty()
+            : Optional.of(ReceiptOnChain.check(receipt, endpoint, book));
+    Optional<String> doubt = Optional.empty();
+    if (offline.accepted()) {
+      doubt =
+          chain.filter(found -> !found.complete()).isPresent()
+              ? Optional.of("the chain could not be read")
+              : network.doubt(committee != null, chain.isPresent());
+    }
+    int code = code(offline, chain, doubt);
+    if (json) {
+      printJson(toJson(receipt, offline, chain, doubt, code));
+    } else {
+      print(receipt, offline, chain, doubt, code);
+    }
+    return code;
+  }
+
+  private static boolean isInferenceReceipt(byte[] bytes) {
+    try (JsonParser in = new JsonFactory().createParser(ObjectReadContext.empty(), bytes)) {
+      for (in.nextToken(); in.nextToken() == JsonToken.PROPERTY_NAME; in.skipChildren()) {
+        if (in.nextToken() == JsonToken.VALUE_STRING && in.currentName().equals("format")) {
+          return in.getString().equals(InferenceReceipt.FORMAT);
+        }
+      }
+      return false;
+    } catch (JacksonException e) {
+      return false;
+    }
+  }
+
+  private void printJson(Object value) {
+    out().println(JsonMapper.shared().writerWithDefaultPrettyPrinter().writeValueAsString(value));
+  }
+
+  private Optional<Deployment> addressBook() throws IOException {
+    Optional<Deployment> named =
+        deployment == null
+            ? Optional.empty()
+            : Optional.of(Deployment.parse(read(deployment, BOOK_BYTES_MAX)));
+    if (networkAddress == null) {
+      return named;
+    }
+    NetworkDescription description = NetworkAddress.parse(networkAddress).loadCached();
+    named.ifPresent(description::requireSameAs);
+    return Optional.of(description.deployment());
+  }
+
+  private int verifyInference(InferenceReceipt receipt, Optional<Deployment> book) {
+    if (committee != null) {
+      return unusable("An inference receipt names no committee. Use --deployment and --rpc.");
+    }
+    Optional<Function<Deployment, InferenceVerdict.ChainFacts>> chain =
+        Optional.ofNullable(rpc).map(endpoint -> known -> readChain(endpoint, known, receipt));
+    InferenceVerdict verdict = InferenceVerdict.of(receipt, book, chain);
+    if (json) {
+      printJson(verdict.toJson());
+    } else {
+      verdict.print(out());
+    }
+    return verdict.exitCode();
+  }
+
+  private static InferenceVerdict.ChainFacts readChain(
+      URI endpoint, Deployment book, InferenceReceipt receipt) {
+    try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(List.of(endpoint), book.chainId()))) {
+      return InferenceVerdict.ChainFacts.read(new AssayContracts(chain, book), receipt);
+    }
+  }
+
+  /** What the receipt says of itself, and whether it is of the address book's network. */
+  private static ReceiptVerdict with(ReceiptNetwork network, ReceiptVerdict verdict) {
+    Optional<ReceiptVerdict.Check> check = verdict.accepted() ? network.check() : Optional.empty();
+    List<ReceiptVerdict.Check> checks = new ArrayList<>(verdict.checks());
+    check.ifPresent(checks::add);
+    return new ReceiptVerdict(checks, verdict.verdict(), verdict.committeeDigest());
+  }
+
+  private byte[] utf8(byte[] saved) {
+    return SavedText.decode(saved, file.toString()).utf8();
+  }
+
+  private static byte[] read(Path file, int bytesMax) throws IOException {
+    if (Files.size(file) > bytesMax) {
+      throw new ProtocolException("TOO_LONG", "at most " + bytesMax + " bytes", Files.size(file));
+    }
+    return Files.readAllBytes(file);
+  }
+
+  private static int code(
+      ReceiptVerdict offline, Optional<ChainFindings> chain, Optional<String> doubt) {
+    boolean isRejected =
+        !offline.accepted() || chain.filter(c -> c.complete() && !c.passed()).isPresent();
+    return isRejected ? 1 : doubt.isPresent() ? 2 : 0;
+  }
+
+  private int unusable(@Nullable String message) {
+    if (json) {
+      printJson(Map.of("accepted", false, "error", String.valueOf(message)));
+    } else {
+      spec.commandLine().getErr().println("unusable: " + message);
+    }
+    return 3;
+  }
+
+  private PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+
+  private static Map<String, Object> toJson(
+      Receipt receipt,
+      ReceiptVerdict offline,
+      Optional<ChainFindings> chain,
+      Optional<String> doubt,
+      int code) {
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("accepted", code == 0);
+    doubt.filter(_ -> code == 2).ifPresent(why -> out.put("undecided", why));
+    out.put("network", receipt.authenticated().deployment());
+    out.put("claim", claim(offline, chain));
+    failedCheck(offline, chain).filter(_ -> code == 1).ifPresent(check -> out.put("failed", check));
+    @Nullable PackedVerdict verdict = offline.verdict();
+    if (verdict != null) {
+      out.put("jobId", JobIds.text(verdict.jobId()));
+      out.put("verdict", verdict.code().name());
+      out.put("paid", verdict.cumulativePaid().toString());
+      out.put("attestation", attestation(receipt));
+    }
+    if (offline.committeeDigest() != null) {
+      out.put("committee", offline.committeeDigest().hex());
+    }
+    out.put("checks", offline.checks());
+    chain.ifPresent(found -> out.put("chain", found));
+    out.put("unauthenticated", receipt.hints());
+    return out;
+  }
+
+  private static Optional<String> failedCheck(
+      ReceiptVerdict offline, Optional<ChainFindings> chain) {
+    List<ReceiptVerdict.Check> all = new ArrayList<>(offline.checks());
+    chain.ifPresent(found -> all.addAll(found.checks()));
+    return all.stream()
+        .filter(check -> !check.passed())
+        .map(ReceiptVerdict.Check::name)
+        .findFirst();
+  }
+
+  /** What is proven, in the words of the protocol: REPORTED offline, more only from a chain. */
+  private static String claim(ReceiptVerdict offline, Optional<ChainFindings> chain) {
+    if (!offline.accepted()) {
+      return "NOTHING";
+    }
+    return chain
+        .filter(ChainFindings::passed)
+        .filter(ChainFindings::complete)
+        .map(ChainFindings::state)
+        .orElse("REPORTED by the named committee, not more");
+  }
+
+  private static String attestation(Receipt receipt) {
+    EvidenceLeaf leaf =
+        EvidenceLeaf.parse(Hex.decode(receipt.authenticated().leaf().data(), EvidenceLeaf.SIZE));
+    if (leaf.attestationDigest().equals(EvidenceLeaf.ATTESTATION_NONE)) {
+      return "none: the device declares that it has no TEE";
+    }
+    return (leaf.grade() == Grade.ATTESTED ? "attested: evidence " : "evidence ")
+        + leaf.attestationDigest()
+        + ", accepted by the committee's quorum under policy "
+        + leaf.policy();
+  }
+
+  /** What the verdict on a container rests on, if not on an acceptance. */
+  private static Optional<String> notRerun(Receipt receipt) {
+    JobSpec job = JobSpec.parse(receipt.authenticated().spec().getBytes(StandardCharsets.UTF_8));
+    if (job.isAttestedContainer()) {
+      return Optional.of(
+          "ATTESTED: a TEE ran image %s on this input; no oracle re-ran it"
+              .formatted(job.container().orElseThrow().image()));
+    }
+    if (job.has(ContainerFeature.PAID_ON_DELIVERY)) {
+      return Optional.of("PAID ON DELIVERY: the oracles hold the result; no oracle re-ran it");
+    }
+    return job.replicas()
+        .map(several ->
+            "REPLICATED: at least %d of %d owners had this result; no oracle re-ran it"
+                .formatted(several.majority(), several.count()));
+  }
+
+  private void print(
+      Receipt receipt,
+      ReceiptVerdict offline,
+      Optional<ChainFindings> chain,
+      Optional<String> doubt,
+      int code) {
+    List<ReceiptVerdict.Check> all = new ArrayList<>(offline.checks());
+    chain.ifPresent(found -> all.addAll(found.checks()));
+    for (ReceiptVerdict.Check check : all) {
+      out()
+          .printf(
+              "  %s %-14s %s%n", check.passed() ? "ok  " : "FAIL", check.name(), check.detail());
+    }
+    @Nullable PackedVerdict verdict = offline.verdict();
+    if (verdict != null) {
+      out()
+          .printf(
+              "job %s: %s, paid %s, attestation %s%n",
+              JobIds.text(verdict.jobId()),
+              verdict.code(),
+              verdict.cumulativePaid(),
+              attestation(receipt));
+      if (verdict.code() == VerdictCode.OK) {
+        notRerun(receipt).ifPresent(out()::println);
+      }
+    }
+    Receipt.Deployment at = receipt.authenticated().deployment();
+    out()
+        .printf(
+            "network: chain %s, market %s, committee %s; %s%n",
+            printable(at.chainId()),
+            printable(at.market()),
+            printable(receipt.authenticated().committee().digest()),
+            compared());
+    if (!receipt.hints().isEmpty()) {
+      out().println("hints that no signature covers (unauthenticated):");
+      receipt
+          .hints()
+          .forEach((name, value) -> out().println("  " + name + ": " + printable(value)));
+    }
+    out()
+        .println(
+            code == 0
+                ? "ACCEPTED: " + claim(offline, chain)
+                : code == 1
+                    ? "REJECTED: " + failedCheck(offline, chain).orElse("?")
+                    : "UNDECIDED: " + doubt.orElseThrow());
+  }
+
+  /** What the reader brought to tell the network from anybody's copy of it. */
+  private String compared() {
+    List<String> with = new ArrayList<>();
+    if (deployment != null) {
+      with.add("your address book " + deployment);
+    } else if (networkAddress != null) {
+      with.add("the network " + networkAddress);
+    }
+    if (committee != null) {
+      with.add("the committee that you named");
+    }
+    return with.isEmpty() ? "compared with NOTHING" : "compared with " + String.join(" and ", with);
+  }
+
+  /**
+   * A hint is anybody's words: no control characters reach the terminal, and no more than a line.
+   */
+  private static String printable(String text) {
+    String clean = text.replaceAll("\\p{Cntrl}", "?");
+    return clean.length() <= 200 ? clean : clean.substring(0, 200) + "…";
+  }
+}

@@ -1,0 +1,100 @@
+package network.assay.oracle.tools.attest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Objects;
+import network.assay.oracle.verify.attest.Family;
+import network.assay.oracle.verify.attest.policy.PolicyDocument;
+import network.assay.oracle.verify.attest.policy.PolicyParser;
+import tools.jackson.core.util.DefaultIndenter;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** A policy as JSON, to which measurements are added. */
+final class PolicyFile {
+  /** The same bytes on every platform, because oracles compare a policy's hash. */
+  private static final ObjectWriter WRITER =
+      JsonMapper.shared()
+          .writer()
+          .with(new DefaultPrettyPrinter().withObjectIndenter(new DefaultIndenter("  ", "\n")));
+
+  private final ObjectNode root;
+
+  private PolicyFile(byte[] json) {
+    var _ = PolicyParser.parse(json);
+    root = (ObjectNode) JsonMapper.shared().readTree(json);
+  }
+
+  /**
+   * The shipped policy: TCB floors, and no measurement. docs/reference/attestation-policy.md has
+   * the sources.
+   */
+  static PolicyFile defaults() {
+    try (InputStream in = PolicyFile.class.getResourceAsStream("default-policy.json")) {
+      return new PolicyFile(Objects.requireNonNull(in).readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The file's policy, or the default one if there is no such file. */
+  static PolicyFile open(Path file) {
+    return Files.notExists(file) ? defaults() : new PolicyFile(Appraiser.read(file));
+  }
+
+  /** Every rule but the measurements and the grade, which a TPM or a log has only with its host. */
+  PolicyDocument withoutMeasurements() {
+    ObjectNode copy = root.deepCopy();
+    copy.remove("gradeMin");
+    for (Map.Entry<String, JsonNode> family : copy.path("families").properties()) {
+      ((ObjectNode) family.getValue()).put("accept", PolicyParser.NOT_COMPARED);
+    }
+    return PolicyParser.parse(WRITER.writeValueAsBytes(copy));
+  }
+
+  /** Adds a reference, and returns whether it is new. */
+  boolean pin(Family family, String name, Map<String, String> facts) {
+    ObjectNode rules = root.withObjectProperty("families").withObjectProperty(family.label());
+    ArrayNode accept =
+        rules.path("accept") instanceof ArrayNode list ? list : rules.putArray("accept");
+    ObjectNode values = JsonMapper.shared().valueToTree(facts);
+    if (accept
+        .valueStream()
+        .anyMatch(known -> ((ObjectNode) known).deepCopy().without("name").equals(values))) {
+      return false;
+    }
+    accept.addObject().put("name", name).setAll(values);
+    return true;
+  }
+
+  String text() {
+    return WRITER.writeValueAsString(root) + "\n";
+  }
+
+  /** Replaces the file atomically, and only with a policy that loads. */
+  void write(Path file) throws IOException {
+    byte[] bytes = text().getBytes(UTF_8);
+    var _ = PolicyParser.parse(bytes);
+    Path target = Files.exists(file) ? file.toRealPath() : file;
+    Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+    Files.write(
+        temporary,
+        bytes,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.SYNC);
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

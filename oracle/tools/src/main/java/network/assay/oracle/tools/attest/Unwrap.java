@@ -1,0 +1,121 @@
+package network.assay.oracle.tools.attest;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import network.assay.oracle.verify.attest.AttestException;
+import network.assay.oracle.verify.attest.eventlog.JsonLog;
+import network.assay.oracle.verify.attest.json.StrictJson;
+import network.assay.oracle.verify.attest.snp.SnpJson;
+import network.assay.oracle.verify.attest.wire.SavedFile;
+import network.assay.oracle.verify.attest.x509.Der;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Takes bytes out of what they came wrapped in: gzip, hex, base64, base64url, PEM, containers of
+ * runtimes, and JSON members that are one of these or a list of byte values.
+ */
+final class Unwrap {
+  private static final int SHORTEST = 16;
+  private static final int LEAVES_MAX = 4096;
+  private static final int JSON_BYTES_MAX = 8 << 20;
+
+  private static final int LAYER_BYTES_MAX = 32 << 20;
+
+  private Unwrap() {}
+
+  /** What one layer of wrapping held; empty where there is none that is understood. */
+  static List<byte[]> once(byte[] bytes) {
+    int first = firstVisible(bytes);
+    if (first == '{' || first == '[' || first == '"') {
+      return leaves(bytes);
+    }
+    List<byte[]> contained = Containers.contents(bytes);
+    if (!contained.isEmpty()) {
+      return contained;
+    }
+    // A certificate stays in PEM, the form in which verifiers look for it.
+    return SavedFile.gunzip(bytes)
+        .or(() -> SavedFile.decode(bytes))
+        .map(SavedFile::content)
+        .or(() ->
+            SavedFile.unarmor(bytes).filter(inner -> inner.length > 0 && inner[0] != Der.SEQUENCE))
+        .map(List::of)
+        .orElse(List.of());
+  }
+
+  /** The next layer. What has no wrapping stays, so that it is still beside what lies deeper. */
+  static List<byte[]> each(List<byte[]> layer) {
+    List<byte[]> next = new ArrayList<>();
+    long bytes = 0;
+    for (byte[] candidate : layer) {
+      List<byte[]> inner = once(candidate);
+      next.addAll(inner.isEmpty() ? List.of(candidate) : inner);
+      bytes += inner.stream().mapToLong(part -> part.length).sum();
+      if (next.size() >= LEAVES_MAX || bytes > LAYER_BYTES_MAX) {
+        break;
+      }
+    }
+    return next;
+  }
+
+  private static int firstVisible(byte[] bytes) {
+    for (byte b : bytes) {
+      if (b != ' ' && b != '\n' && b != '\r' && b != '\t') {
+        return b;
+      }
+    }
+    return -1;
+  }
+
+  private static List<byte[]> leaves(byte[] bytes) {
+    List<byte[]> found = new ArrayList<>();
+    try {
+      collect(StrictJson.parse(bytes, JSON_BYTES_MAX, "MALFORMED_JSON"), found);
+    } catch (AttestException e) {
+      return List.of();
+    }
+    return found;
+  }
+
+  /** JSON's depth is bounded by its parser. */
+  static void collect(JsonNode node, List<byte[]> into) {
+    if (into.size() >= LEAVES_MAX) {
+      return;
+    }
+    if (node.isString()) {
+      String text = node.stringValue();
+      // C strings carry their NUL along.
+      byte[] plain =
+          (text.endsWith("\0") ? text.substring(0, text.indexOf('\0')) : text).getBytes(ISO_8859_1);
+      if (plain.length >= SHORTEST) {
+        into.add(SavedFile.decode(plain).orElse(plain));
+      }
+    } else if (node.isArray()) {
+      JsonLog.toBinary(node)
+          .or(() -> Optional.ofNullable(byteValues(node)))
+          .ifPresentOrElse(into::add, () -> node.forEach(item -> collect(item, into)));
+    } else if (node.isObject()) {
+      SnpJson.report(node).ifPresent(into::add);
+      node.forEach(item -> collect(item, into));
+    }
+  }
+
+  private static byte @Nullable [] byteValues(JsonNode list) {
+    if (list.size() < SHORTEST) {
+      return null;
+    }
+    byte[] values = new byte[list.size()];
+    int at = 0;
+    for (JsonNode item : list) {
+      if (!item.isInt() || item.intValue() < -128 || item.intValue() > 255) {
+        return null;
+      }
+      values[at++] = (byte) item.intValue();
+    }
+    return values;
+  }
+}

@@ -1,0 +1,119 @@
+package network.assay.oracle.tools.attest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.util.regex.Pattern;
+import network.assay.oracle.verify.attest.AttestException;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLParser;
+
+/** Converts YAML to JSON. Aliases and further documents are refused, and depth is bounded. */
+final class Yaml {
+  private static final int LOOKED_AT = 4096;
+
+  private static final String REASON = "MALFORMED_YAML";
+  private static final int BYTES_MAX = 8 << 20;
+  private static final int DEPTH_MAX = 24;
+
+  /** Longer digit strings are hex, and so are those with a leading zero. */
+  private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]{0,17})");
+
+  private Yaml() {}
+
+  /** Whether bytes begin like a map in YAML, and not like anything else that is read here. */
+  static boolean looksLike(byte[] bytes) {
+    if (bytes.length < 16 || bytes.length > BYTES_MAX) {
+      return false;
+    }
+    String head = new String(bytes, 0, Math.min(bytes.length, LOOKED_AT), UTF_8);
+    for (String line : head.split("\\R", 64)) {
+      String text = line.strip();
+      if (!text.isEmpty()
+          && text.charAt(0) != '#'
+          && !text.startsWith("%YAML")
+          && !text.equals("---")) {
+        return line.charAt(0) != ' ' && key(text) > 0;
+      }
+    }
+    return false;
+  }
+
+  /** Where a key ends, at its colon; -1 where there is none. */
+  private static int key(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c == ':') {
+        return i > 0 && (i + 1 == text.length() || text.charAt(i + 1) == ' ') ? i : -1;
+      }
+      boolean plain =
+          Character.isLetterOrDigit(c) || c == '_' || c == '-' || c == '.' || c == '"' || c == '\'';
+      if (!plain || c > '~') {
+        return -1;
+      }
+    }
+    return -1;
+  }
+
+  /**
+   * The same as JSON.
+   *
+   * @throws AttestException MALFORMED_YAML
+   */
+  static byte[] toJson(byte[] bytes) {
+    // The scanner copies its window whenever it refills it, so a small one makes long lines slow.
+    LoadSettings settings =
+        LoadSettings.builder()
+            .setCodePointLimit(BYTES_MAX)
+            .setBufferSize(Math.max(1024, bytes.length / 8))
+            .build();
+    ByteArrayOutputStream json = new ByteArrayOutputStream();
+    try (YAMLParser in =
+            (YAMLParser)
+                YAMLFactory.builder()
+                    .loadSettings(settings)
+                    .build()
+                    .createParser(ObjectReadContext.empty(), bytes);
+        JsonGenerator out = JsonMapper.shared().createGenerator(json)) {
+      do {
+        copy(in.nextToken(), in, out);
+      } while (!in.streamReadContext().inRoot());
+      if (in.nextToken() != null) {
+        throw refused(in, "one document");
+      }
+    } catch (JacksonException | YamlEngineException e) {
+      throw new AttestException(
+          REASON, String.valueOf(e.getMessage()).replaceAll("\\s+", " "), "well-formed YAML");
+    }
+    return json.toByteArray();
+  }
+
+  private static void copy(@Nullable JsonToken token, YAMLParser in, JsonGenerator out) {
+    if (token == null
+        || in.isCurrentAlias()
+        || in.streamReadContext().getNestingDepth() > DEPTH_MAX) {
+      throw refused(in, "a value without aliases, at most " + DEPTH_MAX + " levels deep");
+    }
+    if (token.isNumeric() && !NUMBER.matcher(in.getString()).matches()) {
+      out.writeString(in.getString());
+    } else if (token == JsonToken.VALUE_EMBEDDED_OBJECT) {
+      out.writeBinary(in.getBinaryValue());
+    } else if (token == JsonToken.VALUE_STRING && in.getString().equals("~")) {
+      out.writeNull();
+    } else {
+      out.copyCurrentEvent(in);
+    }
+  }
+
+  private static AttestException refused(YAMLParser in, String want) {
+    return new AttestException(REASON, "line " + in.currentLocation().getLineNr(), want);
+  }
+}

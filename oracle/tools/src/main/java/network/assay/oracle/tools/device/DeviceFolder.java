@@ -1,0 +1,95 @@
+package network.assay.oracle.tools.device;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.KeyFiles;
+import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.service.network.NetworkDescription;
+import picocli.CommandLine.Option;
+
+/** The folder that {@code assay device init} writes and the other commands read. */
+final class DeviceFolder {
+  private static final String SETTINGS = "device.json";
+  private static final String CLASS_FILE = "class.json";
+
+  /**
+   * What a device needs to send readings without reading the chain.
+   *
+   * @param rpc the operator's own endpoints; if empty, those of the network are used
+   */
+  record Settings(
+      Address device, long slotS, long hourS, List<URI> rpc, NetworkDescription network) {}
+
+  @Option(
+      names = "--dir",
+      paramLabel = "FOLDER",
+      defaultValue = "assay-device",
+      description = "The device's folder, with its key. Default: ${DEFAULT-VALUE}.")
+  private Path path = Path.of("");
+
+  Path path() {
+    return path;
+  }
+
+  boolean exists() {
+    return Files.exists(path.resolve(SETTINGS));
+  }
+
+  Secp256k1.PrivateKey key() {
+    return KeyFiles.load(keyFile(), Optional.empty());
+  }
+
+  Path keyFile() {
+    return path.resolve("device.key");
+  }
+
+  Settings settings() throws IOException {
+    if (!exists()) {
+      throw new ConfigProblem(
+          "There is no device in %s. Run assay device init, or name its folder with --dir."
+              .formatted(path));
+    }
+    Path file = path.resolve(SETTINGS);
+    return Json.read(Files.readAllBytes(file), Settings.class, file.toString());
+  }
+
+  DeviceClass deviceClass() throws IOException {
+    return DeviceClass.parse(Files.readAllBytes(path.resolve(CLASS_FILE)));
+  }
+
+  void save(DeviceClass deviceClass) throws IOException {
+    replace(CLASS_FILE, deviceClass.file());
+  }
+
+  void save(Settings settings) throws IOException {
+    replace(SETTINGS, Json.writePretty(settings).getBytes(UTF_8));
+  }
+
+  private void replace(String name, byte[] content) throws IOException {
+    Path draft = path.resolve("." + name + ".new");
+    Files.deleteIfExists(draft);
+    NewFiles.create(draft, content);
+    Files.move(draft, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  static ReportCalls reports(AssayContracts contracts) {
+    return ReportCalls.of(contracts)
+        .orElseThrow(() ->
+            new ConfigProblem(
+                "This network takes no device readings: its address book has no NetworkReports."));
+  }
+}

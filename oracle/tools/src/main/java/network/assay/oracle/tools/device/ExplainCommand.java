@@ -1,0 +1,135 @@
+package network.assay.oracle.tools.device;
+
+import java.io.IOException;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.DeviceCalls;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.client.reports.PostedReport;
+import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.telemetry.score.HourScores;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.stats.PublishedScores;
+import network.assay.contracts.service.telemetry.TelemetryClient;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code assay device explain}. */
+@Command(
+    name = "explain",
+    description = {
+      "Show a device's grade, quality and deductions in the latest reported hours.",
+      "The scores come from the oracles and are checked against the root on chain."
+    })
+final class ExplainCommand implements Callable<Integer> {
+  private static final int HOURS_MAX = 35 * 24;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(
+      paramLabel = "DEVICE",
+      arity = "0..1",
+      description = "Any device's address, an agent's too. Default: the device in --dir.")
+  private @Nullable String address;
+
+  @Option(
+      names = "--hours",
+      paramLabel = "N",
+      defaultValue = "3",
+      description = "The number of reported hours to show. Default: ${DEFAULT-VALUE}.")
+  private int count;
+
+  @Option(
+      names = "--hour",
+      paramLabel = "NUMBER",
+      description = "Show only this hour. It is the Unix time divided by the length of an hour.")
+  private @Nullable Long hour;
+
+  @Option(
+      names = "--rpc",
+      paramLabel = "URL",
+      split = ",",
+      defaultValue = "${ASSAY_RPC}",
+      description = "JSON-RPC endpoint. Default: $ASSAY_RPC, or those that the network publishes.")
+  private @Nullable List<URI> urls;
+
+  @Mixin private NetworkOptions options = new NetworkOptions();
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    if (count < 1 || count > HOURS_MAX) {
+      throw new ConfigProblem("--hours must be from 1 to " + HOURS_MAX + ".");
+    }
+    Address device =
+        address == null ? options.folder().settings().device() : Units.address(address);
+    NetworkDescription network = options.load();
+    List<URI> endpoints = network.rpcOr(urls == null ? options.savedRpc(network) : urls);
+    try (RpcEndpoints rpc =
+            RpcEndpoints.open(RpcConfig.of(endpoints, network.deployment().chainId()));
+        TelemetryClient oracles = TelemetryClient.of(network)) {
+      Explanation explanation =
+          explain(new AssayContracts(rpc, network.deployment()), oracles, device);
+      spec.commandLine().getOut().println(json ? Json.write(explanation) : explanation.text());
+    }
+    return 0;
+  }
+
+  private Explanation explain(AssayContracts contracts, TelemetryClient oracles, Address device)
+      throws IOException {
+    ReportCalls reports = DeviceFolder.reports(contracts);
+    DeviceCalls.Device registered = contracts.devices().device(device);
+    if (!registered.known()) {
+      throw new ConfigProblem(device + " is not a registered device on this network.");
+    }
+    List<Explanation.Hour> hours = new ArrayList<>();
+    for (PostedReport posted : chosen(reports)) {
+      HourScores scores =
+          PublishedScores.fetch(oracles, posted.report().scoresRoot())
+              .orElseThrow(() ->
+                  new IOException(
+                      "No oracle serves the scores of hour %d. Oracles keep them for 35 days."
+                          .formatted(posted.hour())));
+      long fromS = reports.schedule().hourStartS(posted.hour());
+      hours.add(
+          new Explanation.Hour(
+              posted.hour(),
+              fromS,
+              posted.report().scoresRoot(),
+              scores.device(device).map(Explanation.Score::of)));
+    }
+    return new Explanation(device, registered.provider(), hours);
+  }
+
+  /** Newest first. */
+  private List<PostedReport> chosen(ReportCalls reports) {
+    if (hour != null) {
+      String problem = "Hour " + hour + " has no report.";
+      return List.of(reports.report(hour).orElseThrow(() -> new ConfigProblem(problem)));
+    }
+    Optional<PostedReport> latest = reports.latest();
+    List<PostedReport> found = new ArrayList<>();
+    for (long round = latest.map(PostedReport::round).orElse(0L);
+        round > 0 && found.size() < count;
+        round--) {
+      found.add(reports.round(round));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,38 @@
+package network.assay.oracle.tools.device.source;
+
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.function.Consumer;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.Series;
+import network.assay.oracle.tools.device.trace.Trace;
+import network.assay.oracle.tools.device.trace.TraceReader;
+
+/** Parses an input again and again, and tells the user once how it is understood. */
+public final class TraceParser {
+  private final ZoneId zone;
+  private final Map<String, String> renames;
+  private final Consumer<String> notes;
+  private boolean explained;
+
+  public TraceParser(ZoneId zone, Map<String, String> renames, Consumer<String> notes) {
+    this.zone = zone;
+    this.renames = renames;
+    this.notes = notes;
+  }
+
+  Trace parse(byte[] bytes, String name, DeviceClass deviceClass) {
+    return TraceReader.read(bytes, name, deviceClass, zone, renames);
+  }
+
+  Map<String, Series> explained(Trace trace) {
+    if (!explained) {
+      explained = true;
+      trace
+          .columns()
+          .forEach((field, column) -> notes.accept("Sending " + field + " from " + column + "."));
+      trace.notes().forEach(notes);
+    }
+    return trace.devices();
+  }
+}

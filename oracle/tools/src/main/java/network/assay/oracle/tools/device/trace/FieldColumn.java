@@ -1,0 +1,144 @@
+package network.assay.oracle.tools.device.trace;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.Field;
+import network.assay.contracts.protocol.telemetry.Rule;
+
+/** The column from which a field of the class is read, and the unit of its plain numbers. */
+record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit) {
+  /** Units that weather exports often leave unstated, most common first. */
+  private static final List<String> UNSTATED = List.of("hPa", "kPa", "inHg", "K", "F");
+
+  /** Gives each field the best column that holds numbers. */
+  static List<FieldColumn> find(Sheet sheet, DeviceClass type, List<Heading> taken, Notes notes) {
+    List<Heading> free = new ArrayList<>(sheet.headings());
+    free.removeAll(taken);
+    List<FieldColumn> found = new ArrayList<>();
+    for (int index = 0; index < type.fields().size(); index++) {
+      Field field = type.fields().get(index);
+      Optional<Heading> heading =
+          byName(sheet, field, free).or(() -> byUnit(sheet, type, field, free, notes));
+      if (heading.isPresent()) {
+        free.remove(heading.get());
+        FieldColumn stated =
+            new FieldColumn(index, field, heading.get(), heading.get().unitFor(field));
+        found.add(
+            stated.unit.isPresent() || type.compute()
+                ? stated
+                : stated.inferred(sheet, type, notes));
+      }
+    }
+    return found;
+  }
+
+  private static Optional<Heading> byName(Sheet sheet, Field field, List<Heading> free) {
+    return free.stream()
+        .filter(heading -> heading.rank(field) != Heading.NO_MATCH)
+        .sorted(Comparator.comparingInt(heading -> heading.rank(field)))
+        .filter(heading -> !quantities(sheet, heading).isEmpty())
+        .findFirst();
+  }
+
+  /**
+   * Without a header, as after {@code --format=csv,noheader}, the cells' units identify the
+   * columns. A column that changes is preferred, since limits and totals do not.
+   */
+  private static Optional<Heading> byUnit(
+      Sheet sheet, DeviceClass type, Field field, List<Heading> free, Notes notes) {
+    boolean firstOfUnit =
+        type.fields().stream()
+            .filter(f -> f.unit().equals(field.unit()))
+            .findFirst()
+            .orElseThrow()
+            .equals(field);
+    if (sheet.hasHeader() || !firstOfUnit) {
+      return Optional.empty();
+    }
+    boolean cellsHaveUnits = sheet.headings().stream().anyMatch(h -> hasUnits(sheet, h, _ -> true));
+    Optional<Heading> match =
+        free.stream()
+            .filter(heading -> heading.text().isEmpty())
+            .filter(heading ->
+                hasUnits(sheet, heading, unit -> unit.fits(field))
+                    || (cellsHaveUnits
+                        && field.unit().equals("Cel")
+                        && isBareTemperature(sheet, heading)))
+            .min(Comparator.comparing(h -> isConstant(sheet, h) && !isZero(sheet, h)));
+    match.ifPresent(h ->
+        notes.add("The file has no header: " + h.label() + " was taken as " + field.name() + "."));
+    return match;
+  }
+
+  private static boolean hasUnits(Sheet sheet, Heading heading, Predicate<Unit> test) {
+    return sheet.mostly(
+        heading,
+        cell ->
+            sheet.numbers().read(cell).flatMap(q -> Unit.of(q.unit())).filter(test).isPresent());
+  }
+
+  /** nvidia-smi prints temperatures, unlike other quantities, without a unit. */
+  private static boolean isBareTemperature(Sheet sheet, Heading heading) {
+    return sheet.mostly(heading, cell -> cell.matches("1[6-9]|[2-9]\\d"));
+  }
+
+  private static boolean isConstant(Sheet sheet, Heading heading) {
+    return sheet.sample(heading).stream().distinct().count() == 1;
+  }
+
+  private static boolean isZero(Sheet sheet, Heading heading) {
+    return quantities(sheet, heading).stream().allMatch(quantity -> quantity.value().signum() == 0);
+  }
+
+  private static List<Numbers.Quantity> quantities(Sheet sheet, Heading heading) {
+    return sheet.sample(heading).stream().flatMap(c -> sheet.numbers().read(c).stream()).toList();
+  }
+
+  /** Assumes another unit only if the median is impossible in the class's own. */
+  private FieldColumn inferred(Sheet sheet, DeviceClass type, Notes notes) {
+    List<Numbers.Quantity> sample = new ArrayList<>(quantities(sheet, heading));
+    sample.sort(Comparator.comparing(Numbers.Quantity::value));
+    Numbers.Quantity median = sample.get(sample.size() / 2);
+    if (isPossible(median, type)) {
+      return this;
+    }
+    for (String name : UNSTATED) {
+      FieldColumn other = new FieldColumn(index, field, heading, Unit.of(name, field));
+      if (other.isPossible(median, type)) {
+        notes.add(heading.label() + " states no unit and was read as " + other.unitName() + ".");
+        return other;
+      }
+    }
+    return this;
+  }
+
+  private boolean isPossible(Numbers.Quantity quantity, DeviceClass type) {
+    long value = scaled(quantity).orElse(Field.VALUE_MAX);
+    return type.rules().stream()
+        .filter(rule -> rule.field() == index)
+        .noneMatch(
+            rule -> rule.check() instanceof Rule.Range r && (value < r.min() || value > r.max()));
+  }
+
+  String unitName() {
+    return unit.map(Unit::name).orElse(field.unit());
+  }
+
+  /** Empty if the cell has a unit that cannot be converted to the field's. */
+  OptionalLong scaled(Numbers.Quantity quantity) {
+    Optional<Unit> target = Unit.of(field.unit());
+    if (target.isEmpty()) {
+      return OptionalLong.of(field.scale(quantity.value()));
+    }
+    Optional<Unit> from =
+        quantity.unit().isEmpty() ? unit.or(() -> target) : Unit.of(quantity.unit(), field);
+    return from.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(field.scale(from.get().convert(quantity.value(), target.get())));
+  }
+}

@@ -1,0 +1,122 @@
+package network.assay.oracle.tools.device.trace;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
+
+/** A table divided into its headings and its data rows. */
+record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, boolean hasHeader) {
+  private static final int PREAMBLE_ROWS_MAX = 100;
+  private static final int SAMPLE_ROWS = 200;
+  private static final int COLUMNS_MAX = 1000;
+
+  static Sheet of(Table table, DeviceClass deviceClass, Map<String, String> renames, Notes notes) {
+    List<Table.Row> all = table.rows();
+    if (all.isEmpty()) {
+      throw new IllegalArgumentException("the file is empty");
+    }
+    if (all.stream().anyMatch(row -> row.cells().size() > COLUMNS_MAX)) {
+      throw new IllegalArgumentException("expected a table of at most " + COLUMNS_MAX + " columns");
+    }
+    int header = headerIndex(all, deviceClass);
+    List<Table.Row> below = all.subList(header + 1, all.size());
+    Table.Row none = new Table.Row(0, List.of());
+    Table.Row names = header < 0 ? none : all.get(header);
+    Table.Row units =
+        header >= 0 && !below.isEmpty() && !isData(below.getFirst()) ? below.getFirst() : none;
+    List<Table.Row> data = below.stream().filter(Sheet::isData).toList();
+    if (data.isEmpty()) {
+      throw new IllegalArgumentException("no row holds a number");
+    }
+    int width = header < 0 ? data.get(data.size() / 2).cells().size() : names.cells().size();
+    List<Heading> headings = headings(names, units, width, renames);
+    return new Sheet(headings, aligned(data, width, notes), Numbers.of(table), header >= 0);
+  }
+
+  /** The row without numbers that names the most, or else the one just above the data. */
+  private static int headerIndex(List<Table.Row> rows, DeviceClass deviceClass) {
+    int best = -1;
+    long bestScore = 0;
+    for (int i = 0; i < Math.min(rows.size() - 1, PREAMBLE_ROWS_MAX); i++) {
+      List<String> cells = rows.get(i).cells();
+      if (!isData(rows.get(i))) {
+        long score =
+            cells.stream().mapToLong(cell -> score(Heading.of(0, cell, ""), deviceClass)).sum();
+        boolean aboveData = cells.size() > 1 && cells.size() == rows.get(i + 1).cells().size();
+        score = 2 * score + (aboveData ? 1 : 0);
+        best = score > bestScore ? i : best;
+        bestScore = Math.max(score, bestScore);
+      }
+    }
+    return rows.size() == 1 && !isData(rows.getFirst()) ? 0 : best;
+  }
+
+  private static int score(Heading heading, DeviceClass deviceClass) {
+    if (deviceClass.fields().stream().anyMatch(field -> heading.rank(field) != Heading.NO_MATCH)) {
+      return 1;
+    }
+    return Times.isNamed(heading) ? 3 : 0;
+  }
+
+  private static boolean isData(Table.Row row) {
+    return row.cells().stream().anyMatch(Numbers::isNumber);
+  }
+
+  private static List<Heading> headings(
+      Table.Row names, Table.Row units, int width, Map<String, String> renames) {
+    Map<String, String> left = new LinkedHashMap<>(renames);
+    List<Heading> headings = new ArrayList<>();
+    for (int column = 0; column < width; column++) {
+      Heading own = Heading.of(column, names.cell(column), units.cell(column));
+      String renamed = left.remove(left.containsKey(own.text()) ? own.text() : "" + (column + 1));
+      headings.add(renamed == null ? own : Heading.of(column, renamed, own.unit()));
+    }
+    if (!left.isEmpty()) {
+      throw new IllegalArgumentException("--map names no column of the file: " + left.keySet());
+    }
+    return headings;
+  }
+
+  /** Drops rows whose cells may be shifted, and a last row that the logger did not finish. */
+  private static List<Table.Row> aligned(List<Table.Row> data, int width, Notes notes) {
+    List<Table.Row> rows = new ArrayList<>();
+    for (Table.Row row : data) {
+      if (row.cells().stream().skip(width).anyMatch(cell -> !cell.isEmpty())) {
+        notes.skipped("rows with more cells than the header", row, "");
+      } else if (row.equals(data.getLast()) && !rows.isEmpty() && isShorter(row, rows.getLast())) {
+        notes.skipped("incomplete last row", row, "");
+      } else {
+        rows.add(row);
+      }
+    }
+    if (2 * rows.size() < data.size()) {
+      throw new IllegalArgumentException(
+          "most rows have more than the header's " + width + " cells. Quote decimal commas");
+    }
+    return rows;
+  }
+
+  private static boolean isShorter(Table.Row row, Table.Row other) {
+    return row.cells().size() < other.cells().size();
+  }
+
+  /** A column's cells from all over the file, without the missing ones. */
+  List<String> sample(Heading heading) {
+    List<String> cells =
+        rows.stream().map(row -> row.cell(heading.column())).filter(c -> !c.isEmpty()).toList();
+    int stride = Math.max(1, cells.size() / SAMPLE_ROWS);
+    return IntStream.iterate(0, i -> i < cells.size(), i -> i + stride)
+        .mapToObj(cells::get)
+        .filter(cell -> !Numbers.isMissing(cell))
+        .toList();
+  }
+
+  boolean mostly(Heading heading, Predicate<String> test) {
+    List<String> sample = sample(heading);
+    return 2 * sample.stream().filter(test).count() > sample.size();
+  }
+}

@@ -1,0 +1,19 @@
+package network.assay.oracle.tools.device.trace;
+
+import java.util.List;
+import java.util.Map;
+import network.assay.contracts.protocol.telemetry.Series;
+
+/**
+ * Recorded readings.
+ *
+ * @param devices in the order of the file
+ * @param lines for each device, the line of the file from which each time's reading came
+ * @param columns for each field that was found, its column and unit
+ * @param notes what was assumed or skipped
+ */
+public record Trace(
+    Map<String, Series> devices,
+    Map<String, Map<Long, Integer>> lines,
+    Map<String, String> columns,
+    List<String> notes) {}

@@ -1,0 +1,188 @@
+package network.assay.oracle.tools.device.trace;
+
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.Field;
+import network.assay.contracts.protocol.telemetry.Series;
+import network.assay.contracts.protocol.text.SavedText;
+
+/**
+ * Reads a CSV file or an nvidia-smi log as readings of a class. An unusable file is refused with an
+ * {@link IllegalArgumentException} whose message is meant for the user.
+ */
+public final class TraceReader {
+  public static final int BYTES_MAX = 32 << 20;
+
+  private static final int UNUSED_SHOWN_MAX = 12;
+
+  private final DeviceClass deviceClass;
+  private final ZoneId zone;
+  private final Map<String, String> renames;
+  private final Notes notes = new Notes();
+  private final Map<String, Series.Builder> series = new LinkedHashMap<>();
+  private final Map<String, Map<Long, Integer>> lines = new HashMap<>();
+  private final Map<Map.Entry<String, Long>, Set<List<String>>> rowsAtTime = new HashMap<>();
+
+  private TraceReader(DeviceClass deviceClass, ZoneId zone, Map<String, String> renames) {
+    this.deviceClass = deviceClass;
+    this.zone = zone;
+    this.renames = renames;
+  }
+
+  /** Takes times without a zone as UTC. */
+  public static Trace read(Path file, DeviceClass deviceClass) {
+    return read(file, deviceClass, ZoneOffset.UTC);
+  }
+
+  public static Trace read(Path file, DeviceClass deviceClass, ZoneId zone) {
+    return read(UserFiles.read(file, BYTES_MAX), file.toString(), deviceClass, zone);
+  }
+
+  public static Trace read(byte[] bytes, String name, DeviceClass deviceClass, ZoneId zone) {
+    return read(bytes, name, deviceClass, zone, Map.of());
+  }
+
+  /** {@code renames} gives columns new headings; its keys are headings, or numbers from 1. */
+  public static Trace read(
+      byte[] bytes,
+      String name,
+      DeviceClass deviceClass,
+      ZoneId zone,
+      Map<String, String> renames) {
+    String text = SavedText.decode(bytes, name).text();
+    try {
+      return new TraceReader(deviceClass, zone, renames).read(Table.parse(text));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("Cannot read " + name + ": " + e.getMessage() + ".", e);
+    }
+  }
+
+  private Trace read(Table table) {
+    Sheet sheet = Sheet.of(table, deviceClass, renames, notes);
+    Optional<Times> times = Times.of(sheet, zone, notes);
+    List<Heading> timeColumns = times.map(Times::columns).orElse(List.of());
+    List<FieldColumn> fields = FieldColumn.find(sheet, deviceClass, timeColumns, notes);
+    if (fields.isEmpty()) {
+      throw noFields(sheet);
+    }
+    List<Heading> free = new ArrayList<>(sheet.headings());
+    free.removeAll(timeColumns);
+    free.removeAll(fields.stream().map(FieldColumn::heading).toList());
+    List<OptionalLong> ms = times.map(Times::ms).orElseGet(() -> evenlySpaced(sheet));
+    DeviceNames devices = DeviceNames.of(sheet, free, ms);
+    devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
+    free.removeAll(devices.columns());
+    ms = times.isPresent() ? ms : spacedByDevice(sheet, devices);
+    for (int row = 0; row < ms.size(); row++) {
+      add(sheet, fields, sheet.rows().get(row), devices.names().get(row), ms.get(row));
+    }
+    noteGaps(fields, free);
+    return finish(fields);
+  }
+
+  private static List<OptionalLong> evenlySpaced(Sheet sheet) {
+    return LongStream.range(0, sheet.rows().size()).mapToObj(OptionalLong::of).toList();
+  }
+
+  private List<OptionalLong> spacedByDevice(Sheet sheet, DeviceNames devices) {
+    for (Heading heading : sheet.headings()) {
+      if (Times.isNamed(heading) && !sheet.sample(heading).isEmpty()) {
+        throw new IllegalArgumentException(
+            heading.label()
+                + " holds \""
+                + sheet.sample(heading).getFirst()
+                + "\", which is not a time. Write times like 2026-01-31T12:00:00Z");
+      }
+    }
+    long periodS = deviceClass.periodS();
+    notes.add("No column holds a time. Readings were taken as " + periodS + " s apart, from 1970.");
+    Map<String, Long> counts = new HashMap<>();
+    return devices.names().stream()
+        .map(name -> OptionalLong.of((counts.merge(name, 1L, Long::sum) - 1) * periodS * 1000))
+        .toList();
+  }
+
+  private void add(
+      Sheet sheet, List<FieldColumn> fields, Table.Row row, String device, OptionalLong time) {
+    if (time.isEmpty()) {
+      notes.skipped("rows without a readable time", row, row.cell(0));
+      return;
+    }
+    Set<List<String>> earlier =
+        rowsAtTime.computeIfAbsent(Map.entry(device, time.getAsLong()), _ -> new HashSet<>(2));
+    if (!earlier.add(row.cells())) {
+      notes.skipped("duplicate rows", row, "");
+      return;
+    }
+    // A logger may be faster than its timestamps. Such rows stay in order, 1 ms apart.
+    long timeMs = time.getAsLong() + earlier.size() - 1;
+    for (FieldColumn column : fields) {
+      String cell = row.cell(column.heading().column());
+      OptionalLong value =
+          sheet.numbers().read(cell).map(column::scaled).orElse(OptionalLong.empty());
+      if (value.isPresent()) {
+        Series.Builder builder = series.computeIfAbsent(device, _ -> Series.builder(deviceClass));
+        var _ = builder.putScaled(timeMs, column.index(), value.getAsLong());
+        lines.computeIfAbsent(device, _ -> new HashMap<>()).put(timeMs, row.line());
+      } else if (!Numbers.isMissing(cell)) {
+        notes.skipped("unreadable values of " + column.heading().label(), row, cell);
+      }
+    }
+  }
+
+  private void noteGaps(List<FieldColumn> fields, List<Heading> unused) {
+    for (Field field : deviceClass.fields()) {
+      if (field.required() && fields.stream().noneMatch(column -> column.field().equals(field))) {
+        notes.add("No column holds the required field " + field.name() + ", so no reading counts.");
+      }
+    }
+    if (!unused.isEmpty()) {
+      notes.add("Not used: " + labels(unused) + ".");
+    }
+  }
+
+  private Trace finish(List<FieldColumn> fields) {
+    if (series.isEmpty()) {
+      throw new IllegalArgumentException(
+          "no row has both a time and a value. " + String.join(" ", notes.sentences()));
+    }
+    Map<String, Series> devices = new LinkedHashMap<>();
+    series.forEach((device, builder) -> devices.put(device, builder.build()));
+    Map<String, String> columns = new LinkedHashMap<>();
+    for (FieldColumn column : fields) {
+      String unit = column.unitName().isEmpty() ? "" : " in " + column.unitName();
+      columns.put(column.field().name(), column.heading().label() + unit);
+    }
+    return new Trace(devices, lines, columns, notes.sentences());
+  }
+
+  private IllegalArgumentException noFields(Sheet sheet) {
+    List<String> names = deviceClass.fields().stream().map(Field::name).toList();
+    return new IllegalArgumentException(
+        String.format(
+            "no column holds a field of class %s %s. The columns are %s. Rename one, or pass"
+                + " --map COLUMN=FIELD, as in --map 2=%s",
+            deviceClass.name(), names, labels(sheet.headings()), names.getFirst()));
+  }
+
+  private static String labels(List<Heading> headings) {
+    int more = headings.size() - UNUSED_SHOWN_MAX;
+    return headings.stream()
+        .limit(UNUSED_SHOWN_MAX)
+        .map(Heading::label)
+        .collect(Collectors.joining(", ", "", more > 0 ? " and " + more + " more" : ""));
+  }
+}

@@ -1,0 +1,164 @@
+package network.assay.oracle.tools;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.DeploymentStep.Argument;
+import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceReceipt.Audit;
+import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.tools.InferenceVerdict.ChainFacts;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class InferenceVerdictTest {
+  private static final Secp256k1.PrivateKey SIGNER = key("signer");
+  private static final Secp256k1.PrivateKey DEVICE = key("device");
+  private static final Secp256k1.PrivateKey ORACLE = key("oracle");
+  private static final Address MARKET = key("market").address();
+  private static final Eip712Domain DOMAIN = Eip712Domain.assay(1, MARKET);
+  private static final InferenceReceipt PENDING = receipt();
+
+  private final StringWriter out = new StringWriter();
+  private final Path folder;
+
+  InferenceVerdictTest(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  private static Secp256k1.PrivateKey key(String name) {
+    return Secp256k1.PrivateKey.of(Keccak.hashUtf8(name).toArray());
+  }
+
+  private static InferenceReceipt receipt() {
+    BigInteger ten = BigInteger.TEN;
+    var payload = new Payload(Bytes32.ZERO, "{}".getBytes(UTF_8));
+    byte[] output = "yes".getBytes(UTF_8);
+    var session =
+        new InferenceSession(
+            Address.ZERO,
+            SIGNER.address(),
+            DEVICE.address(),
+            Bytes32.ZERO,
+            1_000_000,
+            2_000_000,
+            ten,
+            1,
+            9,
+            0);
+    var request = new InferenceRequest(session.digest(DOMAIN), payload.hash(), ten, 0, 1);
+    var response =
+        new InferenceResponse(
+            request.digest(DOMAIN),
+            request.session(),
+            payload.commit(output),
+            Bytes32.ZERO,
+            4,
+            3,
+            ten,
+            BigInteger.ZERO);
+    return InferenceReceipt.delivered(
+            DOMAIN,
+            session,
+            new SignedMessage<>(request, request.sign(DOMAIN, SIGNER)),
+            new SignedMessage<>(response, response.sign(DOMAIN, DEVICE)),
+            Optional.empty())
+        .withContent(new InferenceReceipt.Content(payload, output));
+  }
+
+  private static InferenceReceipt passedBy(Secp256k1.PrivateKey oracle) {
+    var result = new AuditResult(PENDING.id(), Bytes32.ZERO, AuditResult.PASSED);
+    var signed = new SignedMessage<>(result, result.sign(DOMAIN, oracle));
+    return PENDING.withAudit(new Audit(AuditState.PASSED, List.of(signed)));
+  }
+
+  private static Deployment book(Address market) {
+    Address none = Address.ZERO;
+    var keys = new Argument("keys", List.of(ORACLE.address()).toString(), "", "");
+    Map<String, Deployment.Contract> contracts =
+        Map.of(
+            InferenceCalls.CONTRACT,
+            new Deployment.Contract(market, Bytes32.ZERO, Bytes32.ZERO, "", List.of()),
+            "OracleCommittee",
+            new Deployment.Contract(none, Bytes32.ZERO, Bytes32.ZERO, "", List.of(keys)));
+    return new Deployment(1, 1, none, "Dollar", "1", none, none, none, none, none, none, contracts);
+  }
+
+  private int verify(byte[] receipt, Address market) throws IOException {
+    Path file = Files.write(folder.resolve("receipt.json"), receipt);
+    Path book = Files.write(folder.resolve("book.json"), book(market).toJson());
+    out.getBuffer().setLength(0);
+    var writer = new PrintWriter(out, true);
+    return OracleToolsCommand.execute(
+        writer, writer, "verify", file.toString(), "--deployment", book.toString());
+  }
+
+  private static Map<String, Object> onChain(
+      InferenceReceipt receipt, boolean opened, boolean failed) {
+    var facts = new ChainFacts(opened, List.of(ORACLE.address()), failed);
+    return InferenceVerdict.of(receipt, Optional.of(book(MARKET)), Optional.of(_ -> facts))
+        .toJson();
+  }
+
+  @Test
+  void offlineOnlyAnOracleOfTheAddressBookProvesAnAudit() throws IOException {
+    assertThat(verify(passedBy(ORACLE).toJson(), MARKET)).isZero();
+    assertThat(out.toString()).contains("AUDITED: it passed", "$0.000010", "ACCEPTED");
+    assertThat(verify(passedBy(DEVICE).toJson(), MARKET)).isEqualTo(2);
+    assertThat(out.toString()).contains("AUDIT NOT CONFIRMED", "--rpc");
+    assertThat(verify(PENDING.toJson(), MARKET)).isEqualTo(2);
+    assertThat(out.toString()).contains("NOT AUDITED YET");
+    assertThat(verify(passedBy(ORACLE).toJson(), Address.ZERO)).isEqualTo(1);
+    assertThat(out.toString()).contains("REJECTED: network");
+  }
+
+  @Test
+  void anEditedReceiptIsRefused() throws IOException {
+    assertThat(verify(PENDING.toTree().put("output", "bm8=").toString().getBytes(UTF_8), MARKET))
+        .isEqualTo(1);
+    assertThat(out.toString()).contains("not the one that the device signed");
+    assertThat(verify(PENDING.toTree().put("cost", "1").toString().getBytes(UTF_8), MARKET))
+        .isEqualTo(3);
+    assertThat(out.toString()).contains("/cost");
+  }
+
+  @Test
+  void theChainDecidesOnSessionCommitteeAndFailure() {
+    assertThat(onChain(PENDING, true, false))
+        .containsEntry("accepted", true)
+        .containsEntry("audited", false);
+    assertThat(onChain(passedBy(ORACLE), true, false)).containsEntry("auditResult", "passed");
+    assertThat(onChain(PENDING, false, false)).containsEntry("failed", "session");
+    assertThat(onChain(passedBy(DEVICE), true, false))
+        .containsEntry("failed", "oracles")
+        .containsEntry("audited", false);
+    assertThat(onChain(passedBy(ORACLE), true, true))
+        .containsEntry("accepted", false)
+        .containsEntry("auditResult", "failed");
+    assertThat(onChain(PENDING.withAudit(new Audit(AuditState.FAILED, List.of())), true, false))
+        .containsEntry("failed", "audit")
+        .containsEntry("audited", false);
+  }
+}
