@@ -1,5 +1,8 @@
 package network.assay.contracts.service;
 
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardCopyOption;
+import java.nio.channels.AsynchronousFileChannel;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -11,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 
-/** Creates files that are complete or absent after a crash, and never replaces one. */
+/** Writes small files that are complete or absent after a crash or a power cut. */
 public final class NewFiles {
   private NewFiles() {}
 
@@ -36,6 +39,38 @@ public final class NewFiles {
           "The file " + e.getFile() + " exists and is not overwritten. Move it first.", e);
     } catch (IOException e) {
       throw new ConfigProblem("Cannot write " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Creates or replaces a file that only its owner can read. It is on disk when this returns. */
+  public static void replace(Path file, byte[] content) throws IOException {
+    replace(file, content, "rw-------");
+  }
+
+  /** The same for a file without secrets, whose permissions follow the umask. */
+  public static void replaceReadable(Path file, byte[] content) throws IOException {
+    replace(file, content, "rw-rw-rw-");
+  }
+
+  private static void replace(Path file, byte[] content, String permissions) throws IOException {
+    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    Files.createDirectories(folder);
+    var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    Path part = Files.createTempFile(folder, ".assay-", ".part", mode);
+    try {
+      Files.write(part, content);
+      sync(part);
+      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(part);
+    }
+    sync(folder);
+  }
+
+  /** Unlike a FileChannel, this channel also works in an interrupted thread that saves its state. */
+  private static void sync(Path path) throws IOException {
+    try (var channel = AsynchronousFileChannel.open(path)) {
+      channel.force(true);
     }
   }
 

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client;
 
+import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -150,21 +151,8 @@ public final class OrderStore {
   }
 
   private void write(Path file, byte[] bytes) {
-    Path fresh = folder.resolve(file.getFileName() + ".new");
-    try {
-      Files.createDirectories(folder);
-      Files.deleteIfExists(fresh);
-      Files.createFile(
-          fresh,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-      try (FileChannel out = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-        java.nio.ByteBuffer left = java.nio.ByteBuffer.wrap(bytes);
-        while (left.hasRemaining()) {
-          out.write(left);
-        }
-        out.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+try {
+NewFiles.replace(file, bytes);
     } catch (IOException e) {
       throw new ConsumerException(
           "CANNOT_STORE",

@@ -1,5 +1,6 @@
 package network.assay.testchain.devnet;
 
+import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,10 +52,7 @@ public record DevnetState(
   }
 
   void write(Path folder) throws IOException {
-    Path fresh = folder.resolve("devnet.json.new");
-    Files.write(fresh, JSON.writeValueAsBytes(this));
-    Files.move(
-        fresh, file(folder), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    NewFiles.replaceReadable(file(folder), JSON.writeValueAsBytes(this));
   }
 
   static Optional<DevnetState> read(Path folder) {

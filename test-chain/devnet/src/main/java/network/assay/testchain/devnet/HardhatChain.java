@@ -1,5 +1,7 @@
 package network.assay.testchain.devnet;
 
+import network.assay.contracts.service.NewFiles;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -87,8 +89,8 @@ public final class HardhatChain implements TestChain {
   private static Path writeConfig(Path packages) {
     Path file = packages.resolve("amsterdam-%08x.config.js".formatted(CONFIG.hashCode()));
     try {
-      Path draft = Files.writeString(Files.createTempFile(packages, "config", ".tmp"), CONFIG);
-      return Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      NewFiles.replace(file, CONFIG.getBytes(UTF_8));
+return file;
     } catch (IOException e) {
       throw new DevnetException("Cannot write " + file + ".", e);
     }

@@ -1,5 +1,6 @@
 package network.assay.contracts.cli.config;
 
+import network.assay.contracts.service.NewFiles;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.SYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -17,16 +18,9 @@ public final class DurableFile {
 
   /** Effects: the file has these bytes. */
   public static void write(Path file, byte[] bytes) {
-    Path whole = file.toAbsolutePath();
-    Path part = whole.resolveSibling(whole.getFileName() + ".part");
     try {
-      Path folder = whole.getParent();
-      if (folder != null) {
-        Files.createDirectories(folder);
-      }
-      Files.write(part, bytes, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-      Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
+NewFiles.replaceReadable(file, bytes);
+} catch (IOException e) {
       throw new ConfigProblem("Cannot write " + file + ": " + e.getMessage(), e);
     }
   }

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.objects;
 
+import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -94,14 +95,7 @@ final class Staging {
       try (channel) {
         channel.force(true);
       }
-      Path fresh = folder.resolve(state(name).getFileName() + ".new");
-      Path _ = Files.write(fresh, hasher.state());
-      Path _ =
-          Files.move(
-              fresh,
-              state(name),
-              StandardCopyOption.ATOMIC_MOVE,
-              StandardCopyOption.REPLACE_EXISTING);
+      NewFiles.replace(state(name), hasher.state());
     }
   }
 

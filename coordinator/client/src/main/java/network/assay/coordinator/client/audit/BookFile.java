@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.audit;
 
+import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -28,8 +29,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class BookFile {
   private static final JsonMapper JSON = JsonMapper.builder().build();
-  private static final FileAttribute<Set<PosixFilePermission>> PRIVATE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
   private static final FileAttribute<Set<PosixFilePermission>> PRIVATE_FOLDER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
@@ -130,15 +129,7 @@ final class BookFile {
   }
 
   private void write(String name, byte[] bytes) throws IOException {
-    Path fresh = Files.createTempFile(folder, name, ".new", PRIVATE);
-    try (FileChannel out = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
-      ByteBuffer left = ByteBuffer.wrap(bytes);
-      while (left.hasRemaining()) {
-        out.write(left);
-      }
-      out.force(true);
-    }
-    Files.move(fresh, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+NewFiles.replace(folder.resolve(name), bytes);
   }
 
   private ConsumerException cannotStore(IOException e) {

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.inference;
 
+import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -51,9 +52,7 @@ final class DataFolder implements AutoCloseable {
 
     /** Replaces the file in one step. Only its owner can read it. */
     void write(Bytes32 id, byte[] content) throws IOException {
-      Path draft = Files.createTempFile(folder, ".", ".tmp");
-      Files.write(draft, content);
-      Files.move(draft, file(id), StandardCopyOption.ATOMIC_MOVE);
+      NewFiles.replace(file(id), content);
     }
 
     List<Bytes32> ids() throws IOException {

@@ -1,5 +1,7 @@
 package network.assay.agent.app.chain;
 
+import network.assay.contracts.service.NewFiles;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -27,11 +29,8 @@ final class StakeSetting {
   }
 
   void save(BigInteger value) throws PortException {
-    Path part = file.resolveSibling("stake-setting.part");
     try {
-      Files.deleteIfExists(part);
-      Files.writeString(part, value + "\n", StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+NewFiles.replaceReadable(file, (value + "\n").getBytes(UTF_8));
     } catch (IOException e) {
       throw new PortException("Cannot write " + file + ": " + e.getMessage(), e);
     }

@@ -1,5 +1,6 @@
 package network.assay.agent.app.fault;
 
+import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -95,13 +96,8 @@ public final class GpuFaults {
       return;
     }
     state = next; // first, so that a full disk does not keep a faulty GPU on offer
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
     try {
-      Files.createDirectories(file.toAbsolutePath().getParent());
-      Files.deleteIfExists(draft);
-      byte[] json = Json.writePretty(next).getBytes(UTF_8);
-      Files.write(draft, json, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+NewFiles.replaceReadable(file, Json.writePretty(next).getBytes(UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + file + ".", e);
     }

@@ -1,5 +1,6 @@
 package network.assay.oracle.tools.attest;
 
+import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -88,13 +89,6 @@ final class PolicyFile {
     byte[] bytes = text().getBytes(UTF_8);
     var _ = PolicyParser.parse(bytes);
     Path target = Files.exists(file) ? file.toRealPath() : file;
-    Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
-    Files.write(
-        temporary,
-        bytes,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.SYNC);
-    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    NewFiles.replaceReadable(target, bytes);
   }
 }

@@ -80,10 +80,7 @@ final class DeviceFolder {
   }
 
   private void replace(String name, byte[] content) throws IOException {
-    Path draft = path.resolve("." + name + ".new");
-    Files.deleteIfExists(draft);
-    NewFiles.create(draft, content);
-    Files.move(draft, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    NewFiles.replace(path.resolve(name), content);
   }
 
   static ReportCalls reports(AssayContracts contracts) {
