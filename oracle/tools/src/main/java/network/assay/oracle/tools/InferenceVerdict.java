@@ -1,5 +1,6 @@
 package network.assay.oracle.tools;
 
+import network.assay.contracts.client.governance.Units;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -195,7 +196,7 @@ final class InferenceVerdict {
         "%d input and %d output tokens for $%s%n",
         response.inputTokens(),
         response.outputTokens(),
-        new BigDecimal(receipt.cost(), 6).toPlainString());
+        Units.inDollars(receipt.cost()).toPlainString());
     out.println(auditSentence());
     out.println(
         failedCheck()

@@ -1,5 +1,7 @@
 package network.assay.testchain.devnet;
 
+import network.assay.contracts.client.governance.Units;
+import java.math.BigInteger;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -162,7 +164,7 @@ public record DemoReport(
   }
 
   static String dollars(String baseUnits) {
-    return new BigDecimal(baseUnits).movePointLeft(6).setScale(6).toPlainString();
+    return Units.inDollars(new BigInteger(baseUnits)).toPlainString();
   }
 
   private static void table(PrintWriter out, List<String> head, List<List<String>> rows) {

@@ -86,9 +86,20 @@ public final class Units {
         .toBigIntegerExact();
   }
 
+  /** Such as {@code $0.80}. */
   public static String dollars(BigInteger baseUnits) {
-    BigDecimal amount = new BigDecimal(baseUnits, DOLLAR_DECIMALS).stripTrailingZeros();
-    return "$" + amount.setScale(Math.max(2, amount.scale())).toPlainString();
+    return "$" + withCents(baseUnits);
+  }
+
+  /** The exact amount with at least two decimals and no sign of the currency. */
+  public static String withCents(BigInteger baseUnits) {
+    BigDecimal amount = inDollars(baseUnits).stripTrailingZeros();
+    return amount.setScale(Math.max(2, amount.scale())).toPlainString();
+  }
+
+  /** The exact amount with all six decimals. */
+  public static BigDecimal inDollars(BigInteger baseUnits) {
+    return new BigDecimal(baseUnits, DOLLAR_DECIMALS);
   }
 
   /** An address in one case, or in mixed case with a valid EIP-55 checksum. */

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.api;
 
+import network.assay.contracts.client.governance.Units;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import java.math.BigDecimal;
@@ -28,8 +29,6 @@ import tools.jackson.databind.json.JsonMapper;
 public class BooksController {
   private static final int LINES_MAX = 10_000;
 
-  /** The tokens that jobs are paid in have six decimals. */
-  private static final int DECIMALS = 6;
 
   private static final List<String> COLUMNS =
       List.of(
@@ -114,7 +113,7 @@ public class BooksController {
   }
 
   private static BigDecimal amount(BigInteger baseUnits) {
-    return new BigDecimal(baseUnits, DECIMALS);
+    return Units.inDollars(baseUnits);
   }
 
   /** The kind of work, and its image or model; empty for unknown. */

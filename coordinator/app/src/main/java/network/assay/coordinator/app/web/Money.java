@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.web;
 
+import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -16,8 +17,7 @@ public final class Money {
 
   /** Base units as a decimal with at least two places, as {@code 0.80}. */
   public static String text(BigInteger baseUnits) {
-    BigDecimal amount = new BigDecimal(baseUnits, DECIMALS).stripTrailingZeros();
-    return amount.setScale(Math.max(2, amount.scale()), RoundingMode.UNNECESSARY).toPlainString();
+    return Units.withCents(baseUnits);
   }
 
   /**

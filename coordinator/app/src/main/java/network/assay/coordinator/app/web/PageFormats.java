@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.web;
 
+import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -32,7 +33,7 @@ public final class PageFormats {
 
   /** Token base units, of which a million are one, rounded down to the cent. */
   public static String money(BigInteger baseUnits) {
-    BigDecimal whole = new BigDecimal(baseUnits, 6);
+    BigDecimal whole = Units.inDollars(baseUnits);
     BigDecimal shown = whole.setScale(2, RoundingMode.DOWN);
     return whole.signum() > 0 && shown.signum() == 0
         ? "< 0.01"

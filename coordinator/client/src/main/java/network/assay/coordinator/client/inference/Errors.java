@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.inference;
 
+import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Set;
@@ -39,7 +40,7 @@ final class Errors {
         INSUFFICIENT_QUOTA,
         "",
         "This coordinator opens no session below $%s. Start the proxy with a larger --budget."
-            .formatted(new BigDecimal(depositMin, 6).toPlainString()));
+            .formatted(Units.inDollars(depositMin).toPlainString()));
   }
 
   static RequestRefused invalidResponse(String problem) {

@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.store;
 
+import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -83,7 +84,7 @@ public final class ModelRegistration {
   }
 
   private static String dollars(BigInteger baseUnits) {
-    return new BigDecimal(baseUnits, 6).stripTrailingZeros().toPlainString();
+    return Units.inDollars(baseUnits).stripTrailingZeros().toPlainString();
   }
 
   /** Returns once the model is listed. Sends nothing if anyone has listed this manifest already. */

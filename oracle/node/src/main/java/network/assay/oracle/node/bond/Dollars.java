@@ -1,5 +1,6 @@
 package network.assay.oracle.node.bond;
 
+import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import network.assay.oracle.node.error.OracleProblem;
@@ -13,7 +14,7 @@ public final class Dollars {
 
   /** Base units as people say them. */
   public static String text(BigInteger units) {
-    return new BigDecimal(units, DECIMALS).stripTrailingZeros().toPlainString() + " dollars";
+    return Units.inDollars(units).stripTrailingZeros().toPlainString() + " dollars";
   }
 
   /** Whole tokens to base units; refuses what is negative or does not come out even. */
