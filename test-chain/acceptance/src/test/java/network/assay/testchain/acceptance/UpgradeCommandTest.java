@@ -178,8 +178,9 @@ class UpgradeCommandTest {
                 .distributors())
         .allMatch(Distributor::isPublishedByCommittee);
     assertThat(network.doctorNotes(network.newBook()))
-        .noneMatch(note -> note.startsWith("known fault"))
-        .anyMatch(note -> note.startsWith("drawn panels"));
+        .anyMatch(note -> note.startsWith("drawn panels"))
+        .filteredOn(note -> note.startsWith("known fault"))
+        .singleElement().asString().contains("inference self-refund");
     assertThat(refusal(file, network.newBook(), folder.resolve("again.json")))
         .contains("nothing to upgrade");
   }

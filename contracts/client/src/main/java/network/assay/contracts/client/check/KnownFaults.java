@@ -15,7 +15,7 @@ import network.assay.contracts.client.deploy.UpgradeProposals;
 import network.assay.contracts.protocol.Address;
 
 /**
- * Names the faults of the contracts of commit de007ee, and what an upgrade leaves of them. Each is
+ * Names the faults of released contracts, and what an upgrade leaves of them. A fixed fault is
  * recognised on the chain, by a view that only the fixed contract has. They are notes, because such
  * a deployment still works as it was released.
  */
@@ -43,6 +43,7 @@ final class KnownFaults {
           at.find("RateMarket").ifPresent(this::meteredMarket);
           at.find("DisputeCourt").ifPresent(this::court);
           at.find("RewardDistributor").ifPresent(this::veto);
+          at.find("InferenceMarket").ifPresent(this::inferenceMarket);
           if (at.isUpgraded()) {
             leftByUpgrade();
           }
@@ -110,6 +111,16 @@ final class KnownFaults {
           "late reward veto",
           "Only the timelock can veto a reward root, which may be claimable before that passes.");
     }
+  }
+
+  /** Every version of this contract has the fault. */
+  private void inferenceMarket(Address market) {
+    note(
+        "known fault (inference self-refund)",
+        "On the inference market " + market
+            + ", a provider can refund itself from other consumers' held pay, even if every audit"
+            + " fails. There is no fix yet. Do not sell inference for real money; see"
+            + " docs/trust/THREATS.md.");
   }
 
   private void leftByUpgrade() {

@@ -107,7 +107,7 @@ class ReleasedDataTest {
   void release020OpensWholeAndItsOpenPaymentsFinish() throws Exception {
     unpack("3562fd2f");
     Map<String, Rows> stored = opensWhole();
-    assertThat(doctor()).doesNotContain("de007ee");
+    assertThat(doctor()).doesNotContain("de007ee").contains("inference self-refund");
     assertThatThrownBy(
             () -> new Upgrade(data.chain.rpc(), Address.ZERO, contracts.deployment(), null))
         .hasMessageContaining("nothing to upgrade");
