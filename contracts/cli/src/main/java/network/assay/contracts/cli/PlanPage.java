@@ -1,5 +1,6 @@
 package network.assay.contracts.cli;
 
+import network.assay.contracts.client.send.Tips;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -112,7 +113,7 @@ final class PlanPage {
     BigInteger price =
         rpc.read("the base fee", RpcNode::head)
             .baseFeePerGas()
-            .add(SenderConfig.standard().priorityFeePerGas());
+            .add(Tips.of(rpc));
     GasLimits limits = gas.limits();
     Plan plan =
         new Plan(

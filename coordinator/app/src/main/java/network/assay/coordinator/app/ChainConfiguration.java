@@ -80,7 +80,7 @@ class ChainConfiguration {
         defaults.finalityBlocks(),
         defaults.bumpAfter(),
         config.pollInterval(),
-        defaults.inFlightMax());
+        defaults.inFlightMax(), defaults.tipFollowsChain());
   }
 
   @Bean

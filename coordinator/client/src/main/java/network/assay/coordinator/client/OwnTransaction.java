@@ -1,5 +1,6 @@
 package network.assay.coordinator.client;
 
+import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
@@ -142,7 +143,7 @@ public final class OwnTransaction {
     BigInteger baseFee = rpc.read("the base fee", RpcNode::head).baseFeePerGas();
     SenderConfig config = SenderConfig.standard();
     BigInteger each =
-        Fees.first(baseFee, config.priorityFeePerGas(), config.maxFeePerGasCap()).max();
+        Fees.first(baseFee, Tips.of(rpc), config.maxFeePerGasCap()).max();
     return coins(rpc, account).compareTo(each.multiply(BigInteger.valueOf(gas))) >= 0;
   }
 

@@ -35,6 +35,7 @@ final class Dispatcher {
   private final RevertReasons reasons;
   private final GasEstimator estimator;
   private final GasBalance balance;
+  private final Tips tips;
 
   /**
    * When a transaction was last handed to the nodes (monotonic); empty after a restart, so that all
@@ -69,6 +70,7 @@ final class Dispatcher {
     this.config = config;
     this.reasons = reasons;
     this.estimator = new GasEstimator(rpc, signer.address());
+    this.tips = new Tips(rpc, config);
     this.balance = new GasBalance(rpc, signer.address());
   }
 
@@ -111,12 +113,12 @@ final class Dispatcher {
     if (usualGas == 0) {
       usualGas = estimator.transferGas() * GasReserve.TRANSFERS_PER_CALL;
     }
-    BigInteger feeWei = firstFees(view).max().multiply(BigInteger.valueOf(usualGas));
+    BigInteger feeWei = firstFees(view, tips.lastKnown()).max().multiply(BigInteger.valueOf(usualGas));
     return balance.shortfall(view, feeWei, "the next transaction");
   }
 
-  private Fees firstFees(View view) {
-    return Fees.first(view.baseFee(), config.priorityFeePerGas(), config.maxFeePerGasCap());
+  private Fees firstFees(View view, BigInteger tip) {
+    return Fees.first(view.baseFee(), tip, config.maxFeePerGasCap());
   }
 
   /**
@@ -169,7 +171,9 @@ final class Dispatcher {
 
   private void raise(JournalEntry entry, View view) {
     Attempt last = entry.lastAttempt();
-    Optional<Fees> fees = last.fees().bumped(view.baseFee(), config.maxFeePerGasCap());
+    boolean lacksBaseFee = last.fees().max().compareTo(view.baseFee()) < 0;
+    BigInteger tipMin = lacksBaseFee ? BigInteger.ZERO : tips.afterTimeout(last.fees().priority());
+    Optional<Fees> fees = last.fees().bumped(view.baseFee(), tipMin, config.maxFeePerGasCap());
     if (fees.isEmpty()) {
       if (System.nanoTime() - sentAtNanos.getOrDefault(last.hash(), 0L)
           >= config.bumpAfter().toNanos() / 3) {
@@ -214,7 +218,7 @@ final class Dispatcher {
 
   private void launch(TxIntent intent, long gas, View view) {
     long nonce = journal.freeNonce(view.nonce());
-    Attempt attempt = sign(intent, nonce, gas, firstFees(view));
+    Attempt attempt = sign(intent, nonce, gas, firstFees(view, tips.current()));
     journal.launch(intent.id(), nonce, gas, attempt);
 
     send(attempt);

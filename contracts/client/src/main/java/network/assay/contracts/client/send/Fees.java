@@ -27,7 +27,11 @@ public record Fees(BigInteger priority, BigInteger max) {
    * The next attempt's fees; empty where the cap leaves no room for a rise that nodes would take.
    */
   public Optional<Fees> bumped(BigInteger baseFee, BigInteger maxCap) {
-    BigInteger priorityNext = raised(priority);
+    return bumped(baseFee, BigInteger.ZERO, maxCap);
+  }
+
+  Optional<Fees> bumped(BigInteger baseFee, BigInteger priorityMin, BigInteger maxCap) {
+    BigInteger priorityNext = raised(priority).max(priorityMin);
     BigInteger maxNext = raised(max).max(baseFee.shiftLeft(1).add(priorityNext)).min(maxCap);
     if (maxNext.compareTo(raised(max)) < 0 || maxNext.compareTo(priorityNext) < 0) {
       return Optional.empty();

@@ -25,12 +25,14 @@ public final class GasReserve {
 
   private final RpcEndpoints rpc;
   private final Address account;
+  private final Tips tips;
   private volatile long callGas;
   private volatile long sufficientUntilNanos = System.nanoTime();
 
   public GasReserve(RpcEndpoints rpc, Address account) {
     this.rpc = rpc;
     this.account = account;
+    this.tips = new Tips(rpc, SenderConfig.standard());
   }
 
   /** Reads the balance. Says what to send if it does not pay for one call at the current fees. */
@@ -44,7 +46,7 @@ public final class GasReserve {
     SenderConfig config = SenderConfig.standard();
     BigInteger baseFee = rpc.read("the base fee", RpcNode::head).baseFeePerGas();
     BigInteger neededWei =
-        Fees.first(baseFee, config.priorityFeePerGas(), config.maxFeePerGasCap())
+        Fees.first(baseFee, tips.current(), config.maxFeePerGasCap())
             .max()
             .multiply(BigInteger.valueOf(callGas));
     BigInteger balanceWei =

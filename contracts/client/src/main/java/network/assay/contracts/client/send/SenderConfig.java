@@ -1,12 +1,13 @@
 package network.assay.contracts.client.send;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 
 /**
  * How one key's transactions are sent.
  *
- * @param priorityFeePerGas wei to the block's producer on the first attempt
+ * @param priorityFeePerGas wei to the block's producer on the first attempt, or the cap on that
  * @param maxFeePerGasCap wei; never offered more, base fee included
  * @param gasMarginPercent added to the estimate
  * @param confirmations blocks, the transaction's own included, before an outcome is told; at least
@@ -16,6 +17,7 @@ import java.time.Duration;
  * @param bumpAfter time without inclusion before the fee is raised
  * @param pollInterval pause between two looks at a chain without regular blocks
  * @param inFlightMax transactions sent and not yet mined, at most; the rest waits in the journal
+ * @param tipFollowsChain whether to offer less than priorityFeePerGas if the chain asks for less
  */
 public record SenderConfig(
     BigInteger priorityFeePerGas,
@@ -25,7 +27,9 @@ public record SenderConfig(
     int finalityBlocks,
     Duration bumpAfter,
     Duration pollInterval,
-    int inFlightMax) {
+    int inFlightMax, boolean tipFollowsChain) {
+  private static final String TIP_CAP_VARIABLE = "ASSAY_TIP_MAX_GWEI";
+  private static final int PRICE_MAX_GWEI = 500;
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);
 
   public SenderConfig {
@@ -48,20 +52,33 @@ public record SenderConfig(
     want(inFlightMax >= 1 && inFlightMax <= 64, "inFlightMax from 1 to 64", inFlightMax);
   }
 
+  /** A configuration with a fixed tip. */
+  public SenderConfig(BigInteger priorityFeePerGas, BigInteger maxFeePerGasCap, int gasMarginPercent, int confirmations, int finalityBlocks, Duration bumpAfter, Duration pollInterval, int inFlightMax) {
+    this(priorityFeePerGas, maxFeePerGasCap, gasMarginPercent, confirmations, finalityBlocks, bumpAfter, pollInterval, inFlightMax, false);
+  }
+
   /**
-   * 1 gwei tip, 500 gwei cap, 20 % gas margin, 1 confirmation, final after 12 blocks, a raise every
+   * The chain's tip up to {@code ASSAY_TIP_MAX_GWEI} (default 1), 500 gwei cap, 20 % gas margin, 1 confirmation, final after 12 blocks, a raise every
    * 30 s, a look every 200 ms.
    */
   public static SenderConfig standard() {
     return new SenderConfig(
-        GWEI,
-        GWEI.multiply(BigInteger.valueOf(500)),
+tipCap(System.getenv().getOrDefault(TIP_CAP_VARIABLE, "")),        GWEI.multiply(BigInteger.valueOf(PRICE_MAX_GWEI)),
         20,
         1,
         12,
         Duration.ofSeconds(30),
         Duration.ofMillis(200),
-        16);
+        16, true);
+  }
+
+  static BigInteger tipCap(String gwei) {
+    String text = gwei.isBlank() ? "1" : gwei.strip();
+    if (!text.matches("\\d{1,3}(\\.\\d{1,9})?") || Double.parseDouble(text) > PRICE_MAX_GWEI) {
+      throw new IllegalArgumentException(
+          "%s must be a number of gwei from 0 to %d, such as 0.05, but is \"%s\".".formatted(TIP_CAP_VARIABLE, PRICE_MAX_GWEI, text));
+    }
+    return new BigDecimal(text).multiply(new BigDecimal(GWEI)).toBigIntegerExact();
   }
 
   private static void want(boolean holds, String wanted, Object got) {

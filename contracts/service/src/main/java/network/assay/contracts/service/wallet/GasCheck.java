@@ -1,5 +1,6 @@
 package network.assay.contracts.service.wallet;
 
+import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.util.List;
 import network.assay.contracts.client.rpc.RpcException;
@@ -21,7 +22,7 @@ final class GasCheck {
             .rpc()
             .read("the base fee", RpcNode::head)
             .baseFeePerGas()
-            .add(SenderConfig.standard().priorityFeePerGas());
+            .add(Tips.of(chain.rpc()));
     BigInteger needed =
         intents.stream()
             .map(intent -> price.multiply(gas(chain, account, intent)).add(intent.valueWei()))

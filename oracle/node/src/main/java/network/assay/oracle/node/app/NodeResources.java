@@ -179,14 +179,14 @@ public record NodeResources(
   private static SenderConfig sending(OracleConfig.Gas gas) {
     SenderConfig standard = SenderConfig.standard();
     return new SenderConfig(
-        standard.priorityFeePerGas(),
+        standard.priorityFeePerGas().min(wei(gas.priceMaxGwei())),
         wei(gas.priceMaxGwei()),
         standard.gasMarginPercent(),
         standard.confirmations(),
         standard.finalityBlocks(),
         standard.bumpAfter(),
         standard.pollInterval(),
-        standard.inFlightMax());
+        standard.inFlightMax(), standard.tipFollowsChain());
   }
 
   /** Whether another node of this oracle may take over. */

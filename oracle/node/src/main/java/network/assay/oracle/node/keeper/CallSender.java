@@ -1,5 +1,6 @@
 package network.assay.oracle.node.keeper;
 
+import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,11 +21,13 @@ final class CallSender {
   private static final Logger LOG = LoggerFactory.getLogger(CallSender.class);
 
   private final GasEstimator estimator;
+  private final Tips tips;
   private final Retries sender;
   private final long coinPriceDollars;
   private Optional<String> unconfirmed = Optional.empty();
 
   CallSender(RpcEndpoints rpc, Retries sender, long coinPriceDollars) {
+    this.tips = new Tips(rpc, SenderConfig.standard());
     this.estimator = new GasEstimator(rpc, sender.address());
     this.sender = sender;
     this.coinPriceDollars = coinPriceDollars;
@@ -73,7 +76,7 @@ final class CallSender {
   /** In token base units. */
   private BigInteger cost(long gas, BigInteger baseFeePerGas) {
     return baseFeePerGas
-        .add(SenderConfig.standard().priorityFeePerGas())
+        .add(tips.current())
         .multiply(BigInteger.valueOf(gas))
         .multiply(BigInteger.valueOf(coinPriceDollars))
         .divide(SCALE);

@@ -1,5 +1,6 @@
 package network.assay.oracle.node.preflight;
 
+import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,6 @@ final class SeatChecks {
   private static final long REPORT_SLOTS = 8;
 
   private static final long REPORTS_WANTED = 100;
-  private static final BigInteger GWEI = BigInteger.TEN.pow(9);
 
   private final RpcEndpoints rpc;
   private final AssayContracts contracts;
@@ -141,7 +141,7 @@ final class SeatChecks {
   private Finding coins() {
     BigInteger has = rpc.compareBalance(payer.hex());
     BigInteger perGas =
-        rpc.read("the base fee", node -> node.head()).baseFeePerGas().shiftLeft(1).add(GWEI);
+        rpc.read("the base fee", node -> node.head()).baseFeePerGas().shiftLeft(1).add(Tips.of(rpc));
     GasEstimator gas = new GasEstimator(rpc, payer);
     BigInteger wanted =
         perGas
