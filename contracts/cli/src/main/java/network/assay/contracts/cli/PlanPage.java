@@ -1,6 +1,5 @@
 package network.assay.contracts.cli;
 
-import network.assay.contracts.client.send.Tips;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -18,7 +17,7 @@ import network.assay.contracts.client.deploy.Upgrade;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.GasLimits;
-import network.assay.contracts.client.send.SenderConfig;
+import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
@@ -110,10 +109,7 @@ final class PlanPage {
   void print(
       PrintWriter out, boolean json, List<Upgrade.Proposal> proposals, List<String> warnings) {
     long total = transactions.stream().mapToLong(Transaction::gas).sum();
-    BigInteger price =
-        rpc.read("the base fee", RpcNode::head)
-            .baseFeePerGas()
-            .add(Tips.of(rpc));
+    BigInteger price = rpc.read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(rpc));
     GasLimits limits = gas.limits();
     Plan plan =
         new Plan(

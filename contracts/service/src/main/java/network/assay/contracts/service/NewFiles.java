@@ -1,14 +1,14 @@
 package network.assay.contracts.service;
 
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.StandardCopyOption;
-import java.nio.channels.AsynchronousFileChannel;
 import java.io.IOException;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -67,7 +67,9 @@ public final class NewFiles {
     sync(folder);
   }
 
-  /** Unlike a FileChannel, this channel also works in an interrupted thread that saves its state. */
+  /**
+   * Unlike a FileChannel, this channel also works in an interrupted thread that saves its state.
+   */
   private static void sync(Path path) throws IOException {
     try (var channel = AsynchronousFileChannel.open(path)) {
       channel.force(true);

@@ -80,7 +80,8 @@ class ChainConfiguration {
         defaults.finalityBlocks(),
         defaults.bumpAfter(),
         config.pollInterval(),
-        defaults.inFlightMax(), defaults.tipFollowsChain());
+        defaults.inFlightMax(),
+        defaults.tipFollowsChain());
   }
 
   @Bean

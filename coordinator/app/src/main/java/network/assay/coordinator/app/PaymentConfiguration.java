@@ -1,6 +1,5 @@
 package network.assay.coordinator.app;
 
-import network.assay.coordinator.app.vouchers.PaidSessions;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +17,7 @@ import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Lease;
+import network.assay.coordinator.app.vouchers.PaidSessions;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

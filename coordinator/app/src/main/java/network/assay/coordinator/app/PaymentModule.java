@@ -1,15 +1,5 @@
 package network.assay.coordinator.app;
 
-import network.assay.coordinator.app.pay.PaymentService;
-import network.assay.coordinator.app.pay.PaymentFollower;
-import network.assay.coordinator.app.pay.PaidRequests;
-import network.assay.coordinator.app.pay.Facilitator;
-import network.assay.coordinator.app.vouchers.Budgets;
-import network.assay.coordinator.app.vouchers.SessionKeeper;
-import network.assay.coordinator.app.vouchers.SessionDevices;
-import network.assay.coordinator.app.vouchers.SessionCounter;
-import network.assay.coordinator.app.vouchers.PaymentSessionService;
-import network.assay.coordinator.app.vouchers.PaidSessions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigInteger;
@@ -29,7 +19,17 @@ import network.assay.coordinator.app.complaint.ResultChecks;
 import network.assay.coordinator.app.orders.Deposits;
 import network.assay.coordinator.app.orders.OrderIntake;
 import network.assay.coordinator.app.orders.QuoteService;
+import network.assay.coordinator.app.pay.Facilitator;
+import network.assay.coordinator.app.pay.PaidRequests;
+import network.assay.coordinator.app.pay.PaymentFollower;
+import network.assay.coordinator.app.pay.PaymentService;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.vouchers.Budgets;
+import network.assay.coordinator.app.vouchers.PaidSessions;
+import network.assay.coordinator.app.vouchers.PaymentSessionService;
+import network.assay.coordinator.app.vouchers.SessionCounter;
+import network.assay.coordinator.app.vouchers.SessionDevices;
+import network.assay.coordinator.app.vouchers.SessionKeeper;
 
 /** All that takes money over HTTP, put together. */
 public final class PaymentModule {
@@ -102,12 +102,7 @@ public final class PaymentModule {
     this.vouchers = metered ? Optional.of(new PaidSessions(desk, counter)) : Optional.empty();
     this.requests =
         Deposits.of(chain.deployment())
-            .map(_ ->
-                new PaidRequests(
-                    paymentDesk,
-                    payments,
-                    vouchers,
-                    facilitator));
+            .map(_ -> new PaidRequests(paymentDesk, payments, vouchers, facilitator));
   }
 
   /** What answers requests; empty in a deployment without deposit addresses. */

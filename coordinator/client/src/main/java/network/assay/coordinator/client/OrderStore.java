@@ -1,16 +1,11 @@
 package network.assay.coordinator.client;
 
-import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,6 +15,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.service.NewFiles;
 import tools.jackson.core.JacksonException;
 
 /** Orders of one consumer as files, readable by him alone, durable before they are used. */
@@ -151,8 +147,8 @@ public final class OrderStore {
   }
 
   private void write(Path file, byte[] bytes) {
-try {
-NewFiles.replace(file, bytes);
+    try {
+      NewFiles.replace(file, bytes);
     } catch (IOException e) {
       throw new ConsumerException(
           "CANNOT_STORE",

@@ -1,6 +1,5 @@
 package network.assay.coordinator.client;
 
-import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.Fees;
 import network.assay.contracts.client.send.GasEstimator;
 import network.assay.contracts.client.send.SenderConfig;
+import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
@@ -142,8 +142,7 @@ public final class OwnTransaction {
   public static boolean canPay(RpcEndpoints rpc, Address account, long gas) {
     BigInteger baseFee = rpc.read("the base fee", RpcNode::head).baseFeePerGas();
     SenderConfig config = SenderConfig.standard();
-    BigInteger each =
-        Fees.first(baseFee, Tips.of(rpc), config.maxFeePerGasCap()).max();
+    BigInteger each = Fees.first(baseFee, Tips.of(rpc), config.maxFeePerGasCap()).max();
     return coins(rpc, account).compareTo(each.multiply(BigInteger.valueOf(gas))) >= 0;
   }
 

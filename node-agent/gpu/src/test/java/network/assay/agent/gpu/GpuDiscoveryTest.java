@@ -82,7 +82,8 @@ class GpuDiscoveryTest {
     assertThat(missing.describe()).contains("nvidia-smi is not on this machine");
     assertThat(nvidia(command -> "garbage").describe())
         .startsWith("no GPU: nvidia-smi: The output does not have nine fields");
-    assertThat(VendorToolGpu.open(new RocmSmi(), command -> "").describe()).startsWith("no GPU: rocm");
+    assertThat(VendorToolGpu.open(new RocmSmi(), command -> "").describe())
+        .startsWith("no GPU: rocm");
     assertThat(GpuDiscovery.open().describe()).isNotEmpty();
   }
 }

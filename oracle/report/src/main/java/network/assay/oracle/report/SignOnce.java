@@ -9,7 +9,8 @@ import network.assay.contracts.protocol.Bytes32;
  *
  * <p>Assumption, breaks safety: once {@link #claim} has answered {@link Granted}, the claim
  * outlives any crash of process, host and power. An older copy of the store is found out after the
- * start, by {@code StoreRollbackCheck}: the member then votes on nothing that it may have signed before.
+ * start, by {@code StoreRollbackCheck}: the member then votes on nothing that it may have signed
+ * before.
  */
 public interface SignOnce {
   /**

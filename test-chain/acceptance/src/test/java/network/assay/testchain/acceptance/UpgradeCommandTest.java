@@ -180,7 +180,9 @@ class UpgradeCommandTest {
     assertThat(network.doctorNotes(network.newBook()))
         .anyMatch(note -> note.startsWith("drawn panels"))
         .filteredOn(note -> note.startsWith("known fault"))
-        .singleElement().asString().contains("inference self-refund");
+        .singleElement()
+        .asString()
+        .contains("inference self-refund");
     assertThat(refusal(file, network.newBook(), folder.resolve("again.json")))
         .contains("nothing to upgrade");
   }

@@ -1,13 +1,12 @@
 package network.assay.testchain.devnet;
 
-import network.assay.contracts.client.governance.Units;
-import java.math.BigInteger;
 import java.io.PrintWriter;
-import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import network.assay.contracts.client.governance.Units;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 

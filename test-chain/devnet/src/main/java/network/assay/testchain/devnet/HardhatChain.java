@@ -1,12 +1,10 @@
 package network.assay.testchain.devnet;
 
-import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +12,7 @@ import java.util.Map;
 import network.assay.contracts.client.deploy.DeploymentSteps;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.LoopbackPorts;
+import network.assay.contracts.service.NewFiles;
 
 /** Hardhat's node under Amsterdam rules. It saves nothing. */
 public final class HardhatChain implements TestChain {
@@ -90,7 +89,7 @@ public final class HardhatChain implements TestChain {
     Path file = packages.resolve("amsterdam-%08x.config.js".formatted(CONFIG.hashCode()));
     try {
       NewFiles.replace(file, CONFIG.getBytes(UTF_8));
-return file;
+      return file;
     } catch (IOException e) {
       throw new DevnetException("Cannot write " + file + ".", e);
     }

@@ -117,7 +117,8 @@ final class KnownFaults {
   private void inferenceMarket(Address market) {
     note(
         "known fault (inference self-refund)",
-        "On the inference market " + market
+        "On the inference market "
+            + market
             + ", a provider can refund itself from other consumers' held pay, even if every audit"
             + " fails. There is no fix yet. Do not sell inference for real money; see"
             + " docs/trust/THREATS.md.");

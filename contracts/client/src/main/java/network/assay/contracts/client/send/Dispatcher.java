@@ -113,7 +113,8 @@ final class Dispatcher {
     if (usualGas == 0) {
       usualGas = estimator.transferGas() * GasReserve.TRANSFERS_PER_CALL;
     }
-    BigInteger feeWei = firstFees(view, tips.lastKnown()).max().multiply(BigInteger.valueOf(usualGas));
+    BigInteger feeWei =
+        firstFees(view, tips.lastKnown()).max().multiply(BigInteger.valueOf(usualGas));
     return balance.shortfall(view, feeWei, "the next transaction");
   }
 

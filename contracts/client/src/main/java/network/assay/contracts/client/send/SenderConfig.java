@@ -27,7 +27,8 @@ public record SenderConfig(
     int finalityBlocks,
     Duration bumpAfter,
     Duration pollInterval,
-    int inFlightMax, boolean tipFollowsChain) {
+    int inFlightMax,
+    boolean tipFollowsChain) {
   private static final String TIP_CAP_VARIABLE = "ASSAY_TIP_MAX_GWEI";
   private static final int PRICE_MAX_GWEI = 500;
   private static final BigInteger GWEI = BigInteger.TEN.pow(9);
@@ -53,30 +54,50 @@ public record SenderConfig(
   }
 
   /** A configuration with a fixed tip. */
-  public SenderConfig(BigInteger priorityFeePerGas, BigInteger maxFeePerGasCap, int gasMarginPercent, int confirmations, int finalityBlocks, Duration bumpAfter, Duration pollInterval, int inFlightMax) {
-    this(priorityFeePerGas, maxFeePerGasCap, gasMarginPercent, confirmations, finalityBlocks, bumpAfter, pollInterval, inFlightMax, false);
+  public SenderConfig(
+      BigInteger priorityFeePerGas,
+      BigInteger maxFeePerGasCap,
+      int gasMarginPercent,
+      int confirmations,
+      int finalityBlocks,
+      Duration bumpAfter,
+      Duration pollInterval,
+      int inFlightMax) {
+    this(
+        priorityFeePerGas,
+        maxFeePerGasCap,
+        gasMarginPercent,
+        confirmations,
+        finalityBlocks,
+        bumpAfter,
+        pollInterval,
+        inFlightMax,
+        false);
   }
 
   /**
-   * The chain's tip up to {@code ASSAY_TIP_MAX_GWEI} (default 1), 500 gwei cap, 20 % gas margin, 1 confirmation, final after 12 blocks, a raise every
-   * 30 s, a look every 200 ms.
+   * The chain's tip up to {@code ASSAY_TIP_MAX_GWEI} (default 1), 500 gwei cap, 20 % gas margin, 1
+   * confirmation, final after 12 blocks, a raise every 30 s, a look every 200 ms.
    */
   public static SenderConfig standard() {
     return new SenderConfig(
-tipCap(System.getenv().getOrDefault(TIP_CAP_VARIABLE, "")),        GWEI.multiply(BigInteger.valueOf(PRICE_MAX_GWEI)),
+        tipCap(System.getenv().getOrDefault(TIP_CAP_VARIABLE, "")),
+        GWEI.multiply(BigInteger.valueOf(PRICE_MAX_GWEI)),
         20,
         1,
         12,
         Duration.ofSeconds(30),
         Duration.ofMillis(200),
-        16, true);
+        16,
+        true);
   }
 
   static BigInteger tipCap(String gwei) {
     String text = gwei.isBlank() ? "1" : gwei.strip();
     if (!text.matches("\\d{1,3}(\\.\\d{1,9})?") || Double.parseDouble(text) > PRICE_MAX_GWEI) {
       throw new IllegalArgumentException(
-          "%s must be a number of gwei from 0 to %d, such as 0.05, but is \"%s\".".formatted(TIP_CAP_VARIABLE, PRICE_MAX_GWEI, text));
+          "%s must be a number of gwei from 0 to %d, such as 0.05, but is \"%s\"."
+              .formatted(TIP_CAP_VARIABLE, PRICE_MAX_GWEI, text));
     }
     return new BigDecimal(text).multiply(new BigDecimal(GWEI)).toBigIntegerExact();
   }

@@ -2,16 +2,19 @@ package network.assay.contracts.client.send;
 
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.function.Function;
-import tools.jackson.databind.JsonNode;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
+import java.util.function.Function;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.RpcHex;
 import network.assay.contracts.client.rpc.RpcNode;
-/** The priority fee, or tip, that a chain currently asks for, within a sender's cap. Thread-safe. */
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The priority fee, or tip, that a chain currently asks for, within a sender's cap. Thread-safe.
+ */
 public final class Tips {
   private static final long FRESH_NANOS = Duration.ofSeconds(15).toNanos();
   private static final String HISTORY_BLOCKS = "0xa";
@@ -66,8 +69,14 @@ public final class Tips {
 
   /** A node can suggest no tip and still have a minimum price, which its gas price includes. */
   private static Optional<BigInteger> suggestion(RpcNode node) {
-    Optional<BigInteger> suggested = ask(node, "eth_maxPriorityFeePerGas", List.of(), Tips::quantity)
-        .or(() -> ask(node, "eth_feeHistory", List.of(HISTORY_BLOCKS, "latest", List.of(50)), Tips::median));
+    Optional<BigInteger> suggested =
+        ask(node, "eth_maxPriorityFeePerGas", List.of(), Tips::quantity)
+            .or(() ->
+                ask(
+                    node,
+                    "eth_feeHistory",
+                    List.of(HISTORY_BLOCKS, "latest", List.of(50)),
+                    Tips::median));
     if (suggested.isEmpty()) {
       long _ = node.headNumber(); // Throws if the endpoint is down, so that the next one is asked.
     }
@@ -92,7 +101,12 @@ public final class Tips {
 
   private static BigInteger median(JsonNode history) {
     List<BigInteger> tips =
-        history.path("reward").valueStream().map(block -> quantity(block.path(0))).sorted().toList();
+        history
+            .path("reward")
+            .valueStream()
+            .map(block -> quantity(block.path(0)))
+            .sorted()
+            .toList();
     return tips.isEmpty() ? BigInteger.ZERO : tips.get(tips.size() / 2);
   }
 

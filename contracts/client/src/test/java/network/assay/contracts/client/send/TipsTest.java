@@ -1,28 +1,30 @@
 package network.assay.contracts.client.send;
 
-import network.assay.contracts.client.testing.AnvilProcess;
-import org.junit.jupiter.api.AutoClose;
-import java.math.BigInteger;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
-import network.assay.contracts.client.testing.FaultProxy;
-import tools.jackson.databind.json.JsonMapper;
-import network.assay.contracts.client.sign.KeySigner;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import network.assay.contracts.client.rpc.RpcConfig;
-import network.assay.contracts.client.rpc.RpcEndpoints;
-import java.util.Set;
-import network.assay.contracts.client.store.SqliteStore;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import java.util.UUID;
+import network.assay.contracts.protocol.Bytes32;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.client.store.SqliteStore;
+import network.assay.contracts.client.testing.AnvilProcess;
+import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.FaultProxy.Fate;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The tips in mined transactions, when the endpoint's fee methods answer in different ways. */
 @Tag("integration")
@@ -34,7 +36,8 @@ class TipsTest {
   @AutoClose private final FaultProxy proxy = new FaultProxy(anvil.url());
 
   @AutoClose
-  private final RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(List.of(proxy.url()), AnvilProcess.CHAIN_ID));
+  private final RpcEndpoints rpc =
+      RpcEndpoints.open(RpcConfig.of(List.of(proxy.url()), AnvilProcess.CHAIN_ID));
 
   @TempDir Path folder;
 
@@ -54,9 +57,11 @@ class TipsTest {
     try (SqliteStore store = SqliteStore.open(folder.resolve("tx.db"));
         var sender = new TransactionSender(rpc, key, store, config, new RevertReasons())) {
       sender.start();
-      var sent = sender.submit(TxIntent.pay("pay " + UUID.randomUUID(), key.address(), BigInteger.ONE));
+      var sent =
+          sender.submit(TxIntent.pay("pay " + UUID.randomUUID(), key.address(), BigInteger.ONE));
       String hash = sent.get(2, TimeUnit.MINUTES).requireIncluded().transactionHash();
-      return Long.decode(anvil.ask("eth_getTransactionByHash", hash).path("maxPriorityFeePerGas").asString());
+      return Long.decode(
+          anvil.ask("eth_getTransactionByHash", hash).path("maxPriorityFeePerGas").asString());
     }
   }
 
@@ -88,20 +93,32 @@ class TipsTest {
     proxy.rule(request -> {
       if (request.contains("eth_sendRawTransaction")) {
         attempts.add(JsonMapper.shared().readTree(request).at("/params/0").asString());
-        return attempts.size() == 5 ? new Fate.Pass() : Fate.result(request, '"' + Bytes32.ZERO.hex() + '"');
+        return attempts.size() == 5
+            ? new Fate.Pass()
+            : Fate.result(request, '"' + Bytes32.ZERO.hex() + '"');
       }
       return request.contains(SUGGESTION) ? Fate.result(request, "\"0x1\"") : new Fate.Pass();
     });
     BigInteger cap = BigInteger.valueOf(CAP);
     Duration soon = Duration.ofMillis(50);
 
-    assertThat(paidTip(new SenderConfig(cap, cap.shiftLeft(8), 20, 1, 5, soon, soon, 1, true))).isEqualTo(CAP);
+    assertThat(paidTip(new SenderConfig(cap, cap.shiftLeft(8), 20, 1, 5, soon, soon, 1, true)))
+        .isEqualTo(CAP);
   }
 
   @Test
   void theReleasedConstructorKeepsItsFixedTip() throws Exception {
     answer(Map.of(SUGGESTION, "\"0x1\""));
-    var fixed = new SenderConfig(BigInteger.TEN, BigInteger.valueOf(CAP), 20, 1, 5, Duration.ofMinutes(5), Duration.ofMillis(50), 1);
+    var fixed =
+        new SenderConfig(
+            BigInteger.TEN,
+            BigInteger.valueOf(CAP),
+            20,
+            1,
+            5,
+            Duration.ofMinutes(5),
+            Duration.ofMillis(50),
+            1);
     assertThat(paidTip(fixed)).isEqualTo(10);
   }
 
@@ -110,7 +127,8 @@ class TipsTest {
     assertThat(SenderConfig.tipCap(" 0.05 ")).isEqualTo(50_000_000);
     assertThat(SenderConfig.tipCap("")).isEqualTo(CAP);
     for (String wrong : List.of("-1", "0,5", "1e9", "501", "0.0000000001")) {
-      assertThatThrownBy(() -> SenderConfig.tipCap(wrong)).hasMessageContaining("ASSAY_TIP_MAX_GWEI");
+      assertThatThrownBy(() -> SenderConfig.tipCap(wrong))
+          .hasMessageContaining("ASSAY_TIP_MAX_GWEI");
     }
   }
 }

@@ -1,12 +1,11 @@
 package network.assay.contracts.service.wallet;
 
-import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.util.List;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.send.GasEstimator;
-import network.assay.contracts.client.send.SenderConfig;
+import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Amounts;
@@ -18,11 +17,7 @@ final class GasCheck {
 
   static void require(Chain chain, Address account, List<TxIntent> intents) {
     BigInteger price =
-        chain
-            .rpc()
-            .read("the base fee", RpcNode::head)
-            .baseFeePerGas()
-            .add(Tips.of(chain.rpc()));
+        chain.rpc().read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(chain.rpc()));
     BigInteger needed =
         intents.stream()
             .map(intent -> price.multiply(gas(chain, account, intent)).add(intent.valueWei()))

@@ -29,9 +29,9 @@ import network.assay.contracts.wire.SessionAsk;
 import network.assay.contracts.wire.SessionHello;
 import network.assay.contracts.wire.SessionRequest;
 import network.assay.contracts.wire.SignedStruct;
-import network.assay.coordinator.app.vouchers.SessionDevices;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.vouchers.SessionDevices;
 
 /** Streams of devices that serve sessions; see coordinator.proto. */
 public final class SessionService extends AgentSessionsGrpc.AgentSessionsImplBase

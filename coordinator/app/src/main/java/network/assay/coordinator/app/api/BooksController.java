@@ -1,6 +1,5 @@
 package network.assay.coordinator.app.api;
 
-import network.assay.contracts.client.governance.Units;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import java.math.BigDecimal;
@@ -8,6 +7,7 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.coordinator.app.api.model.FiguresResponse;
@@ -28,7 +28,6 @@ import tools.jackson.databind.json.JsonMapper;
 @RestController
 public class BooksController {
   private static final int LINES_MAX = 10_000;
-
 
   private static final List<String> COLUMNS =
       List.of(

@@ -1,20 +1,20 @@
 package network.assay.coordinator.app.builtin;
 
-import java.util.Optional;
-import network.assay.coordinator.app.problem.RefusedException;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.Optional;
 import network.assay.contracts.protocol.work.Passages;
 import network.assay.coordinator.app.api.PaidRoute;
 import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.PaidRequests;
-import network.assay.coordinator.app.vouchers.PaidSessions;
 import network.assay.coordinator.app.pay.Work;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.vouchers.PaidSessions;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;

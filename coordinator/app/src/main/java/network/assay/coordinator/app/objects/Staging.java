@@ -1,13 +1,11 @@
 package network.assay.coordinator.app.objects;
 
-import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +13,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.ContentHasher;
+import network.assay.contracts.service.NewFiles;
 
 /**
  * Files that are still coming, a part behind the other. Beside each lies how much of it counts,

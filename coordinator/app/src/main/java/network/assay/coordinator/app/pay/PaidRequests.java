@@ -215,8 +215,7 @@ public final class PaidRequests {
   private ResponseEntity<?> required(
       Asked asked, Optional<Address> payer, String error, String response) {
     Address who = payer.orElseThrow(PaidRequests::noPayer);
-    Optional<Requirements> session =
-        sessions.flatMap(scheme -> scheme.price(who, asked.work()));
+    Optional<Requirements> session = sessions.flatMap(scheme -> scheme.price(who, asked.work()));
     List<Requirements> ways = new ArrayList<>();
     Optional<RefusedException> busy = Optional.empty();
     try {

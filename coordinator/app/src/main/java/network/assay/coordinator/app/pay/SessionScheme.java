@@ -1,10 +1,10 @@
 package network.assay.coordinator.app.pay;
 
-import network.assay.contracts.protocol.Address;
 import java.util.Optional;
+import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.pay.PaymentPayload;
-import org.springframework.http.ResponseEntity;
 import network.assay.coordinator.pay.Requirements;
+import org.springframework.http.ResponseEntity;
 
 /** The payment scheme in which one escrow pays for many requests. */
 public interface SessionScheme {
@@ -16,5 +16,6 @@ public interface SessionScheme {
    *
    * @param beganNs when the check of the payment began
    */
-  ResponseEntity<?> serve(PaymentPayload payload, Work work, PaidRequests.Answer answer, long beganNs);
+  ResponseEntity<?> serve(
+      PaymentPayload payload, Work work, PaidRequests.Answer answer, long beganNs);
 }

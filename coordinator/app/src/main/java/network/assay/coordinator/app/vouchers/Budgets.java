@@ -1,7 +1,5 @@
 package network.assay.coordinator.app.vouchers;
 
-import network.assay.coordinator.app.pay.Unpaid;
-import network.assay.coordinator.app.pay.PaymentService;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,6 +12,8 @@ import network.assay.contracts.protocol.Order;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.PaymentCalls;
 import network.assay.coordinator.app.orders.Deposits;
+import network.assay.coordinator.app.pay.PaymentService;
+import network.assay.coordinator.app.pay.Unpaid;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.Database;
@@ -39,7 +39,8 @@ public final class Budgets {
   private final LongSupplier clockMs;
   private final Runnable wake;
 
-  public Budgets(Database database, Chain chain, PaymentCalls calls, LongSupplier clockMs, Runnable wake) {
+  public Budgets(
+      Database database, Chain chain, PaymentCalls calls, LongSupplier clockMs, Runnable wake) {
     this.database = database;
     this.chain = chain;
     this.calls = calls;

@@ -1,7 +1,5 @@
 package network.assay.coordinator.app.vouchers;
 
-import network.assay.coordinator.app.pay.Work;
-import network.assay.coordinator.app.pay.Unpaid;
 import static network.assay.coordinator.app.problem.RefusedException.conflict;
 import static network.assay.coordinator.app.problem.RefusedException.malformed;
 
@@ -32,7 +30,8 @@ import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.contracts.protocol.payment.Sessions;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.orders.Deposits;
-import network.assay.coordinator.app.vouchers.SessionDevices.Standing;
+import network.assay.coordinator.app.pay.Unpaid;
+import network.assay.coordinator.app.pay.Work;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.Database;
@@ -40,6 +39,7 @@ import network.assay.coordinator.app.store.Outbox;
 import network.assay.coordinator.app.store.SessionRows;
 import network.assay.coordinator.app.store.SessionRows.Session;
 import network.assay.coordinator.app.store.SessionRows.State;
+import network.assay.coordinator.app.vouchers.SessionDevices.Standing;
 import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.SessionPayment;
@@ -76,7 +76,7 @@ public final class PaymentSessionService {
    *     not
    * @param wake called when a transaction is owed
    */
-  PaymentSessionService(
+  public PaymentSessionService(
       Database database,
       Chain chain,
       SessionDevices devices,

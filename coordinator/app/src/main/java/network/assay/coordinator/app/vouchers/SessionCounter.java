@@ -1,7 +1,5 @@
 package network.assay.coordinator.app.vouchers;
 
-import network.assay.coordinator.app.pay.Work;
-import network.assay.coordinator.app.pay.Unpaid;
 import static network.assay.coordinator.app.problem.RefusedException.conflict;
 
 import java.math.BigInteger;
@@ -18,7 +16,8 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.payment.Voucher;
 import network.assay.contracts.protocol.work.ChatAnswer;
-import network.assay.coordinator.app.vouchers.SessionDevices.Done;
+import network.assay.coordinator.app.pay.Unpaid;
+import network.assay.coordinator.app.pay.Work;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.GroupCommit;
@@ -26,6 +25,7 @@ import network.assay.coordinator.app.store.SessionRows;
 import network.assay.coordinator.app.store.SessionRows.Session;
 import network.assay.coordinator.app.store.SessionRows.State;
 import network.assay.coordinator.app.store.SessionRows.Taking;
+import network.assay.coordinator.app.vouchers.SessionDevices.Done;
 import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.SessionPayment;
 

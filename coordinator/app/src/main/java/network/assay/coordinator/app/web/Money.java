@@ -1,9 +1,8 @@
 package network.assay.coordinator.app.web;
 
-import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
+import network.assay.contracts.client.governance.Units;
 import network.assay.coordinator.app.problem.RefusedException;
 
 /** Amounts as people write them; the tokens that jobs are paid in have six decimals. */

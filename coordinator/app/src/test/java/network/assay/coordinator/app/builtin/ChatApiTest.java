@@ -1,6 +1,5 @@
 package network.assay.coordinator.app.builtin;
 
-import network.assay.coordinator.app.api.Contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +13,7 @@ import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 import network.assay.contracts.protocol.work.Conversation.Message;
 import network.assay.contracts.protocol.work.Conversation.Role;
+import network.assay.coordinator.app.api.Contract;
 import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.PaidRequests;

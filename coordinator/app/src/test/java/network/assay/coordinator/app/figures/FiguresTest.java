@@ -198,7 +198,8 @@ class FiguresTest {
   @Test
   void aDeviceCountsWhileItIsConnectedWithAnOffer() {
     Address device = TestParties.key(1).address();
-    OnlineTimeRecorder seen = new OnlineTimeRecorder(database, "life", () -> java.util.Set.of(device));
+    OnlineTimeRecorder seen =
+        new OnlineTimeRecorder(database, "life", () -> java.util.Set.of(device));
     history.registered(device, device, CPU).at(2_000);
     seen.step();
     TestParties.offers(chain, new OfferService(database, chain, () -> 7L), 1, 10);

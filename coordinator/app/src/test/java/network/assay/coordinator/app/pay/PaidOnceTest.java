@@ -1,9 +1,5 @@
 package network.assay.coordinator.app.pay;
 
-import network.assay.coordinator.app.vouchers.SmallSessionsTest;
-import network.assay.coordinator.app.vouchers.SessionCounter;
-import network.assay.coordinator.app.vouchers.PaymentSessionService;
-import network.assay.coordinator.app.vouchers.PaidSessions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,6 +24,10 @@ import network.assay.coordinator.app.orders.QuoteService;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Outbox;
+import network.assay.coordinator.app.vouchers.PaidSessions;
+import network.assay.coordinator.app.vouchers.PaymentSessionService;
+import network.assay.coordinator.app.vouchers.SessionCounter;
+import network.assay.coordinator.app.vouchers.SmallSessionsTest;
 import network.assay.coordinator.pay.TransferAuthorization;
 import network.assay.coordinator.pay.X402;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,5 @@
 package network.assay.coordinator.app.vouchers;
 
-import network.assay.coordinator.app.pay.Work;
 import static network.assay.testing.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,6 +30,7 @@ import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.FakeMetered;
 import network.assay.coordinator.app.flow.TestDatabase;
 import network.assay.coordinator.app.flow.TestParties;
+import network.assay.coordinator.app.pay.Work;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.SessionRows;

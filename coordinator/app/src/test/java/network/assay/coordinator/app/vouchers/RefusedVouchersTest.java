@@ -1,7 +1,5 @@
 package network.assay.coordinator.app.vouchers;
 
-import network.assay.coordinator.app.pay.Work;
-import network.assay.coordinator.app.pay.Unpaid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +21,8 @@ import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.FakeMetered;
 import network.assay.coordinator.app.flow.TestDatabase;
 import network.assay.coordinator.app.flow.TestParties;
+import network.assay.coordinator.app.pay.Unpaid;
+import network.assay.coordinator.app.pay.Work;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.SessionRows;

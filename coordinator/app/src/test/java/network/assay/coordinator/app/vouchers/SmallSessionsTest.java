@@ -1,6 +1,5 @@
 package network.assay.coordinator.app.vouchers;
 
-import network.assay.coordinator.app.pay.Unpaid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +20,7 @@ import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.FakeMetered;
 import network.assay.coordinator.app.flow.TestDatabase;
 import network.assay.coordinator.app.flow.TestParties;
+import network.assay.coordinator.app.pay.Unpaid;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Outbox;
 import network.assay.coordinator.pay.Requirements;

@@ -1,13 +1,10 @@
 package network.assay.coordinator.client.audit;
 
-import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
@@ -19,6 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.NewFiles;
 import network.assay.coordinator.client.ConsumerException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -129,7 +127,7 @@ final class BookFile {
   }
 
   private void write(String name, byte[] bytes) throws IOException {
-NewFiles.replace(folder.resolve(name), bytes);
+    NewFiles.replace(folder.resolve(name), bytes);
   }
 
   private ConsumerException cannotStore(IOException e) {

@@ -1,18 +1,17 @@
 package network.assay.coordinator.client.inference;
 
-import network.assay.contracts.service.NewFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.NewFiles;
 
 /** The client's private files. One process uses a folder at a time. */
 final class DataFolder implements AutoCloseable {

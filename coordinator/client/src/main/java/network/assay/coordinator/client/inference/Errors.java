@@ -1,9 +1,8 @@
 package network.assay.coordinator.client.inference;
 
-import network.assay.contracts.client.governance.Units;
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Set;
+import network.assay.contracts.client.governance.Units;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /** The errors that the client raises itself, and the codes that it acts on. */

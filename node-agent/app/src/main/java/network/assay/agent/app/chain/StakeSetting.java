@@ -1,15 +1,14 @@
 package network.assay.agent.app.chain;
 
-import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import network.assay.agent.execute.PortException;
+import network.assay.contracts.service.NewFiles;
 
 /** The value of the setting {@code stake} at the agent's last start, kept in its data folder. */
 final class StakeSetting {
@@ -30,7 +29,7 @@ final class StakeSetting {
 
   void save(BigInteger value) throws PortException {
     try {
-NewFiles.replaceReadable(file, (value + "\n").getBytes(UTF_8));
+      NewFiles.replaceReadable(file, (value + "\n").getBytes(UTF_8));
     } catch (IOException e) {
       throw new PortException("Cannot write " + file + ": " + e.getMessage(), e);
     }

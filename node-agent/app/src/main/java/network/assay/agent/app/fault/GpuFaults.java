@@ -1,19 +1,17 @@
 package network.assay.agent.app.fault;
 
-import network.assay.contracts.service.NewFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.JsonProblem;
+import network.assay.contracts.service.NewFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +95,7 @@ public final class GpuFaults {
     }
     state = next; // first, so that a full disk does not keep a faulty GPU on offer
     try {
-NewFiles.replaceReadable(file, Json.writePretty(next).getBytes(UTF_8));
+      NewFiles.replaceReadable(file, Json.writePretty(next).getBytes(UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + file + ".", e);
     }

@@ -14,7 +14,9 @@ public record RunId(String text) {
   public RunId {
     if (!SHAPE.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "expected a run's name of 1 to 64 of a-z, 0-9 and -, got \"" + ArgumentRules.cut(text) + "\"");
+          "expected a run's name of 1 to 64 of a-z, 0-9 and -, got \""
+              + ArgumentRules.cut(text)
+              + "\"");
     }
   }
 

@@ -191,7 +191,8 @@ public final class ContainerRuns implements Sandbox {
   }
 
   /** What could not be started leaves nothing behind. */
-  private Engine.Launch started(ContainerSpec spec, String image, RunFolder folder, NetworkAccess doors)
+  private Engine.Launch started(
+      ContainerSpec spec, String image, RunFolder folder, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     try {
       return engine.start(spec, image, folder, doors::open);
@@ -213,7 +214,8 @@ public final class ContainerRuns implements Sandbox {
     return ContainerOutcome.notRun(reason, why);
   }
 
-  private ContainerOutcome end(ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
+  private ContainerOutcome end(
+      ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     Engine.State.Ended ended;
     watches.put(spec.run(), watch);
@@ -231,7 +233,11 @@ public final class ContainerRuns implements Sandbox {
   }
 
   private static ContainerOutcome judge(
-      ContainerSpec spec, RunFolder folder, Engine.State.Ended ended, long wallMs, NetworkAccess doors)
+      ContainerSpec spec,
+      RunFolder folder,
+      Engine.State.Ended ended,
+      long wallMs,
+      NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     ContainerOutcome.Log log = Logs.keep(folder.log(), spec.limits().logBytesMax());
     Optional<EndReason> stopped = StateFiles.read(folder.stopped()).map(EndReason::valueOf);

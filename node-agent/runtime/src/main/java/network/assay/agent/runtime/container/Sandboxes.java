@@ -46,10 +46,7 @@ public final class Sandboxes {
    * @throws SandboxException with the reason, if the cluster or the machine cannot isolate a job
    */
   public static Sandbox kubernetes(
-      ContainerHome home,
-      KubernetesSettings settings,
-      GpuPool cards,
-      Optional<EgressPolicy> egress)
+      ContainerHome home, KubernetesSettings settings, GpuPool cards, Optional<EgressPolicy> egress)
       throws SandboxException, IOException, InterruptedException {
     return new ContainerRuns(home, KubernetesEngine.open(home, settings, cards), egress);
   }

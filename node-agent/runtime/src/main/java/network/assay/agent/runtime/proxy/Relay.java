@@ -31,7 +31,8 @@ final class Relay implements AutoCloseable {
 
   /** What is done with a client that was let in. */
   interface Service {
-    void serve(Socket client) throws IOException, EgressFilter.RefusedException, InterruptedException;
+    void serve(Socket client)
+        throws IOException, EgressFilter.RefusedException, InterruptedException;
   }
 
   Relay(int connectionsMax, long bytesMax) {

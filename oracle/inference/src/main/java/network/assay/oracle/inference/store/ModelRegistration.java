@@ -1,7 +1,5 @@
 package network.assay.oracle.inference.store;
 
-import network.assay.contracts.client.governance.Units;
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
@@ -12,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ModelCalls;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TransactionSender.Status.Phase;
 import network.assay.contracts.client.send.TxIntent;

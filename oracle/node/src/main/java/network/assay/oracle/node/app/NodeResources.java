@@ -186,7 +186,8 @@ public record NodeResources(
         standard.finalityBlocks(),
         standard.bumpAfter(),
         standard.pollInterval(),
-        standard.inFlightMax(), standard.tipFollowsChain());
+        standard.inFlightMax(),
+        standard.tipFollowsChain());
   }
 
   /** Whether another node of this oracle may take over. */

@@ -1,8 +1,8 @@
 package network.assay.oracle.node.bond;
 
-import network.assay.contracts.client.governance.Units;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import network.assay.contracts.client.governance.Units;
 import network.assay.oracle.node.error.OracleProblem;
 
 /** Amounts of the token as people write them. */

@@ -76,7 +76,8 @@ public final class CanaryRun {
     long windowS = Math.clamp(WINDOW_S, params.windowMinS(), params.windowMaxS());
     Committee committee = contracts.committee().committee(contracts.committee().currentEpoch());
     Domains domains = Domains.of(contracts.deployment());
-    try (EvidenceSubmitter courier = new EvidenceSubmitter(committee, domains.ofCommittee(), oracles)) {
+    try (EvidenceSubmitter courier =
+        new EvidenceSubmitter(committee, domains.ofCommittee(), oracles)) {
       progress.accept("depositing the funds");
       purse.prepare(parties, DEVICE_CLASS, nowS() + windowS);
       for (ModelId weights : inAnyOrder()) {

@@ -1,6 +1,5 @@
 package network.assay.oracle.node.keeper;
 
-import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -8,6 +7,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.send.GasEstimator;
 import network.assay.contracts.client.send.SenderConfig;
+import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.service.dispute.Retries;
 import org.slf4j.Logger;

@@ -1,14 +1,16 @@
 package network.assay.oracle.node.operate;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.NewFiles;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
@@ -29,10 +31,7 @@ public record OperatorFile(URI url, String token) {
   /** Effects: the file, replacing one of an earlier start. */
   public void write(Path dataFolder) {
     try {
-      Files.createDirectories(dataFolder);
-      Path fresh = Files.createTempFile(dataFolder, "operator", ".new"); // mode 600
-      Files.writeString(fresh, Json.writePretty(this));
-      Files.move(fresh, dataFolder.resolve(NAME), StandardCopyOption.REPLACE_EXISTING);
+      NewFiles.replace(dataFolder.resolve(NAME), Json.writePretty(this).getBytes(UTF_8));
     } catch (IOException e) {
       throw new OracleProblem(
           "cannot write " + dataFolder.resolve(NAME) + ": " + e.getMessage(), e);

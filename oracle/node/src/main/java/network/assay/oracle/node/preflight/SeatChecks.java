@@ -1,6 +1,5 @@
 package network.assay.oracle.node.preflight;
 
-import network.assay.contracts.client.send.Tips;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.OracleStakeCalls.Bond;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.GasEstimator;
+import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -141,7 +141,10 @@ final class SeatChecks {
   private Finding coins() {
     BigInteger has = rpc.compareBalance(payer.hex());
     BigInteger perGas =
-        rpc.read("the base fee", node -> node.head()).baseFeePerGas().shiftLeft(1).add(Tips.of(rpc));
+        rpc.read("the base fee", node -> node.head())
+            .baseFeePerGas()
+            .shiftLeft(1)
+            .add(Tips.of(rpc));
     GasEstimator gas = new GasEstimator(rpc, payer);
     BigInteger wanted =
         perGas

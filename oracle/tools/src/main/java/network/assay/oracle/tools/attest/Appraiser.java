@@ -73,7 +73,8 @@ final class Appraiser {
       byte[] file = read(request.evidence());
       EvidenceFile found = EvidenceFile.find(file, own.attestation());
       family = Optional.of(found.family().label());
-      SuppliedFiles pile = pile(request.collateral(), request.at()).with(found.beside(), request.at());
+      SuppliedFiles pile =
+          pile(request.collateral(), request.at()).with(found.beside(), request.at());
       Submission submission =
           new Submission(request.evidence().toString(), file, found, pile, own.attestation());
       return judged(request, own, policy, submission, pile.at(request.at()));

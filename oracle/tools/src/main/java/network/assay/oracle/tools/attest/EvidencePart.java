@@ -44,7 +44,8 @@ record EvidencePart(Optional<Family> family, byte[] bytes, String description) {
     return found;
   }
 
-  private static List<EvidencePart> detected(List<byte[]> start, String file, Attestation attestation) {
+  private static List<EvidencePart> detected(
+      List<byte[]> start, String file, Attestation attestation) {
     Map<String, EvidencePart> found = new LinkedHashMap<>();
     List<byte[]> layer = start;
     for (int depth = 0; depth <= EvidenceFile.LAYERS_MAX; depth++) {

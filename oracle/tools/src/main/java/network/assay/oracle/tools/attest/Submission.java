@@ -35,14 +35,17 @@ final class Submission {
     Appraisal of(Evidence evidence);
   }
 
-  Submission(String name, byte[] file, EvidenceFile found, SuppliedFiles pile, Attestation attestation) {
+  Submission(
+      String name, byte[] file, EvidenceFile found, SuppliedFiles pile, Attestation attestation) {
     this.found = found;
     List<EvidencePart> own = EvidencePart.in(found.raw(), name, attestation);
     own.stream().filter(piece -> !Arrays.equals(piece.bytes(), found.raw())).forEach(inside::add);
     byte[] content = SavedFile.content(file);
     List<EvidencePart> all =
         new ArrayList<>(
-            Arrays.equals(content, found.raw()) ? List.of() : EvidencePart.in(content, name, attestation));
+            Arrays.equals(content, found.raw())
+                ? List.of()
+                : EvidencePart.in(content, name, attestation));
     pile.loose().forEach(loose -> all.addAll(pieces(loose, attestation)));
     Set<String> seen = new HashSet<>(own.stream().map(Submission::key).toList());
     all.stream().filter(piece -> seen.add(key(piece))).forEach(beside::add);

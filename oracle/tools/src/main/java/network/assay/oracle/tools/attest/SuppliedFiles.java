@@ -34,7 +34,8 @@ import network.assay.oracle.verify.attest.x509.Cert;
  * @param files how many files there were
  * @param loose the files that are not plain collateral
  */
-record SuppliedFiles(List<CollateralItem> items, List<byte[]> others, int files, List<Loose> loose) {
+record SuppliedFiles(
+    List<CollateralItem> items, List<byte[]> others, int files, List<Loose> loose) {
   /**
    * A file that may hold evidence.
    *
@@ -86,7 +87,8 @@ record SuppliedFiles(List<CollateralItem> items, List<byte[]> others, int files,
         throw new AttestException("TOO_LONG", "more", BYTES_MAX + " bytes of collateral");
       }
     }
-    return new SuppliedFiles(List.copyOf(items), List.copyOf(others), files.size(), List.copyOf(loose));
+    return new SuppliedFiles(
+        List.copyOf(items), List.copyOf(others), files.size(), List.copyOf(loose));
   }
 
   private static long sort(

@@ -130,7 +130,8 @@ class SavedFilesTest {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
 
-    assertThat(OracleToolsCommand.execute(out, out, "attest", "verify", "--batch", batch.toString()))
+    assertThat(
+            OracleToolsCommand.execute(out, out, "attest", "verify", "--batch", batch.toString()))
         .isEqualTo(2);
     assertThat(text.toString()).contains("\"family\":\"snp\"");
   }

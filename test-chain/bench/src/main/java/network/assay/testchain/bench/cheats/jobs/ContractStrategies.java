@@ -106,7 +106,8 @@ public final class ContractStrategies {
 
   private Measurement consumer(String prefix, List<Move> moves) {
     Profit profit = Profit.exact(profit(moves));
-    Measurement measured = new Measurement("consumer", MARKET, prefix + StrategyNames.of(moves), profit);
+    Measurement measured =
+        new Measurement("consumer", MARKET, prefix + StrategyNames.of(moves), profit);
     return profit.loses() ? measured : measured.limitedBy(Limit.NO_EFFECT);
   }
 

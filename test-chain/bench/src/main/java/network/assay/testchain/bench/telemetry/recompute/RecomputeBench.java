@@ -148,7 +148,9 @@ public final class RecomputeBench {
     String paid = json.path("nodes").path(device).path("paid").asString();
     Stream<String> one =
         missing(
-            get(coordinator, "/nodes/" + device), PageFormats.money(new BigInteger(paid)), "confirmed");
+            get(coordinator, "/nodes/" + device),
+            PageFormats.money(new BigInteger(paid)),
+            "confirmed");
     return Stream.concat(network, one).toList();
   }
 
