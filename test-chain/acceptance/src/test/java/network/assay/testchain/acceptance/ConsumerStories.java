@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -200,8 +201,18 @@ abstract class ConsumerStories {
     try (HttpClient http = HttpClient.newHttpClient()) {
       assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body())
           .contains("chat.completion");
+      String longer =
+          body.replace("Hello!", "Write a long story.").replace(": 4}", ": 200, \"stream\": true}");
+      HttpRequest streamed =
+          HttpRequest.newBuilder(request.uri())
+              .POST(HttpRequest.BodyPublishers.ofString(longer))
+              .build();
+      try (InputStream events =
+          http.send(streamed, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+        assertThat(events.readNBytes(5)).asString(UTF_8).isEqualTo("data:");
+        proxies.getLast().destroyForcibly().waitFor();
+      }
     }
-    proxies.getLast().destroyForcibly().waitFor();
     InferenceReceipt receipt = receipts(folder).getFirst();
     Bytes32 session = receipt.request().message().session();
     assertThat(receipt.request().message().sealed()).isTrue();
@@ -210,10 +221,16 @@ abstract class ConsumerStories {
 
     startProxy(folder);
     awaitEnd(session);
+    BigInteger receipted =
+        Steps.polling("the receipt of the interrupted stream")
+            .until(() -> receipts(folder), all -> all.size() == 2)
+            .stream()
+            .map(InferenceReceipt::cost)
+            .reduce(BigInteger.ZERO, BigInteger::add);
     later(() ->
         assertThat(closed(session).charged())
             .as("the killed proxy's session")
-            .isEqualTo(receipt.cost()));
+            .isEqualTo(receipted));
   }
 
   @Test

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.Test;
 
 /** Sessions that put less into escrow than their operator's least. */
 @Tag("integration")
-class SmallSessionsTest {
+public class SmallSessionsTest {
   private static final long PRICE = 50;
   private static final BigInteger LEAST = BigInteger.valueOf(80_000);
 
   /** One device with one offer, which nobody gets to. */
-  static final class Device implements SessionDevices {
+  public static final class Device implements SessionDevices {
     @Override
     public Optional<Standing> cheapest(Bytes32 model) {
       Offer offer = TestParties.offer(1, PRICE, 4_000_000_000L);

@@ -184,6 +184,7 @@ final class Purchase {
   private InferenceReceipt receive(
       Exchange exchange, Budget.Reservation reservation, ResponseFormat format) {
     try {
+      client.receipts().begin(exchange.id());
       return exchange.run(
           client.api(),
           text -> {
@@ -194,6 +195,7 @@ final class Purchase {
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused && !mayBeCharged(refused)) {
         client.budget().refuse(reservation);
+        client.receipts().cancel(exchange.id());
       } else {
         client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
       }

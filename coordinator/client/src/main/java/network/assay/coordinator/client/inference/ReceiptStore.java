@@ -55,6 +55,27 @@ final class ReceiptStore {
     return receipts.folder();
   }
 
+  /**
+   * Records a request before it is sent, so that the next start fetches its receipt after a crash.
+   */
+  void begin(Bytes32 id) {
+    try {
+      markers.write(id, new byte[0]);
+    } catch (IOException e) {
+      throw new RequestRefused(
+          500, "CANNOT_STORE", "", "The request was not sent, because it cannot be recorded: " + e);
+    }
+  }
+
+  /** Drops the record of a request that was refused. */
+  void cancel(Bytes32 id) {
+    try {
+      forget(id);
+    } catch (IOException e) {
+      settings.warnings.accept("The record of request " + id + " cannot be deleted: " + e);
+    }
+  }
+
   /** Stores the receipt of a delivered response. A full disk does not lose the paid answer. */
   void add(InferenceReceipt receipt) {
     try {
@@ -69,11 +90,6 @@ final class ReceiptStore {
   void expect(Bytes32 id, Consumer<BigInteger> onCost) {
     Instant now = settings.clock.instant();
     pending.put(id, new Pending(now, now.plus(DELAY_MIN), onCost));
-    try {
-      markers.write(id, new byte[0]);
-    } catch (IOException e) {
-      settings.warnings.accept("The request " + id + " cannot be marked as pending: " + e);
-    }
   }
 
   /** Updates the receipts that are due. The delay grows with a receipt's age. */

@@ -1,12 +1,14 @@
 package network.assay.coordinator.client.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -20,6 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -268,6 +272,48 @@ class InferenceClientTest {
       market.now = market.now.plusSeconds(10);
       await("the cost is known").until(() -> client.spent().intValueExact() == 100);
       assertThat(stored(client, market.receipts.keySet().iterator().next()).cost()).isEqualTo(100);
+    }
+  }
+
+  @Test
+  void aCrashDuringAStreamLeavesEnoughOnDiskToFetchItsReceipt(@TempDir Path crashed)
+      throws IOException {
+    AtomicBoolean first = new AtomicBoolean(true);
+    InferenceReceipt paid;
+    try (InferenceClient client = market.client(folder).open()) {
+      Consumer<ObjectNode> copyTheFolder =
+          _ -> {
+            if (first.getAndSet(false)) {
+              assertThatNoException().isThrownBy(() -> copyTo(crashed));
+            }
+          };
+      paid = client.complete(STREAM, copyTheFolder).receipt();
+    }
+    assertThat(crashed.resolve("receipts")).isEmptyDirectory();
+
+    try (InferenceClient client = market.client(crashed).open()) {
+      await("the receipt")
+          .ignoreException(NoSuchFileException.class)
+          .until(() -> stored(client, paid.id()).cost().equals(paid.cost()));
+    }
+  }
+
+  private void copyTo(Path target) throws IOException {
+    try (var files = Files.walk(folder)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, target.resolve(folder.relativize(file)));
+      }
+    }
+  }
+
+  @Test
+  void aRequestThatCannotBeRecordedIsNotSent() throws IOException {
+    try (InferenceClient client = market.client(folder).open()) {
+      Files.delete(folder.resolve("pending"));
+      Files.createFile(folder.resolve("pending"));
+
+      assertRefused(() -> client.complete(WHOLE), "CANNOT_STORE", "was not sent");
+      assertThat(market.receipts).isEmpty();
     }
   }
 
