@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import network.assay.agent.execute.PortException;
@@ -31,6 +32,7 @@ import network.assay.testchain.devnet.ProviderSetup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Given a provider whose (simulated) TEE attests its work, one who shows evidence made for another
@@ -38,7 +40,6 @@ import org.junit.jupiter.api.Timeout;
  * paid.
  */
 @Tag("integration")
-@Tag("shared")
 class AttestedJobTest {
   private static final BigInteger PRICE = BigInteger.valueOf(800_000);
   private static final String HONEST = "cpu-attested";
@@ -86,16 +87,15 @@ class AttestedJobTest {
 
   @Test
   @Timeout(1_200)
-  void onlyEvidenceOfThisJobIsPaidAtGradeAttested() throws Exception {
+  void onlyEvidenceOfThisJobIsPaidAtGradeAttested(@TempDir Path folder) throws Exception {
     List<ProviderSetup> providers =
         List.of(
             ProviderSetup.honest("attested", HONEST, PRICE, 2).withSimulatedTee(),
             new ProviderSetup("borrower", BORROWER, PRICE, 2, AttestedJobTest::borrowing)
                 .withSimulatedTee(),
             ProviderSetup.honest("plain", PLAIN, PRICE, 2));
-    try (SharedNetwork network = SharedNetwork.join(providers);
-        ConsumerClient consumer = network.devnet().consumerClient()) {
-      Devnet devnet = network.devnet();
+    try (Devnet devnet = Devnet.start(StoryChain.kind(), folder, providers, progress);
+        ConsumerClient consumer = devnet.consumerClient()) {
       until("offers", 90, () -> offered(consumer, HONEST) && offered(consumer, BORROWER));
       until("a plain offer", 60, () -> quoted(consumer, request(PLAIN, Grade.SAMPLED)));
       assertThat(offered(consumer, PLAIN)).as("no hardware, no offer at ATTESTED").isFalse();

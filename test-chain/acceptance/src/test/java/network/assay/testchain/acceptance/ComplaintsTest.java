@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -70,7 +71,6 @@ class ComplaintsTest {
   private static Devnet devnet;
   private static RestartedChain chain;
   private static SeparateRoles roles;
-  private static Role boxes;
   private static ConsumerClient consumer;
 
   @BeforeAll
@@ -98,7 +98,7 @@ class ComplaintsTest {
     devnet = Devnet.prepare(StoryChain.kind(), folder.resolve("net"), providers, PROGRESS);
     chain = new RestartedChain(devnet);
     roles = new SeparateRoles(devnet);
-    boxes = roles.agent("boxes");
+    devnet.startAgent("boxes");
     consumer = devnet.consumerClient();
     awaitOffer(BOXES);
   }
@@ -162,7 +162,12 @@ class ComplaintsTest {
    * after it stops other people's containers.
    */
   @Test
+  @Tag("deep") // KilledMidJobTest and KilledAgentTest are the short versions.
   void aContainerOutlivesCoordinatorAndAgentAndItsLogTheMachine() throws Exception {
+    devnet.stopAgent("boxes");
+    Role boxes = roles.agent("boxes");
+    until("the agent's process", () -> boxes.said(Pattern.compile("(is up)")).isPresent());
+    awaitOffer(BOXES);
     Sandbox others = Sandboxes.byName("bubblewrap", home("others"));
     RunId theirs = new RunId("theirs");
     ContainerLimits limits = ContainerLimits.small().withTimeMs(300_000);

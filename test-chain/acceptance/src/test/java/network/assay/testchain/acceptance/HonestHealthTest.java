@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
+import network.assay.agent.app.AgentNode;
+import network.assay.agent.app.AgentSettings;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.oracle.node.app.OracleNode;
@@ -35,7 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class HonestHealthTest {
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
-  private static final Pattern HEALTH = Pattern.compile("health on (http://[^ ]+/health)");
   private static final int SOON_S = 60;
   private static final int RESTART_S = 90;
 
@@ -48,12 +49,12 @@ class HonestHealthTest {
     ProviderSetup provider = ProviderSetup.honest("one", "cpu/one", PRICE, 2);
     try (http;
         Devnet devnet = Devnet.prepare(StoryChain.kind(), folder, List.of(provider), progress);
-        SeparateRoles roles = new SeparateRoles(devnet)) {
-      Role agent = roles.agent("one");
+        SeparateRoles roles = new SeparateRoles(devnet);
+        AgentNode agent =
+            AgentNode.start(AgentSettings.load(devnet.layout().agentConfig("one"), Map.of()))) {
       URI coordinator = devnet.coordinatorUrl().resolve("/v1/health");
       List<OracleNode> oracles = roles.oracles();
-      until("the agent is there", RESTART_S, () -> agent.said(HEALTH).isPresent());
-      URI ofAgent = URI.create(agent.said(HEALTH).orElseThrow());
+      URI ofAgent = URI.create("http://127.0.0.1:" + agent.healthPort() + "/health");
       URI ofOracle = URI.create("http://127.0.0.1:" + oracles.getLast().healthPort() + "/health");
       List<URI> all = List.of(coordinator, ofAgent, ofOracle);
       until("all are well", RESTART_S, () -> all.stream().allMatch(this::isUp));

@@ -66,7 +66,8 @@ class SealedInputTest {
     try (Devnet devnet =
         Devnet.prepare(StoryChain.kind(), folder.resolve("net"), List.of(provider), progress)) {
       RoleSettings.pollAsByDefault(devnet);
-      RoleSettings.set(devnet.layout().agentConfig("boxes"), Map.of("models", List.of()));
+      RoleSettings.set(
+          devnet.layout().agentConfig("boxes"), Map.of("models", List.of("assay-guide")));
       List<Role> roles = roles(devnet.layout());
       try {
         for (int i = 1; i < ORACLES; i++) {

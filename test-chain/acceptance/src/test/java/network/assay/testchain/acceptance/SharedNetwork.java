@@ -25,10 +25,10 @@ import org.springframework.util.FileSystemUtils;
 /**
  * A story's turn on one chain, committee and coordinator that several stories use. It brings its
  * own providers and gets a new consumer wallet. Its class needs the tag {@code shared}, so that the
- * runner runs all such classes in a row.
+ * runner runs all such classes in a row. A story that moves the chain's time needs its own network.
  */
 public record SharedNetwork(Devnet devnet, List<ProviderSetup> providers) implements AutoCloseable {
-  /** The device class that the oracles challenge. They also trust the simulated TEE. */
+  /** The device class that the oracles challenge. */
   static final String CHALLENGED = "cpu/challenged";
 
   private static Devnet running;
@@ -47,9 +47,7 @@ public record SharedNetwork(Devnet devnet, List<ProviderSetup> providers) implem
   private static Devnet start() throws IOException {
     // Its agent never starts. The oracles' configuration follows from it.
     ProviderSetup template =
-        ProviderSetup.honest("template", CHALLENGED, BigInteger.ONE, 1)
-            .withSimulatedTee()
-            .withChallenges();
+        ProviderSetup.honest("template", CHALLENGED, BigInteger.ONE, 1).withChallenges();
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     Devnet devnet =
         Devnet.prepare(

@@ -127,7 +127,7 @@ class ApiTest {
     ((ObjectNode) body.get("payment")).put(member, value);
   }
 
-  static Stream<Case> refusals() {
+  private static Stream<Case> refusals() {
     String zero = "0x" + "00".repeat(20);
     FakeChain any = new FakeChain();
     Bytes32 hash = TestParties.order(any, 20, 1).digest(any.deployment().marketDomain());

@@ -65,13 +65,18 @@ import tools.jackson.databind.json.JsonMapper;
 class ReleasedDataTest {
   private static final JsonMapper JSON = JsonMapper.shared();
 
-  /** Leases, offers, reservations and schedules, which running services replace. */
+  /** Leases, offers, reservations, schedules and schema versions, which services replace. */
   private static final Set<String> TRANSIENT =
       Set.of(
           "leases",
           "oracle_lease",
           "offers",
           "quotes",
+          "outbox.claim",
+          "outbox.claimed_by",
+          "outbox.claimed_until",
+          "outbox.not_before",
+          "schema_step.applied",
           "served.rebuild_to",
           "keeper_task.due_s",
           "keeper_task.retries",
