@@ -39,8 +39,10 @@ function readKept() {
 function compile(folder) {
   const output = join(folder, "artifacts");
   run("forge", [...BUILD, "--cache-path", folder, "--out", output]);
-  const files = filesUnder(output).filter((file) => /\w\.sol\/\w+\.json$/.test(file));
-  const entries = files.sort().flatMap((file) => {
+  // forge adds the profile's name if tests compile a file with other settings too. The newest file of a name counts.
+  const files = filesUnder(output).filter((file) => /\w\.sol\/\w+(\.default)?\.json$/.test(file));
+  files.sort((a, b) => fs.statSync(join(output, a)).mtimeMs - fs.statSync(join(output, b)).mtimeMs);
+  const entries = files.flatMap((file) => {
     const whole = JSON.parse(fs.readFileSync(join(output, file), "utf8"));
     const { abi, bytecode, deployedBytecode, metadata } = whole;
     const [source] = Object.keys(metadata?.settings.compilationTarget ?? {});
@@ -51,9 +53,9 @@ function compile(folder) {
     const { userdoc, devdoc } = JSON.parse(whole.rawMetadata).output;
     const docs = { userdoc: { errors: userdoc.errors ?? {} }, devdoc: { errors: devdoc.errors ?? {} } };
     const input = { compiler, language, settings, sources: Object.fromEntries(hashes) };
-    return [[file, { abi, ...code, ...docs, metadata: input }]];
+    return [[file.replace(".default.json", ".json"), { abi, ...code, ...docs, metadata: input }]];
   });
-  return Object.fromEntries(entries);
+  return Object.fromEntries(entries.sort(([a], [b]) => String(a).localeCompare(String(b), "en")));
 }
 
 /** The result does not depend on what this checkout compiled earlier. */

@@ -10,8 +10,8 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 /** Files that decide how Solidity is compiled, besides the Solidity itself. */
 const SETTINGS = ["foundry.toml", "solc", "package-lock.json"];
 
-/** Forge's arguments to compile the contracts and mocks. "test" skips only *.t.sol, not the invariant tests' handlers. */
-export const BUILD = ["build", "--skip", "test", "--skip", "test/invariant/**"];
+/** Forge's arguments to compile the contracts and mocks. "test" skips only *.t.sol, not the random tests' helpers. */
+export const BUILD = ["build", "--skip", "test", "--skip", "test/{fuzz,invariant}/**"];
 
 const FOUNDRY = new Set(["forge", "cast", "anvil"]);
 
