@@ -66,11 +66,12 @@ class MutantsTest {
               "CommitteeMember",
               "observations.restore(observed);",
               "{}"),
-          new Mutant("an older copy of the store is trusted", "Recollection", "older = true;", ""),
+          new Mutant(
+              "an older copy of the store is trusted", "StoreRollbackCheck", "older = true;", ""),
           new Mutant(
               "a member votes before it has asked what it signed",
               "CommitteeLog",
-              "silentUntil = Recollection.NOT_KNOWN;",
+              "silentUntil = StoreRollbackCheck.NOT_KNOWN;",
               ""),
           new Mutant(
               "a vote is sent before it is durable",

@@ -67,11 +67,16 @@ final class Killer {
 
   /** Kills until all are killed. */
   void run() throws IOException, InterruptedException {
+    boolean struck = true;
     while (done < kills) {
       Thread.sleep(100 + random.nextInt(900));
       awaitDue();
-      Victim victim = VICTIMS.get(random.nextInt(VICTIMS.size()));
-      if (strike(victim)) {
+      // A short run must reach every kind of victim too. After a miss any will do, so jobs go on.
+      List<Victim> spared = VICTIMS.stream().filter(it -> !killed().containsKey(it)).toList();
+      List<Victim> candidates = struck && !spared.isEmpty() ? spared : VICTIMS;
+      Victim victim = candidates.get(random.nextInt(candidates.size()));
+      struck = strike(victim);
+      if (struck) {
         synchronized (this) {
           done++;
           killed.merge(victim, 1, Integer::sum);
