@@ -1,6 +1,5 @@
 package network.assay.contracts.client.send;
 
-import network.assay.contracts.protocol.Bytes32;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +19,7 @@ import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.FaultProxy.Fate;
+import network.assay.contracts.protocol.Bytes32;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
