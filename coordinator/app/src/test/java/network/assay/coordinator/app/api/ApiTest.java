@@ -108,19 +108,19 @@ class ApiTest {
   private static Case order(int status, String reason, String member, String value) {
     BiConsumer<FakeChain, ObjectNode[]> change =
         (chain, body) -> body[0] = with(chain, Map.of(member, value));
-    return new Case(reason, status, change);
+    return new Case(reason, status, change, /* changesChain= */ false);
   }
 
   private static Case body(
       int status, String reason, java.util.function.Consumer<ObjectNode> edit) {
     BiConsumer<FakeChain, ObjectNode[]> change = (chain, body) -> edit.accept(body[0]);
-    return new Case(reason, status, change);
+    return new Case(reason, status, change, /* changesChain= */ false);
   }
 
   private static Case world(
       int status, String reason, java.util.function.Consumer<FakeChain> edit) {
     BiConsumer<FakeChain, ObjectNode[]> change = (chain, body) -> edit.accept(chain);
-    return new Case(reason, status, change);
+    return new Case(reason, status, change, /* changesChain= */ true);
   }
 
   private static void payment(ObjectNode body, String member, String value) {
@@ -176,20 +176,27 @@ class ApiTest {
         world(409, "BALANCE_TOO_SMALL", c -> c.balances.clear()));
   }
 
-  /** A refusal stores nothing, so all cases share one server. */
+  /** A refusal stores nothing, so cases share a server until one changes the chain. */
   @TestFactory
   Stream<DynamicTest> isRefusedByName() {
-    return DynamicTest.stream(
-        refusals(), Case::reason, it -> refuses(it.reason(), it.status(), it.change()));
+    return DynamicTest.stream(refusals(), Case::reason, this::refuses);
   }
 
-  private record Case(String reason, int status, BiConsumer<FakeChain, ObjectNode[]> change) {}
+  private record Case(
+      String reason,
+      int status,
+      BiConsumer<FakeChain, ObjectNode[]> change,
+      boolean changesChain) {}
 
-  private void refuses(String reason, int status, BiConsumer<FakeChain, ObjectNode[]> change)
-      throws Exception {
+  private void refuses(Case refusal) throws Exception {
     ObjectNode[] body = {good(chain)};
-    change.accept(chain, body);
-    expectRefusal(call("POST", "/v1/jobs", Optional.of(body[0].toString())), status, reason);
+    refusal.change().accept(chain, body);
+    Answer answer = call("POST", "/v1/jobs", Optional.of(body[0].toString()));
+    expectRefusal(answer, refusal.status(), refusal.reason());
+    if (refusal.changesChain()) {
+      stop();
+      start();
+    }
   }
 
   private static Deployment changed(Deployment d, long chainId, Address vault, Address market) {
