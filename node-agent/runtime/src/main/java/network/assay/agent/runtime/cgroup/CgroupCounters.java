@@ -73,10 +73,16 @@ public final class CgroupCounters {
   public static List<Path> groups(long pid) throws IOException {
     List<Path> found = new ArrayList<>();
     Path file = Path.of("/proc", Long.toString(pid), "cgroup");
-    if (pid == 0 || !Files.exists(file)) {
-      return List.of();
+    List<String> lines;
+    try {
+      lines = Files.readAllLines(file);
+    } catch (IOException e) {
+      if (Files.exists(file)) {
+        throw e;
+      }
+      return List.of(); // A short run can end before or during the read.
     }
-    for (String line : Files.readAllLines(file)) {
+    for (String line : lines) {
       String[] parts = line.split(":", 3);
       Path root = Path.of("/sys/fs/cgroup");
       for (String controller : parts[1].split(",", -1)) {
