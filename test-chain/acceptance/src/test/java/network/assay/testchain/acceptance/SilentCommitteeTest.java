@@ -94,7 +94,10 @@ class SilentCommitteeTest {
     assertThat(staked(devnet))
         .as("nobody's fault that the provider would pay for")
         .isEqualTo(staked);
-    assertThat(consumer.status(order.orderHash().hex()).state()).isEqualTo("REFUNDED");
+    until(
+        "the coordinator to see the refund",
+        30,
+        () -> consumer.status(order.orderHash().hex()).state().equals("REFUNDED"));
     assertThat(consumer.receipt(order.orderHash().hex())).isEqualTo(Optional.empty());
   }
 
