@@ -57,7 +57,7 @@ function deepTests(pathFilter) {
   const seed = "0x" + randomBytes(32).toString("hex");
   process.stdout.write(`NOTE: fuzzing with --fuzz-seed ${seed}\n`);
   const full = JSON.parse(run("forge", ["config", "--json"], { env: { FOUNDRY_PROFILE: "deep" } }));
-  const env = { FOUNDRY_PROFILE: "deep", FOUNDRY_FUZZ_RUNS: scaled(full.fuzz.runs, 256), FOUNDRY_INVARIANT_RUNS: scaled(full.invariant.runs, 8) };
+  const env = { FOUNDRY_PROFILE: "deep", ASSAY_PROFIT_GAMES: scaled(16_000, 64), FOUNDRY_FUZZ_RUNS: scaled(full.fuzz.runs, 256), FOUNDRY_INVARIANT_RUNS: scaled(full.invariant.runs, 8) };
   run("forge", ["test", "--summary", pathFilter, "test/invariant/*", "--fuzz-seed", seed], { show: true, env });
 }
 

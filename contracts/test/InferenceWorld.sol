@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
+import {IInferenceClearing, WindowUsage} from "../src/interfaces/IInferenceClearing.sol";
 import {
     AuditFailure,
     IInferenceMarket,
@@ -27,6 +28,10 @@ abstract contract InferenceWorld is World {
     uint8 internal constant SAMPLED = 1;
     uint8 internal constant REQUESTED = 2;
     uint8 internal constant CONTRADICTION = 3;
+    uint8 internal constant UNJUDGED = 4;
+    uint8 internal constant INVALID = 5;
+    uint8 internal constant ROUNDED_UP = 6;
+    uint96 internal constant PENALTY_MIN = 10_000;
 
     struct Batch {
         bytes32 id;
@@ -38,13 +43,16 @@ abstract contract InferenceWorld is World {
     }
 
     IInferenceMarket internal inference;
+    IInferenceClearing internal clearing;
     address internal oraclePay;
     uint64 private _counter;
 
     function setUp() public virtual override {
         super.setUp();
         oraclePay = makeAddr("oracle pay");
-        inference = IInferenceMarket(deploy("InferenceMarket.sol:InferenceMarket", abi.encode(_wiring(), _params())));
+        vm.mockCall(oraclePay, abi.encodeWithSignature("bondOf(address)"), new bytes(160));
+        inference = IInferenceMarket(_create(_params()));
+        clearing = IInferenceClearing(address(inference));
         vm.startPrank(governor.addr);
         vault.addModule(address(inference));
         stake.addModule(address(inference), StakeRole.MARKET);
@@ -52,6 +60,19 @@ abstract contract InferenceWorld is World {
         skip(6 days);
         vm.prank(provider.addr);
         inference.join();
+    }
+
+    /// @dev Whether the market is that of release 0.2.0.
+    function _released() internal pure virtual returns (bool) {
+        return false;
+    }
+
+    function _create(IInferenceMarket.Params memory p) internal returns (address made) {
+        bytes memory code = _released()
+            ? vm.parseBytes(vm.readLine("vectors/inference-market-0.2.0.txt"))
+            : vm.getCode("InferenceMarket.sol:InferenceMarket");
+        code = bytes.concat(code, abi.encode(_wiring(), p, IInferenceMarket.Fees(500, 200, PENALTY_MIN)));
+        assembly { made := create(0, add(code, 32), mload(code)) }
     }
 
     function _wiring() internal view returns (IInferenceMarket.Wiring memory) {
@@ -104,6 +125,21 @@ abstract contract InferenceWorld is World {
         return inference.open(terms, _authorisation(consumer, terms.budget, _idOf(terms)));
     }
 
+    function _openFor(Account memory buyer, uint96 budget) internal returns (bytes32) {
+        InferenceSession memory terms = _sessionTerms();
+        (terms.consumer, terms.budget) = (buyer.addr, budget);
+        return inference.open(terms, _authorisation(buyer, budget, _idOf(terms)));
+    }
+
+    function _signFinal(Account memory key, InferenceSession memory terms, uint96 total)
+        internal
+        view
+        returns (bytes memory)
+    {
+        return
+            signature(key.key, _digest("SessionFinal(bytes32 session,uint96 total)", abi.encode(_idOf(terms), total)));
+    }
+
     function _response(bytes32 session, uint96 amount, uint96 auditFee) internal returns (InferenceResponse memory) {
         return
             InferenceResponse(bytes32(uint256(++_counter)), session, "output", "transcript", 200, 200, amount, auditFee);
@@ -132,7 +168,27 @@ abstract contract InferenceWorld is World {
         _certify(batch);
     }
 
-    /// @dev The three oracles with the lowest addresses acknowledge; the seed at position i is i + 1.
+    /// @dev Each response must have a session of its own.
+    function _batchOf(InferenceResponse[] memory responses) internal view returns (Batch memory batch) {
+        batch.responses = responses;
+        batch.window = InferenceWindow(
+            device.addr, MODEL, 1, MerkleTree.root(_leaves(batch)), uint32(responses.length), 0, 0, 0, 0
+        );
+        for (uint256 i = 0; i < responses.length; ++i) {
+            InferenceResponse memory each = responses[i];
+            batch.charges = abi.encodePacked(batch.charges, each.session, each.amount + each.auditFee);
+            batch.window.auditFees += each.auditFee;
+            if (each.amount > batch.window.amountLargest) batch.window.amountLargest = each.amount;
+        }
+        batch.window.chargesHash = keccak256(batch.charges);
+        _certify(batch);
+    }
+
+    function _certifiers() internal view virtual returns (Account[3] memory) {
+        return [_oracleAt(0), _oracleAt(1), _oracleAt(2)];
+    }
+
+    /// @dev The seed at position i is i + 1.
     function _certify(Batch memory batch) internal view {
         batch.id = _digest(
             "InferenceWindow(address device,bytes32 model,uint64 epoch,bytes32 root,uint32 count,bytes32 chargesHash,"
@@ -141,9 +197,10 @@ abstract contract InferenceWorld is World {
         );
         batch.seedHashes = new bytes32[](3);
         batch.signatures = "";
+        Account[3] memory keys = _certifiers();
         for (uint256 i = 0; i < 3; ++i) {
             batch.seedHashes[i] = keccak256(abi.encode(i + 1));
-            batch.signatures = bytes.concat(batch.signatures, _ack(_oracleAt(i), batch, i));
+            batch.signatures = bytes.concat(batch.signatures, _ack(keys[i], batch, i));
         }
     }
 
@@ -183,12 +240,52 @@ abstract contract InferenceWorld is World {
     }
 
     function _failWith(Batch memory batch, uint32 index, AuditFailure memory failure, uint256 bitmask) internal {
-        bytes memory votes = _quorum(
+        bytes memory votes = _signFailure(failure, bitmask);
+        bytes32[] memory path = MerkleTree.path(_leaves(batch), index);
+        inference.fail(batch.window, batch.responses[index], index, path, failure, bitmask, votes);
+    }
+
+    function _failCall(Batch memory batch, uint32 index, uint8 kind, uint32 promptTag)
+        internal
+        view
+        returns (bytes memory)
+    {
+        AuditFailure memory failure = AuditFailure(batch.id, batch.responses[index].request, kind, promptTag);
+        bytes32[] memory path = MerkleTree.path(_leaves(batch), index);
+        return abi.encodeCall(
+            inference.fail, (batch.window, batch.responses[index], index, path, failure, 7, _signFailure(failure, 7))
+        );
+    }
+
+    function _signFailure(AuditFailure memory failure, uint256 bitmask) private view returns (bytes memory) {
+        return _quorum(
             _digest("AuditFailure(bytes32 window,bytes32 request,uint8 kind,uint32 promptTag)", abi.encode(failure)),
             bitmask
         );
-        bytes32[] memory path = MerkleTree.path(_leaves(batch), index);
-        inference.fail(batch.window, batch.responses[index], index, path, failure, bitmask, votes);
+    }
+
+    function _signCleared(WindowUsage[] memory windows) internal view returns (bytes memory) {
+        return _quorum(_digest("Cleared(bytes32 windowsHash)", abi.encode(keccak256(abi.encode(windows)))), 7);
+    }
+
+    function _usage(bytes32 id) private pure returns (WindowUsage[] memory windows) {
+        windows = new WindowUsage[](1);
+        windows[0] = WindowUsage(id, 200, 200, 5);
+    }
+
+    function _clearCall(bytes32 id) internal view returns (bytes memory) {
+        return abi.encodeCall(clearing.clear, (_usage(id), 7, _signCleared(_usage(id))));
+    }
+
+    function _clear(bytes32 id) internal {
+        clearing.clear(_usage(id), 7, _signCleared(_usage(id)));
+    }
+
+    /// @dev Clears the oldest window, waits for its hold and releases it.
+    function _pay(bytes32 id) internal {
+        _clear(id);
+        skip(HOLD_S + 1);
+        inference.release(id);
     }
 
     function _fundReserve(uint96 amount) internal {

@@ -79,7 +79,7 @@ abstract contract RateWorld is World {
     }
 
     /// @dev Asked for while Settlement is made, whose court this sets, too.
-    function _meteredMarket() internal override returns (address) {
+    function _meteredMarket() internal virtual override returns (address) {
         court = address(disputeCourt);
         return address(rate);
     }

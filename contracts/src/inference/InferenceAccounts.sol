@@ -5,41 +5,20 @@ import {IInferenceMarket} from "../interfaces/IInferenceMarket.sol";
 import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
 import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {ITokenVault} from "../interfaces/ITokenVault.sol";
-import {AssayHash} from "../libraries/AssayHash.sol";
 import {Bps} from "../libraries/Bps.sol";
-import {MessageHashUtils} from "@openzeppelin/contracts/utils/cryptography/MessageHashUtils.sol";
+import {InferenceBook} from "./InferenceBook.sol";
 
 /// @title The inference market's parameters, and each provider's bond, reserve and suspension
-abstract contract InferenceAccounts is IInferenceMarket {
-    struct Account {
-        uint96 reserve;
-        uint96 reserveTarget;
-        uint32 windowsHeld;
-        bool bonded;
-        uint96 debt;
-        uint40 suspendedUntil;
-        uint40 frozenUntil; // when the latest demand on any of its windows is decided
-    }
-
-    address public immutable vault;
-    address public immutable stake;
-    address public immutable devices;
-    address public immutable committee;
-    address public immutable feeReceiver;
-    address public immutable oraclePay;
-    address public immutable governor;
-    address public immutable guardian;
-
-    Params internal _params;
-    mapping(address provider => Account) internal _accounts;
-
-    constructor(Wiring memory w, Params memory p) {
+abstract contract InferenceAccounts is InferenceBook, IInferenceMarket {
+    constructor(Wiring memory w, Params memory p, Fees memory f) InferenceBook(w) {
         if (
             w.vault == address(0) || w.stake == address(0) || w.devices == address(0) || w.committee == address(0)
                 || w.feeReceiver == address(0) || w.oraclePay == address(0) || w.governor == address(0)
         ) revert ZeroAddress();
         _requireInRange("bond", p.bond, 1, type(uint96).max);
         _requireInRange("feeBps", p.feeBps, 0, Bps.ONE / 2);
+        _requireInRange("oracleBps + coordinatorBps", uint256(f.oracleBps) + f.coordinatorBps, 0, Bps.ONE / 2);
+        _requireInRange("penaltyMin", f.penaltyMin, 1, p.bond);
         _requireInRange("holdS", p.holdS, 1, type(uint32).max);
         _requireInRange("answerS", p.answerS, 1, type(uint32).max);
         _requireInRange("voteS", p.voteS, 1, type(uint32).max);
@@ -49,15 +28,8 @@ abstract contract InferenceAccounts is IInferenceMarket {
         _requireInRange(
             "sessionMaxS + noticeS + holdS + answerS + voteS", life, 1, IOracleCommittee(w.committee).overlapS()
         );
-        vault = w.vault;
-        stake = w.stake;
-        devices = w.devices;
-        committee = w.committee;
-        feeReceiver = w.feeReceiver;
-        oraclePay = w.oraclePay;
-        governor = w.governor;
-        guardian = w.guardian;
         _params = p;
+        _fees = f;
     }
 
     function params() external view returns (Params memory) {
@@ -65,8 +37,8 @@ abstract contract InferenceAccounts is IInferenceMarket {
     }
 
     function accountOf(address provider) external view returns (bool, uint96, uint96, uint96, uint32, uint40) {
-        Account memory a = _accounts[provider];
-        return (a.bonded, a.reserve, a.reserveTarget, a.debt, a.windowsHeld, a.suspendedUntil);
+        Account storage a = _accounts[provider];
+        return (a.bonded, a.reserve, 0, a.debt, a.windowsHeld, a.suspendedUntil);
     }
 
     function join() external {
@@ -87,7 +59,6 @@ abstract contract InferenceAccounts is IInferenceMarket {
         account.debt -= owed;
         account.bonded = false;
         account.reserve = 0;
-        account.reserveTarget = 0;
         emit ProviderLeft(msg.sender, reserve);
         if (owed != 0) {
             (uint96 taken,) = IStakeManager(stake).penalise(msg.sender, _params.bond, owed);
@@ -128,20 +99,12 @@ abstract contract InferenceAccounts is IInferenceMarket {
         if (block.timestamp <= until) revert ProviderIsSuspended(provider, until);
     }
 
-    function _credit(address account, uint96 amount) internal {
-        if (amount != 0) ITokenVault(vault).giveCredit(account, amount);
+    function _requireBonded(address provider) internal view {
+        if (!_accounts[provider].bonded) revert NotBonded(provider);
     }
 
     function _burn(uint96 amount) internal {
         if (amount != 0) ITokenVault(vault).burn(amount);
-    }
-
-    function _digest(bytes32 structHash) internal view returns (bytes32) {
-        return MessageHashUtils.toTypedDataHash(AssayHash.domainOf(address(this)), structHash);
-    }
-
-    function _min(uint96 a, uint96 b) internal pure returns (uint96) {
-        return a < b ? a : b;
     }
 
     function _requireInRange(string memory what, uint256 got, uint256 min, uint256 max) internal pure {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
+import {WindowUsage} from "../interfaces/IInferenceClearing.sol";
 import {AuditFailure, InferenceResponse, InferenceSession, InferenceWindow} from "../interfaces/IInferenceMarket.sol";
 
 /// @title EIP-712 struct hashes of the inference market's messages
@@ -22,6 +23,8 @@ library InferenceHash {
         keccak256("AuditFailure(bytes32 window,bytes32 request,uint8 kind,uint32 promptTag)");
     bytes32 private constant ACK = keccak256("WindowAck(bytes32 window,bytes32 seedHash)");
     bytes32 private constant CLOSE = keccak256("SessionClose(bytes32 session)");
+    bytes32 private constant FINAL = keccak256("SessionFinal(bytes32 session,uint96 total)");
+    bytes32 private constant CLEARED = keccak256("Cleared(bytes32 windowsHash)");
 
     function ofSession(InferenceSession calldata session) internal pure returns (bytes32) {
         return keccak256(abi.encode(SESSION, session));
@@ -45,5 +48,13 @@ library InferenceHash {
 
     function ofClose(bytes32 session) internal pure returns (bytes32) {
         return keccak256(abi.encode(CLOSE, session));
+    }
+
+    function ofFinal(bytes32 session, uint96 total) internal pure returns (bytes32) {
+        return keccak256(abi.encode(FINAL, session, total));
+    }
+
+    function ofCleared(WindowUsage[] calldata windows) internal pure returns (bytes32) {
+        return keccak256(abi.encode(CLEARED, keccak256(abi.encode(windows))));
     }
 }

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-import {IDeviceRegistry} from "../interfaces/IDeviceRegistry.sol";
 import {AuditFailure, InferenceResponse, InferenceWindow} from "../interfaces/IInferenceMarket.sol";
 import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
+import {Delegate} from "../libraries/Delegate.sol";
 import {Merkle} from "../libraries/Merkle.sol";
 import {InferenceAccounts} from "./InferenceAccounts.sol";
+import {InferenceClearing} from "./InferenceClearing.sol";
 import {InferenceHash} from "./InferenceHash.sol";
 import {InferenceWindows} from "./InferenceWindows.sol";
-import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
-import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
 /// @title The inference market, with the consequences of failed audits
 /// @notice See IInferenceMarket.
@@ -18,15 +17,34 @@ contract InferenceMarket is InferenceWindows {
     uint8 private constant SAMPLED = 1;
     uint8 private constant REQUESTED = 2;
     uint8 private constant CONTRADICTION = 3;
+    uint8 private constant UNJUDGED = 4;
+    uint8 private constant INVALID = 5;
+    uint8 private constant ROUNDED_UP = 6;
+    /// @dev Honest oracles audit at least 1.5 % of the responses, and cheating must lose 1.5 times the price.
+    uint256 private constant FORFEIT_FACTOR = 100;
+    /// @dev Attested windows are audited a tenth as often, and cheating with an extracted key must lose as much.
+    uint256 private constant ATTESTED_FORFEIT_FACTOR = 1_000;
+    /// @dev After a session's notice. The key of a retired device cannot take later bonds.
+    uint256 private constant CONTRADICT_S = 1 days;
     /// @dev ln 100 and ln 10^12 in millionths, both rounded down so that six failures in a row suspend.
     uint256 private constant SCORE_PER_FAILURE = 4_605_170;
     uint256 private constant SCORE_MAX = 6 * SCORE_PER_FAILURE;
 
+    address private immutable CLEARING;
+
     mapping(bytes32 request => uint8 kind) public failureOf;
     mapping(bytes32 deviceAndRequest => bool) private _contradicted;
-    mapping(address provider => mapping(uint32 promptTag => bool)) private _promptCounted;
 
-    constructor(Wiring memory wiring, Params memory params_) InferenceAccounts(wiring, params_) {}
+    constructor(Wiring memory wiring, Params memory params_, Fees memory fees_)
+        InferenceAccounts(wiring, params_, fees_)
+    {
+        CLEARING = address(new InferenceClearing(wiring));
+    }
+
+    /// @dev The functions of IInferenceClearing.
+    fallback() external {
+        Delegate.run(CLEARING);
+    }
 
     function fail(
         InferenceWindow calldata terms,
@@ -38,17 +56,24 @@ contract InferenceMarket is InferenceWindows {
         bytes calldata signatures
     ) external {
         Window storage window = _heldWindow(failure.window);
-        if (failureOf[response.request] != 0) revert AlreadyFailed(response.request);
+        // The kind depends on the accuser's seed, so a cheat's own oracle could send the cheaper one first.
+        uint8 earlier = failureOf[response.request];
+        if (earlier != 0 && (earlier != REQUESTED || failure.kind != ROUNDED_UP)) {
+            revert AlreadyFailed(response.request);
+        }
         if (
             failure.window != _digest(InferenceHash.ofWindow(terms)) || failure.request != response.request
-                || failure.kind == 0 || failure.kind > CONTRADICTION
+                || failure.kind == 0 || failure.kind > ROUNDED_UP
+                || _failedTotals[failure.window][response.session] == SKIPPED
                 || !Merkle.isIncluded(terms.root, Merkle.leafHash(abi.encode(response)), index, terms.count, path)
         ) revert WrongFailure();
         IOracleCommittee(committee).verify(terms.epoch, _digest(InferenceHash.ofFailure(failure)), bitmask, signatures);
-        failureOf[response.request] = failure.kind;
-        if (failure.kind == SAMPLED) _count(window.provider, terms.model, failure.promptTag);
-        _forfeit(window, response, failure, _forfeitFactor(terms));
-        if (failure.kind == CONTRADICTION) _slash(window.provider, response.request);
+        address provider = _providerOf(terms.device);
+        // A consumer's prompt can make an honest re-run fail. Only the device decides what is withheld or invalid.
+        bool withheld = (failure.kind == SAMPLED || failure.kind == ROUNDED_UP) && failure.promptTag == 0;
+        if (withheld || failure.kind == INVALID) _count(provider, terms.model);
+        _forfeit(provider, response, failure, _penalty(failure.kind, response.amount, window, terms.attestation != 0));
+        if (failure.kind == CONTRADICTION) _slash(provider, response.request);
     }
 
     function contradict(
@@ -57,59 +82,65 @@ contract InferenceMarket is InferenceWindows {
         InferenceResponse calldata second,
         bytes calldata secondSignature
     ) external {
-        bytes32 firstId = _digest(InferenceHash.ofResponse(first));
-        bytes32 secondId = _digest(InferenceHash.ofResponse(second));
+        bytes32 firstHash = InferenceHash.ofResponse(first);
+        bytes32 secondHash = InferenceHash.ofResponse(second);
         address device = _sessions[first.session].device;
         if (
-            first.request != second.request || firstId == secondId
-                || ECDSA.recoverCalldata(firstId, firstSignature) != device
-                || ECDSA.recoverCalldata(secondId, secondSignature) != device
+            first.request != second.request || firstHash == secondHash || _signer(firstHash, firstSignature) != device
+                || _signer(secondHash, secondSignature) != device
         ) revert NoContradiction();
         // Keyed by device too: otherwise a cheat could use up the request with a throwaway device of its own.
         bytes32 key = keccak256(abi.encode(device, first.request));
         if (_contradicted[key]) revert AlreadyFailed(first.request);
         _contradicted[key] = true;
-        (address provider,,,) = IDeviceRegistry(devices).recordOf(device);
+        _requireUpTo(_chargeableUntil(_sessions[first.session]) + CONTRADICT_S);
+        address provider = _providerOf(device);
+        _requireBonded(provider);
         _slash(provider, first.request);
     }
 
     /// @dev The refund comes from the window's pay and the penalty from the reserve or later pay. A large penalty can
     /// therefore never use up the refund of another consumer.
     function _forfeit(
-        Window storage window,
+        address provider,
         InferenceResponse calldata response,
         AuditFailure calldata failure,
-        uint256 factor
+        uint96 penalty
     ) private {
-        Session storage session = _sessions[response.session];
-        Account storage account = _accounts[window.provider];
-        uint96 forfeit = _oneAndAHalf(response.amount);
-        if (failure.kind != REQUESTED) {
-            uint256 full = Math.min(factor * response.amount, window.reserve);
-            uint256 allowed = Math.saturatingSub(full + _oneAndAHalf(session.charged), session.forfeited);
-            forfeit = SafeCast.toUint96(Math.max(forfeit, Math.min(full, allowed)));
-            session.forfeited += forfeit;
-        }
-        uint96 refund = _min(_min(response.amount, window.pay), session.charged);
-        uint96 burned = _min(forfeit - refund, account.reserve);
-        window.pay -= refund;
+        Window storage window = _windows[failure.window];
+        Account storage account = _accounts[provider];
+        (uint96 refund, uint96 auditFee) =
+            failureOf[response.request] == 0 ? (response.amount, response.auditFee) : (0, 0);
+        failureOf[response.request] = failure.kind;
+        uint96 burned = _min(penalty, account.reserve);
+        window.held -= refund + auditFee;
+        window.auditFees -= auditFee;
+        _failedTotals[failure.window][response.session] += refund + auditFee;
         account.reserve -= burned;
-        account.debt += forfeit - refund - burned;
-        emit ResponseFailed(failure.window, failure.request, window.provider, failure.kind, forfeit, refund, burned);
+        account.debt += penalty - burned;
+        emit ResponseFailed(failure.window, failure.request, provider, failure.kind, refund + penalty, refund, burned);
+        // Paid out, the fee would reward a cheat's oracles. Refunded, it would make provoking failures free.
+        _burnAuditFees(failure.window, auditFee);
         _burn(burned);
-        _refund(session.consumer, refund);
+        _refund(_sessions[response.session].consumer, refund);
     }
 
-    /// @dev The sequential test. A withheld opening has tag 0 and always counts.
-    function _count(address provider, bytes32 model, uint32 promptTag) private {
-        if (_promptCounted[provider][promptTag]) return;
-        if (promptTag != 0) _promptCounted[provider][promptTag] = true;
+    /// @dev The sequential test.
+    function _count(address provider, bytes32 model) private {
         uint256 score = scoreOf[provider][model] + SCORE_PER_FAILURE;
         scoreOf[provider][model] = score < SCORE_MAX ? score : 0;
         if (score >= SCORE_MAX) _suspend(provider);
     }
 
-    function _oneAndAHalf(uint96 amount) private pure returns (uint96) {
-        return amount + (amount + 1) / 2;
+    /// @dev What a failure costs the provider beyond the refund.
+    function _penalty(uint8 kind, uint256 amount, Window storage window, bool attested) private view returns (uint96) {
+        if (kind == UNJUDGED) return 0;
+        if (kind == ROUNDED_UP) return _fees.penaltyMin;
+        uint256 penalty = Math.ceilDiv(amount, 2);
+        if (kind == REQUESTED) return uint96(penalty);
+        uint256 forfeit = Math.min((attested ? ATTESTED_FORFEIT_FACTOR : FORFEIT_FACTOR) * amount, window.cover);
+        penalty = Math.max(penalty, Math.saturatingSub(forfeit, amount));
+        // A device can report its own invalid response, so that must never be cheaper than ROUNDED_UP.
+        return uint96(kind == SAMPLED ? penalty : Math.max(penalty, _fees.penaltyMin));
     }
 }

@@ -1,45 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-import {IDeviceRegistry} from "../interfaces/IDeviceRegistry.sol";
 import {InferenceWindow} from "../interfaces/IInferenceMarket.sol";
 import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
+import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {Bps} from "../libraries/Bps.sol";
 import {InferenceHash} from "./InferenceHash.sol";
 import {InferenceSessions} from "./InferenceSessions.sol";
-import {ECDSA} from "@openzeppelin/contracts/utils/cryptography/ECDSA.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
-import {SafeCast} from "@openzeppelin/contracts/utils/math/SafeCast.sol";
 
 /// @title Windows of responses: committed, held for audits, released
 abstract contract InferenceWindows is InferenceSessions {
-    struct Window {
-        address provider;
-        uint40 committedAt;
-        uint40 holdUntil;
-        Phase phase;
-        uint96 pay;
-        uint96 reserve;
-        bytes32 certificateHash;
-    }
-
-    /// @dev Honest oracles audit at least 1.5 % of the responses, and cheating must lose 1.5 times the price.
-    uint256 private constant FORFEIT_FACTOR = 100;
-    /// @dev Attested windows are audited a tenth as often, and cheating with an extracted key must lose as much.
-    uint256 private constant ATTESTED_FORFEIT_FACTOR = 1_000;
     /// @dev What one response takes off the score: 3 % are audited, and each expected audit counts 0.099.
     uint256 private constant SCORE_PER_RESPONSE = 2_970;
-    uint256 private constant CHARGE_BYTES = 44;
     uint256 private constant SIGNATURE_BYTES = 65;
 
-    mapping(bytes32 id => Window) internal _windows;
     mapping(address provider => mapping(bytes32 model => uint256)) public scoreOf;
     mapping(bytes32 window => bytes32[]) private _demandedSeeds;
     mapping(bytes32 window => uint40[]) private _answerDeadlines;
 
     function windowOf(bytes32 id) external view returns (Phase, uint40, uint40, uint96, uint96, bytes32) {
-        Window memory w = _windows[id];
-        return (w.phase, w.committedAt, w.holdUntil, w.pay, w.reserve, w.certificateHash);
+        Window storage w = _windows[id];
+        uint256 holds = w.phase == Phase.NONE ? 0 : 1;
+        if (w.phase == Phase.OPEN && !_isCleared(w)) holds += (block.timestamp - w.committedAt) / _params.holdS;
+        uint40 holdUntil = uint40(w.committedAt + holds * _params.holdS);
+        return (w.phase, w.committedAt, holdUntil, _payOf(w), w.cover, w.certificateHash);
     }
 
     function demandsOf(bytes32 window) external view returns (bytes32[] memory, uint40[] memory) {
@@ -48,51 +33,38 @@ abstract contract InferenceWindows is InferenceSessions {
 
     function releasableAfter(bytes32 id) public view returns (uint40) {
         Window storage window = _windows[id];
-        uint256 latest = uint256(window.committedAt) + _params.holdS + _params.answerS + _params.voteS;
-        return uint40(Math.max(window.holdUntil, Math.min(_accounts[window.provider].frozenUntil, latest)));
+        return _isCleared(window) ? window.committedAt + _params.holdS : type(uint40).max;
     }
 
     function commit(
-        InferenceWindow calldata window,
+        InferenceWindow calldata terms,
         bytes calldata charges,
         bytes32[] calldata seedHashes,
         bytes calldata signatures
     ) external returns (bytes32 id) {
-        id = _digest(InferenceHash.ofWindow(window));
-        if (_windows[id].phase != Phase.NONE) revert WrongPhase(id, _windows[id].phase, Phase.NONE);
-        (address provider,,,) = IDeviceRegistry(devices).recordOf(window.device);
-        if (msg.sender != provider) revert NotProvider(msg.sender, provider);
-        Account storage account = _accounts[provider];
-        if (!account.bonded) revert NotBonded(provider);
-        _requireCertificate(id, window.epoch, seedHashes, signatures);
+        id = _digest(InferenceHash.ofWindow(terms));
+        Window storage window = _windows[id];
+        _requirePhase(id, window.phase, Phase.NONE);
+        address provider = _requireProviderOrDevice(terms.device);
+        _requireBonded(provider);
+        window.certifiers = _certifiers(id, terms.epoch, seedHashes, signatures);
+        window.certificateHash = keccak256(abi.encodePacked(seedHashes));
+        window.held = _charge(id, terms, charges);
+        _enqueue(id, terms, provider);
 
-        uint96 charged = _charge(id, window, charges);
-        uint96 auditFees = _min(charged, window.auditFees);
+        mapping(bytes32 => uint256) storage scores = scoreOf[provider];
+        // A window that charged nothing is not audited, so it proves no honesty.
+        if (window.held != 0) {
+            scores[terms.model] = Math.saturatingSub(scores[terms.model], SCORE_PER_RESPONSE * terms.count);
+        }
         uint40 holdUntil = uint40(block.timestamp) + _params.holdS;
-        _windows[id] = Window({
-            provider: provider,
-            committedAt: uint40(block.timestamp),
-            holdUntil: holdUntil,
-            phase: Phase.OPEN,
-            pay: charged - auditFees,
-            reserve: account.reserve,
-            certificateHash: keccak256(abi.encodePacked(seedHashes))
-        });
-        account.windowsHeld += 1;
-        uint96 target = SafeCast.toUint96(_forfeitFactor(window) * window.amountLargest);
-        if (target > account.reserveTarget) account.reserveTarget = target;
-        uint256 score = scoreOf[provider][window.model];
-        uint256 earned = SCORE_PER_RESPONSE * window.count;
-        // Oracles stop following a window once its sessions can pay nothing, so such a window proves no honesty.
-        if (score != 0 && charged != 0) scoreOf[provider][window.model] = score > earned ? score - earned : 0;
-        emit WindowCommitted(id, window.device, window.model, window.count, charged - auditFees, holdUntil, seedHashes);
-        _credit(oraclePay, auditFees);
+        emit WindowCommitted(id, terms.device, terms.model, terms.count, _payOf(window), holdUntil, seedHashes);
+        emit WindowQueued(id, provider, terms, charges);
     }
 
     function demand(bytes32 id, bytes32[] calldata seedHashes, bytes32 seed) external {
         Window storage window = _heldWindow(id);
-        uint256 until = uint256(window.committedAt) + _params.holdS;
-        if (block.timestamp > until) revert NoLongerDue(block.timestamp, until);
+        if (_isCleared(window)) revert AlreadyCleared(id);
         if (
             keccak256(abi.encodePacked(seedHashes)) != window.certificateHash
                 || !_contains(seedHashes, keccak256(abi.encode(seed))) || _contains(_demandedSeeds[id], seed)
@@ -100,82 +72,120 @@ abstract contract InferenceWindows is InferenceSessions {
         uint40 answerUntil = uint40(block.timestamp) + _params.answerS;
         _demandedSeeds[id].push(seed);
         _answerDeadlines[id].push(answerUntil);
-        if (answerUntil + _params.voteS > window.holdUntil) window.holdUntil = answerUntil + _params.voteS;
-        _accounts[window.provider].frozenUntil = answerUntil + _params.voteS;
         emit OpeningsDemanded(id, seed, answerUntil);
     }
 
     function release(bytes32 id) external {
         Window storage window = _heldWindow(id);
-        uint40 until = releasableAfter(id);
-        if (block.timestamp <= until) revert NotYetDue(block.timestamp, until);
-        Account storage account = _accounts[window.provider];
-        uint96 fee = Bps.down(window.pay, _params.feeBps);
-        uint96 rest = window.pay - fee;
-        uint96 burned = _min(rest, account.debt);
-        rest -= burned;
-        uint96 retained = _min(rest, account.reserveTarget - _min(account.reserve, account.reserveTarget));
+        _requireAfter(releasableAfter(id));
+        address provider = _providerOf(window.device);
+        Account storage account = _accounts[provider];
+        uint96 pay = _payOf(window);
+        uint96 auditFees = window.held - pay;
+        uint96 burned = _min(pay, account.debt);
         window.phase = Phase.CLOSED;
-        window.pay = 0;
+        window.held = 0;
         account.windowsHeld -= 1;
         account.debt -= burned;
-        account.reserve += retained;
-        emit WindowReleased(id, window.provider, fee, burned, retained, rest - retained);
-        _credit(feeReceiver, fee);
+        pay -= burned;
+        // Audit fees are not the provider's, so they pay no debt. But its own oracles must not collect them either.
+        uint96 feesBurned = account.debt == 0 ? 0 : auditFees;
+        uint96 fee = Bps.down(pay, _params.feeBps);
+        uint96 oracleFee = Bps.down(pay, _fees.oracleBps);
+        uint96 coordinatorFee = Bps.down(pay, _fees.coordinatorBps);
+        pay -= fee + oracleFee + coordinatorFee;
+        oracleFee += auditFees - feesBurned;
+        _oracleFees[window.epoch] += oracleFee;
+        emit WindowReleased(id, provider, fee, burned, 0, pay);
+        emit WindowFees(id, window.device, window.coordinator, window.epoch, oracleFee, coordinatorFee);
+        _burnAuditFees(id, feesBurned);
         _burn(burned);
-        _credit(window.provider, rest - retained);
+        _credit(feeReceiver, fee);
+        _credit(window.coordinator, coordinatorFee);
+        _credit(provider, pay);
+    }
+
+    function _burnAuditFees(bytes32 id, uint96 amount) internal {
+        if (amount == 0) return;
+        emit AuditFeesBurned(id, amount);
+        _burn(amount);
     }
 
     function _heldWindow(bytes32 id) internal view returns (Window storage window) {
         window = _windows[id];
-        if (window.phase != Phase.OPEN) revert WrongPhase(id, window.phase, Phase.OPEN);
+        _requirePhase(id, window.phase, Phase.OPEN);
     }
 
-    function _forfeitFactor(InferenceWindow calldata window) internal pure returns (uint256) {
-        return window.attestation == 0 ? FORFEIT_FACTOR : ATTESTED_FORFEIT_FACTOR;
+    function _enqueue(bytes32 id, InferenceWindow calldata terms, address provider) private {
+        Account storage account = _accounts[provider];
+        Window storage window = _windows[id];
+        // Only own stake counts, because delegators' losses deter nobody.
+        (uint96 staked,, uint96 unbonding,) = IStakeManager(stake).stakeOf(provider);
+        window.cover = _min(_params.bond, staked - unbonding) / 2;
+        window.coordinator = _coordinatorOf(terms.device);
+        window.epoch = uint40(terms.epoch);
+        window.auditFees = terms.auditFees;
+        window.device = terms.device;
+        window.committedAt = uint40(block.timestamp);
+        window.phase = Phase.OPEN;
+        window.number = account.committed++;
+        account.windowsHeld += 1;
+        _uncleared[provider][window.number] = id;
     }
 
-    /// @dev A session that is empty or past its notice pays nothing, and does not stop the others from paying.
-    function _charge(bytes32 id, InferenceWindow calldata window, bytes calldata charges)
+    /// @dev A session pays in full or is skipped, so every response that can fail has paid its price into the window.
+    function _charge(bytes32 id, InferenceWindow calldata terms, bytes calldata charges)
         private
         returns (uint96 total)
     {
-        if (keccak256(charges) != window.chargesHash || charges.length % CHARGE_BYTES != 0) {
-            revert WrongCharges();
-        }
+        _requireCharges(charges, terms.chargesHash);
         for (uint256 offset = 0; offset < charges.length; offset += CHARGE_BYTES) {
-            bytes32 sessionId = bytes32(charges[offset:offset + 32]);
+            (bytes32 sessionId, uint96 amount) = _chargeAt(charges, offset);
             Session storage session = _sessions[sessionId];
-            // A reorganisation can remove a session after oracles have seen it.
-            if (session.phase == Phase.NONE) continue;
-            if (session.device != window.device || session.epoch != window.epoch) revert WrongCharges();
-            if (block.timestamp > _chargeableUntil(session)) continue;
-            uint96 amount = _min(uint96(bytes12(charges[offset + 32:offset + CHARGE_BYTES])), session.balance);
+            // A reorganisation can also remove a session after oracles have seen it.
+            if (session.phase != Phase.OPEN || block.timestamp > _chargeableUntil(session) || amount > session.balance)
+            {
+                _failedTotals[id][sessionId] = SKIPPED;
+                continue;
+            }
+            if (session.device != terms.device || session.epoch != terms.epoch) revert WrongCharges();
             session.balance -= amount;
             session.charged += amount;
             total += amount;
             emit SessionCharged(sessionId, id, amount);
+            _closeIfSpent(sessionId, session);
         }
     }
 
-    function _requireCertificate(bytes32 id, uint64 epoch, bytes32[] calldata seedHashes, bytes calldata signatures)
+    function _isCleared(Window storage window) private view returns (bool) {
+        return window.number < _accounts[_providerOf(window.device)].cleared;
+    }
+
+    /// @dev Checks a certificate, and returns its signers as a bitmask of the committee.
+    function _certifiers(bytes32 id, uint64 epoch, bytes32[] calldata seedHashes, bytes calldata signatures)
         private
         view
+        returns (uint32 bitmask)
     {
         IOracleCommittee oracles = IOracleCommittee(committee);
-        (, uint8 quorum,,) = oracles.committeeOf(epoch);
+        (, uint256 quorum, address[] memory keys,) = oracles.committeeOf(epoch);
         if (seedHashes.length != quorum || signatures.length != quorum * SIGNATURE_BYTES) revert WrongCertificate();
-        uint256 until = oracles.answersUntil(epoch);
-        if (block.timestamp > until) revert NoLongerDue(block.timestamp, until);
-        address previous;
+        _requireUpTo(oracles.answersUntil(epoch));
+        address previous = address(0);
         for (uint256 i = 0; i < quorum; ++i) {
-            address key = ECDSA.recoverCalldata(
-                _digest(InferenceHash.ofAck(id, seedHashes[i])),
-                signatures[i * SIGNATURE_BYTES:(i + 1) * SIGNATURE_BYTES]
-            );
-            if (key <= previous || !oracles.isSeated(epoch, key) || oracles.isRemoved(key)) revert WrongCertificate();
+            address key = _signer(InferenceHash.ofAck(id, seedHashes[i]), signatures[:SIGNATURE_BYTES]);
+            signatures = signatures[SIGNATURE_BYTES:];
+            if (key <= previous || oracles.isRemoved(key)) revert WrongCertificate();
+            bitmask |= _bitOf(keys, key);
             previous = key;
         }
+    }
+
+    function _bitOf(address[] memory keys, address key) private pure returns (uint32) {
+        for (uint32 i = 0; i < keys.length; ++i) {
+            if (keys[i] == key) return uint32(1) << i;
+        }
+        revert WrongCertificate();
     }
 
     function _contains(bytes32[] memory list, bytes32 value) private pure returns (bool) {

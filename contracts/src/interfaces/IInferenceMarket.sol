@@ -42,7 +42,8 @@ struct InferenceWindow {
     bytes32 attestation;
 }
 
-/// @notice The committee's finding that a response failed. Kinds: 1 sampled, 2 requested, 3 contradiction.
+/// @notice The committee's finding that a response failed. Kinds: 1 sampled, 2 requested, 3 contradiction,
+/// 4 unjudged, 5 invalid, 6 rounded up. The `promptTag` of a withheld response is 0.
 struct AuditFailure {
     bytes32 window;
     bytes32 request;
@@ -51,14 +52,14 @@ struct AuditFailure {
 }
 
 /// @title Tokens of open-weight models, paid after random audits
-/// @notice A consumer puts a budget into a session and signs requests off chain. About once a minute the provider
-/// commits a window of responses that 2f+1 oracles have certified. The pay is held while oracles re-run a secret
-/// sample. A failed audit refunds the consumer and burns held-back earnings. The rules are in
-/// docs/design/protocol/inference.md.
+/// @notice A consumer puts a budget into a session and signs requests off chain. The provider commits windows of
+/// responses that 2f+1 oracles have certified, and those oracles re-run a secret sample. A failed audit refunds the
+/// consumer and adds a penalty to the provider's debt. A window is paid only after it and all earlier ones are cleared
+/// (IInferenceClearing), and the debt is paid. The rules are in docs/design/protocol/inference.md.
 ///
-/// A module of the vault and a market of the StakeManager. Constructor: `InferenceMarket(Wiring, Params)`.
+/// A module of the vault and a market of the StakeManager. Constructor: `InferenceMarket(Wiring, Params, Fees)`.
 ///
-/// @dev Invariant: the vault's ledger of this module = session balances + held pay + reserves.
+/// @dev Invariant: the vault's ledger of this module = session balances + held pay + reserves + unpaid fees.
 interface IInferenceMarket {
     /// @notice The life of a session or a window. An open window is one whose pay is held.
     enum Phase {
@@ -80,14 +81,20 @@ interface IInferenceMarket {
 
     struct Params {
         uint96 bond; // stake that a provider locks to sell
-        uint32 holdS; // how long a window's pay waits for audits
+        uint32 holdS; // the least time for which a window's pay is held
         uint32 answerS; // how long a device has to open responses after a demand
-        uint32 voteS; // how long oracles then have to agree on a failure
+        uint32 voteS; // how long oracles wait for a silent certifier or a split vote
         uint32 noticeS; // how long after its end a session can still be charged
         uint32 sessionMaxS;
         uint32 suspensionS;
         uint16 feeBps;
         uint8 auditFactor; // the fee of a requested audit, in prices of the response
+    }
+
+    struct Fees {
+        uint16 oracleBps;
+        uint16 coordinatorBps;
+        uint96 penaltyMin; // the smallest penalty that is worth a transaction
     }
 
     /// @notice A contract or account is the zero address.
@@ -104,7 +111,7 @@ interface IInferenceMarket {
     error WrongPhase(bytes32 id, Phase got, Phase want);
     /// @notice The device is not registered, or was deactivated.
     error DeviceNotActive(address device);
-    /// @notice Only the device's provider may commit its windows.
+    /// @notice Only the device's provider, or the device while it is active, may call this function.
     error NotProvider(address got, address want);
     /// @notice The provider has not locked the standing bond.
     error NotBonded(address provider);
@@ -112,6 +119,10 @@ interface IInferenceMarket {
     error AlreadyBonded(address provider);
     /// @notice The provider is suspended up to and including `until`.
     error ProviderIsSuspended(address provider, uint40 until);
+    /// @notice No session opens until the provider has paid its debt down to its bond.
+    error DebtExceedsBond(address provider);
+    /// @notice The window's audits are finished.
+    error AlreadyCleared(bytes32 window);
     /// @notice A provider cannot leave while the pay of a window is held.
     error WindowsHeld(uint32 count);
     /// @notice The call is possible only after `until`.
@@ -124,7 +135,7 @@ interface IInferenceMarket {
     error WrongCertificate();
     /// @notice The seed is not in the window's certificate, or was already published.
     error WrongSeed();
-    /// @notice The failure does not name a response of this window, or has an unknown kind.
+    /// @notice The failure does not name a response that this window charged, or has an unknown kind.
     error WrongFailure();
     /// @notice A failure or contradiction was already applied to this request.
     error AlreadyFailed(bytes32 request);
@@ -144,8 +155,8 @@ interface IInferenceMarket {
     event NewJobsResumed();
     event ProviderJoined(address indexed provider, uint96 bond);
     event ProviderLeft(address indexed provider, uint96 reserve);
-    /// @notice `burned` of `amount` paid debt.
     event DebtTakenFromBond(address indexed provider, uint96 taken);
+    /// @notice `burned` of `amount` paid debt.
     event ReserveFunded(address indexed provider, uint96 amount, uint96 burned);
     event ProviderSuspended(address indexed provider, uint40 until);
     event BondSlashed(address indexed provider, bytes32 indexed request, uint96 taken);
@@ -162,6 +173,8 @@ interface IInferenceMarket {
         uint40 holdUntil,
         bytes32[] seedHashes
     );
+    /// @notice The arguments for `resolve`. A charge without a `SessionCharged` event was skipped.
+    event WindowQueued(bytes32 indexed id, address indexed provider, InferenceWindow terms, bytes charges);
     event OpeningsDemanded(bytes32 indexed window, bytes32 seed, uint40 answerUntil);
     /// @notice `forfeit` = `refund` + `burned` + what was added to the provider's debt.
     event ResponseFailed(
@@ -173,7 +186,19 @@ interface IInferenceMarket {
         uint96 refund,
         uint96 burned
     );
-    /// @notice The window's held pay was the sum of the four amounts.
+    /// @notice The audit fee of a failed response, or those of a window whose provider is still in debt.
+    event AuditFeesBurned(bytes32 indexed window, uint96 amount);
+    /// @notice Follows `WindowReleased`. `oracleFee` includes the audit fees.
+    event WindowFees(
+        bytes32 indexed id,
+        address indexed device,
+        address indexed coordinator,
+        uint64 epoch,
+        uint96 oracleFee,
+        uint96 coordinatorFee
+    );
+    /// @notice `fee` is the network's, `burned` paid debt, and `retained` is always 0. With `WindowFees` and
+    /// `AuditFeesBurned`, the amounts add up to what the window held.
     event WindowReleased(
         bytes32 indexed id, address indexed provider, uint96 fee, uint96 burned, uint96 retained, uint96 paid
     );
@@ -190,8 +215,8 @@ interface IInferenceMarket {
     function resumeNewJobs() external;
 
     /// @return bonded whether the standing bond is locked
-    /// @return reserve held-back earnings
-    /// @return reserveTarget the largest full forfeit of any of its responses: 100 prices, or 1,000 if attested
+    /// @return reserve an optional prepayment of penalties
+    /// @return reserveTarget always 0: no pay is withheld for the reserve
     /// @return debt forfeits that the next releases must pay
     /// @return windowsHeld committed and not yet released
     /// @return suspendedUntil no session opens up to and including this time
@@ -215,15 +240,14 @@ interface IInferenceMarket {
         view
         returns (Phase phase, uint64 epoch, uint40 endsAt, uint96 balance, uint96 charged);
 
-    /// @dev `reserve` is the provider's when it committed; it sets the audit rate and the forfeit.
+    /// @dev `reserve` is the window's cover: half the bond, or half the provider's own stake if that was less. It sets
+    /// the audit rate and caps the forfeit. `holdUntil` moves on by holdS at a time until the window is cleared.
     function windowOf(bytes32 id)
         external
         view
         returns (Phase phase, uint40 committedAt, uint40 holdUntil, uint96 pay, uint96 reserve, bytes32 certificateHash);
 
-    /// @notice The end of a window's hold, or later while a demand on another window of its provider is undecided.
-    /// Otherwise a cheat could withhold its sampled responses and collect the other windows before any failure lands.
-    /// It is at most holdS + answerS + voteS after the commitment.
+    /// @notice The end of a window's hold, or the largest time while the window is not cleared.
     function releasableAfter(bytes32 id) external view returns (uint40);
 
     function demandsOf(bytes32 window) external view returns (bytes32[] memory seeds, uint40[] memory answerUntil);
@@ -252,8 +276,9 @@ interface IInferenceMarket {
     /// Requirements: noticeS have passed since the session ended.
     function close(bytes32 id) external;
 
-    /// @notice Charges sessions for a certified window and holds the pay. A session pays at most its balance, and
-    /// nothing once its notice is over. Only the device's provider may call it, so nobody else picks the certificate.
+    /// @notice Charges sessions for a certified window and holds the pay. A session that cannot pay in full, or
+    /// whose notice is over, is skipped. Only the provider or the active device may call it, so nobody else picks the
+    /// certificate.
     /// @param charges for each session its id and 12 bytes of amount
     /// @param signatures 65 bytes over `WindowAck(window, seedHash)` for each seed hash, ascending by oracle key
     function commit(
@@ -263,11 +288,12 @@ interface IInferenceMarket {
         bytes calldata signatures
     ) external returns (bytes32 id);
 
-    /// @notice Publishes a certifying oracle's seed. The device has answerS to open what it selects, and the pay is
-    /// held for voteS more. Requirements: at most holdS after the commitment; once for each seed.
+    /// @notice Publishes a certifying oracle's seed. The device has answerS to open what it selects.
+    /// Requirements: the window is not cleared; once for each seed.
     function demand(bytes32 window, bytes32[] calldata seedHashes, bytes32 seed) external;
 
     /// @notice Applies a failure that 2f+1 oracles of the window's epoch signed, while the window's pay is held.
+    /// A request fails once. Only a requested failure can still be rounded up, without a second refund.
     function fail(
         InferenceWindow calldata window,
         InferenceResponse calldata response,
@@ -278,10 +304,11 @@ interface IInferenceMarket {
         bytes calldata signatures
     ) external;
 
-    /// @notice After the hold, pays the fee, the debt, the reserve and the provider's vault credit, in this order.
+    /// @notice After clearance and the hold, burns the debt, and then pays the fees and the provider's vault credit.
     function release(bytes32 id) external;
 
     /// @notice Slashes the bond of a provider whose device signed two different responses to one request.
+    /// Requirements: the provider is bonded, and the session's notice ended at most a day ago.
     function contradict(
         InferenceResponse calldata first,
         bytes calldata firstSignature,

@@ -87,6 +87,8 @@ interface INetworkReports {
     error WeekAlreadyPublished(uint64 got, uint64 latest);
     /// @notice The root does not build on the latest root that was not vetoed.
     error WrongPreviousWeek(uint64 got, uint64 want);
+    /// @notice A replaced committee publishes no reward root, and reports no hour that began after its replacement.
+    error CommitteeReplaced(uint64 epoch);
     /// @notice The week has not ended.
     error WeekNotOver(uint64 got, uint64 current);
     /// @notice A page of the root's leaves has not been posted.
@@ -108,6 +110,8 @@ interface INetworkReports {
     function hourS() external view returns (uint32);
     function NO_VALUE() external view returns (int256);
 
+    /// @notice The hour in which a committee was replaced; in the far future for the current one.
+    function lastHourOf(uint64 epoch) external view returns (uint64);
     /// @notice Accepts the first quorum-signed report that extends the latest one. Hours may be skipped.
     function postReport(Report calldata report, Quorum calldata quorum) external;
     function hashReport(Report calldata report) external view returns (bytes32);

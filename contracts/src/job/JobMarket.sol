@@ -3,6 +3,7 @@ pragma solidity 0.8.39;
 
 import {JobCard, JobOutcome, JobState, SkipReason} from "../interfaces/AssayTypes.sol";
 import {ITokenVault} from "../interfaces/ITokenVault.sol";
+import {Delegate} from "../libraries/Delegate.sol";
 import {PackedVerdicts} from "../libraries/PackedVerdicts.sol";
 import {JobBook} from "./JobBook.sol";
 import {JobExits} from "./JobExits.sol";
@@ -36,17 +37,8 @@ contract JobMarket is JobOpening, JobExpiring {
     }
 
     /// @dev Whatever is not here is there (IJobExits, ISettledMarket, IEpochListener); it never changes.
-    // solhint-disable-next-line no-complex-fallback
     fallback() external {
-        address exits = EXITS;
-        assembly ("memory-safe") {
-            let free := mload(0x40)
-            calldatacopy(free, 0, calldatasize())
-            let done := delegatecall(gas(), exits, free, calldatasize(), 0, 0)
-            returndatacopy(free, 0, returndatasize())
-            if iszero(done) { revert(free, returndatasize()) }
-            return(free, returndatasize())
-        }
+        Delegate.run(EXITS);
     }
 
     function reportVerdicts(uint64 epoch_, bytes calldata verdicts, bytes calldata cards)

@@ -8,6 +8,7 @@ import {ITokenVault} from "../interfaces/ITokenVault.sol";
 import {JobWord} from "../job/JobWord.sol";
 import {AssayHash} from "../libraries/AssayHash.sol";
 import {Bps} from "../libraries/Bps.sol";
+import {Delegate} from "../libraries/Delegate.sol";
 import {RateBook} from "./RateBook.sol";
 import {RateExits} from "./RateExits.sol";
 import {RateOpening} from "./RateOpening.sol";
@@ -23,17 +24,8 @@ contract RateMarket is RateOpening {
     }
 
     /// @dev Whatever is not here is there (IRateExits, IMeteredMarket); it never changes.
-    // solhint-disable-next-line no-complex-fallback
     fallback() external {
-        address exits = EXITS;
-        assembly ("memory-safe") {
-            let free := mload(0x40)
-            calldatacopy(free, 0, calldatasize())
-            let done := delegatecall(gas(), exits, free, calldatasize(), 0, 0)
-            returndatacopy(free, 0, returndatasize())
-            if iszero(done) { revert(free, returndatasize()) }
-            return(free, returndatasize())
-        }
+        Delegate.run(EXITS);
     }
 
     function claim(VoucherClaim calldata voucher) external {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
+import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
 import {FEEDS_MAX, ReportCatalog} from "./ReportCatalog.sol";
 import {RewardRoots} from "./RewardRoots.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
@@ -59,6 +60,7 @@ contract NetworkReports is ReportCatalog, RewardRoots {
         }
         bytes32 digest = hashReport(report);
         _verify(digest, quorum);
+        if (report.hour > lastHourOf(quorum.epoch)) revert CommitteeReplaced(quorum.epoch);
         _nextRound = number + 1;
         _store(number, report, digest);
         emit HourReported(report.hour, number, digest, report.manifestHash, report.scoresRoot, quorum.epoch);
@@ -100,6 +102,11 @@ contract NetworkReports is ReportCatalog, RewardRoots {
         if (index >= stored.valueCount || stored.values[index] == NO_VALUE) return (0, 0, 0);
         startS = uint256(stored.hour) * hourS;
         return (stored.values[index], startS, startS + hourS);
+    }
+
+    function lastHourOf(uint64 epoch) public view returns (uint64) {
+        IOracleCommittee oracles = IOracleCommittee(committee);
+        return uint64(Math.saturatingSub(oracles.answersUntil(epoch), oracles.overlapS()) / hourS);
     }
 
     function hashReport(Report calldata report) public view returns (bytes32) {

@@ -41,6 +41,8 @@ abstract contract RewardRoots is INetworkReports {
 
     function publishRoot(RewardRoot calldata root, Quorum calldata quorum) external {
         _verify(hashRoot(root), quorum);
+        // A root replaces all earlier ones, so a replaced committee may not even publish a week in which it sat.
+        if (quorum.epoch != IOracleCommittee(committee).currentEpoch()) revert CommitteeReplaced(quorum.epoch);
         IRewardDistributor distributor = IRewardDistributor(root.distributor);
         _requireNext(root);
         uint64 epoch = uint64(Math.min(root.week, distributor.lastEpoch() + EPOCHS_AT_A_TIME));

@@ -1,212 +1,214 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-import {InferenceResponse, InferenceSession, InferenceWindow} from "../../src/interfaces/IInferenceMarket.sol";
-import {InferenceWorld} from "../InferenceWorld.sol";
-import {MerkleTree} from "../MerkleTree.sol";
+import {InferenceResponse, InferenceSession} from "../../src/interfaces/IInferenceMarket.sol";
+import {InferenceOracles} from "./InferenceOracles.sol";
 
-/// @title Random games of a coalition against an honest consumer of the inference market
-/// @notice The coalition owns the provider, its device, a second consumer, the sessions' relay and one oracle of four.
-/// It knows no exploit: each move is one call of the market with random arguments, or lets time pass. Every response is
-/// forged, and honest oracles fail every one before the hold ends. Any gain is therefore a fault, and not luck.
-abstract contract InferenceCoalition is InferenceWorld {
-    uint256 private constant MOVES = 40;
-
-    struct Rules {
-        /// @dev Whether oracles sign a failure only if its response fits into what the window charged its session.
-        bool failOnlyIfCharged;
-        bool auditFees;
-    }
-
+/// @title Random games of a coalition against an honest consumer and an honest provider of the inference market
+abstract contract InferenceCoalition is InferenceOracles {
     struct Outcome {
         int256 profit;
-        /// @dev Whether a window refunded a session more than it had charged it.
+        uint256 forged;
+        uint256 unsampled;
+        uint256 calls;
         bool overRefunded;
     }
 
-    Rules private _rules;
-    uint256 private _seed;
-    bool private _overRefunded;
+    bool internal auditFees = true;
     InferenceSession[] private _sessions;
-    bytes[] private _windows;
     mapping(bytes32 session => uint96) private _requested;
-    mapping(bytes32 window => mapping(bytes32 session => uint96)) private _refundable;
-    mapping(bytes32 request => bool) private _wasCharged;
+    Account private _rival;
+    bytes32 private _rivalWindow;
 
-    /// @notice Plays one game to its end. The caller restores the state afterwards.
-    function play(uint256 seed, Rules memory rules) external returns (Outcome memory) {
-        (_seed, _rules) = (seed, rules);
+    /// @dev The honest provider has served the coalition's consumer, and needs no help from it to be paid.
+    function setUp() public virtual override {
+        super.setUp();
         dollar.faucet(stranger.addr, 10_000e6);
         dollar.faucet(consumer.addr, 10_000e6);
         _fundCredit(provider.addr, 1_000e6);
-        int256 before = _coalitionFunds();
-        for (uint256 i = 0; i < MOVES; ++i) {
-            // The market may refuse a move.
-            try this.move(_random(type(uint256).max)) {} catch {}
-        }
-        _checkLedger();
-        _finish();
-        assertEq(vault.ledgerOf(address(inference)), 0, "nothing stays locked");
-        return Outcome(_coalitionFunds() - before, _overRefunded);
+        _expose(address(inference));
+        _expose(address(vault));
+        _rival = account("honest provider");
+        _addProvider(_rival.addr, STAKE);
+        _addDevice(_rival.addr, _rival);
+        vm.prank(_rival.addr);
+        inference.join();
+        InferenceSession memory terms = _sessionTerms();
+        (terms.consumer, terms.device) = (stranger.addr, _rival.addr);
+        _openAs(stranger, terms);
+        Batch memory batch = _batch(_idOf(terms), 1, BUDGET, 0);
+        batch.window.device = _rival.addr;
+        _sendCommit(_rival.addr, batch);
+        _rivalWindow = batch.id;
     }
 
-    function move(uint256 seed) external {
-        _seed = seed;
+    /// @notice Plays one game to its end, and restores the state.
+    function play(uint256 seed) external returns (Outcome memory outcome) {
+        uint256 start = vm.snapshotState();
+        int256 before = _coalitionFunds();
+        _playMoves(seed);
+        _finish();
+        // The released market credits audit fees to the whole committee. The honest provider's fee is no profit.
+        int256 fees = int256(vault.creditOf(oraclePay) / 4) - int96(_released() ? 0 : BUDGET / 80);
+        outcome = Outcome(_coalitionFunds() + fees - before, forged, unsampled, calls, overRefunded);
+        vm.revertToState(start);
+        vm.deleteStateSnapshot(start);
+    }
+
+    function _act() internal override {
         uint256 kind = _random(40);
-        if (kind < 6) _openSession();
-        else if (kind < 16) _commitWindow();
-        else if (kind < 30) _callWindow(abi.decode(_windows[_recent(_windows.length)], (Batch)));
+        if (kind < 5 || _sessions.length == 1) _openSession();
+        else if (kind < 14) _commitWindow();
+        else if (kind < 30) _callWindow();
         else if (kind < 33) _callSession(_sessions[_recent(_sessions.length)]);
-        else if (kind < 36) _callAccount();
-        else _wait([1, NOTICE_S + 1, HOLD_S + 1, SUSPENSION_S + 1][_random(4)]);
+        else if (kind < 37) _callAccount();
+        else _wait([1, NOTICE_S + 1, HOLD_S + 1, HOLD_S + 1, SUSPENSION_S + 1][_random(5)]);
     }
 
     function _openSession() private {
         Account memory buyer = _random(2) == 0 ? consumer : stranger;
         InferenceSession memory terms = _sessionTerms();
-        (terms.consumer, terms.budget) = (buyer.addr, _upTo(100 * BOND));
-        inference.open(terms, _authorisation(buyer, terms.budget, _idOf(terms)));
+        (terms.consumer, terms.budget) = (buyer.addr, _upTo([100 * BOND, 100 * BOND, BOND / 10, COST][_random(4)]));
+        _openAs(buyer, terms);
+    }
+
+    function _openAs(Account memory buyer, InferenceSession memory terms) private {
         _sessions.push(terms);
+        isVictim[_idOf(terms)] = buyer.addr == consumer.addr;
+        _call(matcher.addr, abi.encodeCall(inference.open, (terms, _authorisation(buyer, terms.budget, _idOf(terms)))));
     }
 
-    /// @dev Oracles certify what WindowRules and Certifier accept: within this window no session exceeds its budget,
-    /// and one session has not expired.
+    /// @dev Oracles certify a window in which no session exceeds its budget. These also accept ended sessions.
     function _commitWindow() private {
-        Batch memory batch;
-        batch.responses = new InferenceResponse[](1 + _random(_sessions.length < 4 ? _sessions.length : 4));
-        batch.window = InferenceWindow(device.addr, MODEL, 1, 0, uint32(batch.responses.length), 0, 0, 0, 0);
-        uint256 first = _random(_sessions.length);
-        bool chargeable = false;
-        for (uint256 i = 0; i < batch.responses.length; ++i) {
-            InferenceSession memory terms = _sessions[(first + i) % _sessions.length];
-            InferenceResponse memory response = batch.responses[i] = _respond(terms);
-            chargeable = chargeable || _now() <= terms.expiry + NOTICE_S;
-            batch.charges = abi.encodePacked(batch.charges, response.session, response.amount + response.auditFee);
-            batch.window.auditFees += response.auditFee;
-            if (response.amount > batch.window.amountLargest) batch.window.amountLargest = response.amount;
+        uint256 sessions = _sessions.length - 1;
+        InferenceResponse[] memory responses = new InferenceResponse[](1 + _random(sessions < 4 ? sessions : 4));
+        uint256 first = _recent(sessions);
+        for (uint256 i = 0; i < responses.length; ++i) {
+            responses[i] = _respond(_sessions[1 + (first + sessions - i) % sessions]);
         }
-        require(chargeable, "SESSIONS_EXPIRED");
-        (batch.window.root, batch.window.chargesHash) = (MerkleTree.root(_leaves(batch)), keccak256(batch.charges));
+        _sendCommit(_random(4) == 0 ? device.addr : provider.addr, _batchOf(responses));
+    }
+
+    function _sendCommit(address sender, Batch memory batch) private {
         _certify(batch);
-        _commitAndRecord(batch);
+        _remember(batch);
+        _call(
+            sender, abi.encodeCall(inference.commit, (batch.window, batch.charges, batch.seedHashes, batch.signatures))
+        );
     }
 
-    /// @dev The honest consumer never signs for more than its budget in all. It requests no audit, because the
-    /// coalition's oracle would earn a part of that fee honestly.
-    function _respond(InferenceSession memory terms) private returns (InferenceResponse memory) {
+    /// @dev The honest consumer never signs for more than its budget in all.
+    function _respond(InferenceSession memory terms) private returns (InferenceResponse memory response) {
         bytes32 id = _idOf(terms);
-        bool honest = terms.consumer == consumer.addr;
-        uint96 total = _upTo(honest ? terms.budget - _requested[id] : terms.budget);
+        uint96 total = _upTo(isVictim[id] ? terms.budget - _requested[id] : terms.budget);
         _requested[id] += total;
-        bool audited = !honest && _rules.auditFees && _random(2) == 0;
-        return audited ? _response(id, total / 3, 2 * (total / 3)) : _response(id, total, 0);
+        bool audited = auditFees && !(isVictim[id] && _released()) && _random(3) == 0;
+        response = audited ? _response(id, total / 3, 2 * (total / 3)) : _response(id, total, 0);
+        response.request = bytes32(_random(type(uint256).max));
     }
 
-    function _commitAndRecord(Batch memory batch) private {
-        mapping(bytes32 => uint96) storage charged = _refundable[batch.id];
-        for (uint256 i = 0; i < batch.responses.length; ++i) {
-            charged[batch.responses[i].session] = _balance(batch.responses[i].session);
-        }
-        _windows.push(abi.encode(_commit(batch)));
-        for (uint256 i = 0; i < batch.responses.length; ++i) {
-            InferenceResponse memory response = batch.responses[i];
-            charged[response.session] -= _balance(response.session);
-            _wasCharged[response.request] = charged[response.session] == response.amount + response.auditFee;
-        }
-    }
-
-    function _callWindow(Batch memory batch) private {
-        uint256 kind = _random(40);
+    function _callWindow() private {
+        bool own = windowIds.length > 0 && _random(12) != 0;
+        Batch memory batch = _stored(own ? windowIds[_recent(windowIds.length)] : _rivalWindow);
         uint32 index = uint32(_random(batch.responses.length));
-        if (kind < 30) _failIfSigned(batch, index);
-        else if (kind < 34) inference.demand(batch.id, batch.seedHashes, bytes32(_random(5)));
-        else if (kind < 39) inference.release(batch.id);
-        else _contradict(batch.responses[index]);
+        uint256 kind = _random(64);
+        if (kind < 24 && own) {
+            _accuse(batch, index);
+        } else if (kind < 32 && own) {
+            _finishAudits(batch);
+        } else if (kind < 36) {
+            _call(oracles[0].addr, abi.encodeCall(inference.demand, (batch.id, batch.seedHashes, bytes32(_random(5)))));
+        } else if (kind < 50) {
+            _askToClear(batch);
+        } else if (kind < 62) {
+            _call(provider.addr, abi.encodeCall(inference.release, (batch.id)));
+        } else if (kind < 63) {
+            _call(provider.addr, abi.encodeCall(clearing.resolve, (batch.window, batch.charges, true)));
+        } else {
+            _contradict(batch.responses[index]);
+        }
+    }
+
+    /// @dev With any certifier's seed, or else by a complaint.
+    function _accuse(Batch memory batch, uint32 index) private {
+        (uint8 kind,) = _judge(batch, batch.responses[index], _random(3));
+        if (kind == 0) kind = _random(16) == 0 ? CONTRADICTION : _released() ? SAMPLED : INVALID;
+        else if (!_released() && _random(8) == 0) kind = UNJUDGED;
+        if (_signsFailure(batch.responses[index].request)) {
+            _call(oracles[0].addr, _failCall(batch, index, kind, uint32(_random(3))));
+        }
+    }
+
+    function _askToClear(Batch memory batch) private {
+        if (_released()) return;
+        bytes32[] memory oldest = clearing.unclearedOf(provider.addr);
+        if (oldest.length > 0 && _random(2) == 0) batch = _stored(oldest[0]);
+        if (batch.id == _rivalWindow || _isAudited(batch)) _call(oracles[0].addr, _clearCall(batch.id));
     }
 
     function _contradict(InferenceResponse memory first) private {
         InferenceResponse memory second = _response(first.session, first.amount + 1, 0);
         second.request = first.request;
-        inference.contradict(first, _signResponse(device, first), second, _signResponse(device, second));
-    }
-
-    function _failIfSigned(Batch memory batch, uint32 index) private {
-        InferenceResponse memory response = batch.responses[index];
-        if (inference.failureOf(response.request) != 0) return;
-        if (_rules.failOnlyIfCharged && !_wasCharged[response.request]) return;
-        uint96 held = _heldPay(batch.id);
-        _fail(batch, index, response.auditFee == 0 ? SAMPLED : REQUESTED, uint32(_random(3)));
-        if (held - _heldPay(batch.id) > _refundable[batch.id][response.session]) _overRefunded = true;
+        _call(
+            matcher.addr,
+            abi.encodeCall(
+                inference.contradict, (first, _signResponse(device, first), second, _signResponse(device, second))
+            )
+        );
     }
 
     function _callSession(InferenceSession memory terms) private {
-        if (_random(2) == 0) return inference.close(_idOf(terms));
-        vm.prank(matcher.addr);
-        inference.end(terms, "");
+        uint256 kind = _random(3);
+        uint96 total = _upTo(2 * terms.budget) >> _random(4);
+        if (kind == 0) {
+            _call(matcher.addr, abi.encodeCall(inference.close, (_idOf(terms))));
+        } else if (kind == 1) {
+            _call(matcher.addr, abi.encodeCall(inference.end, (terms, "")));
+        } else {
+            _call(matcher.addr, abi.encodeCall(clearing.settle, (terms, "", total, _signFinal(device, terms, total))));
+        }
     }
 
     function _callAccount() private {
-        uint256 kind = _random(5);
-        vm.prank(provider.addr);
-        if (kind == 0) inference.exit();
-        else if (kind == 1) inference.fundReserve(_upTo(BOND));
-        else if (kind == 2) inference.pauseNewJobs();
-        else inference.join();
+        uint256 kind = _random(8);
+        if (kind == 0) _call(provider.addr, abi.encodeCall(inference.exit, ()));
+        else if (kind == 1) _call(provider.addr, abi.encodeCall(inference.fundReserve, (_upTo(BOND))));
+        else if (kind == 2) _call(device.addr, abi.encodeCall(clearing.nameCoordinator, (device.addr, matcher.addr)));
+        else if (kind == 3) _call(oracles[0].addr, abi.encodeCall(clearing.payOracles, (1)));
+        else if (kind == 4) _try(provider.addr, address(stake), abi.encodeCall(stake.requestUnbonding, (_upTo(STAKE))));
+        else _call(provider.addr, abi.encodeCall(inference.join, ()));
     }
 
+    /// @dev On the released market the coalition may not delay audits, because that fault would hide all others.
     function _wait(uint32 seconds_) private {
-        for (uint256 i = 0; i < _windows.length; ++i) {
-            Batch memory batch = abi.decode(_windows[i], (Batch));
-            if (_now() + seconds_ <= inference.releasableAfter(batch.id)) continue;
-            for (uint32 index = 0; index < batch.responses.length; ++index) {
-                _failIfSigned(batch, index);
-            }
+        for (uint256 i = 0; _released() && i < windowIds.length; ++i) {
+            if (_now() + seconds_ > inference.releasableAfter(windowIds[i])) _finishAudits(_stored(windowIds[i]));
         }
         skip(seconds_);
     }
 
+    /// @dev The coalition takes each window's pay before the next one's failures land.
     function _finish() private {
         _wait(2 * SUSPENSION_S);
-        for (uint256 i = 0; i < _windows.length; ++i) {
-            try inference.release(abi.decode(_windows[i], (Batch)).id) {} catch {}
+        for (uint256 i = 0; i <= windowIds.length; ++i) {
+            bytes32 id = i == windowIds.length ? _rivalWindow : windowIds[i];
+            if (id != _rivalWindow) _finishAudits(_stored(id));
+            _send(oracles[1].addr, address(inference), _clearCall(id));
+            _send(oracles[1].addr, address(inference), abi.encodeCall(inference.release, (id)));
         }
         for (uint256 i = 0; i < _sessions.length; ++i) {
             try inference.close(_idOf(_sessions[i])) {} catch {}
         }
+        try clearing.payOracles(1) {} catch {}
         vm.prank(provider.addr);
         inference.exit();
+        vm.prank(_rival.addr);
+        inference.exit();
+        assertEq(vault.ledgerOf(address(inference)), _released() ? 0 : clearing.oracleFeesOf(1), "funds stay locked");
+        assertEq(_fundsOf(_rival.addr), int96(STAKE + BUDGET / 100 * (_released() ? 99 : 92)), "the honest pay");
     }
 
-    function _checkLedger() private view {
-        uint256 owed = _reserve();
-        for (uint256 i = 0; i < _sessions.length; ++i) {
-            owed += _balance(_idOf(_sessions[i]));
-        }
-        for (uint256 i = 0; i < _windows.length; ++i) {
-            owed += _heldPay(abi.decode(_windows[i], (Batch)).id);
-        }
-        assertEq(vault.ledgerOf(address(inference)), owed, "the ledger equals balances, held pay and the reserve");
-    }
-
-    function _coalitionFunds() private view returns (int256) {
-        (uint96 staked,,,) = stake.stakeOf(provider.addr);
-        uint256 wallets = dollar.balanceOf(provider.addr) + dollar.balanceOf(stranger.addr);
-        uint256 credit = vault.creditOf(provider.addr) + vault.creditOf(stranger.addr);
-        return int256(staked + wallets + credit + vault.creditOf(oraclePay) / oracles.length);
-    }
-
-    /// @dev The limit itself half of the time.
-    function _upTo(uint96 limit) private returns (uint96) {
-        return _random(2) == 0 ? limit : uint96(_random(uint256(limit) + 1));
-    }
-
-    /// @dev The last index half of the time.
-    function _recent(uint256 length) private returns (uint256) {
-        return _upTo(uint96(length - 1));
-    }
-
-    function _random(uint256 below) private returns (uint256) {
-        _seed = uint256(keccak256(abi.encode(_seed)));
-        return _seed % below;
+    function _call(address sender, bytes memory data) private {
+        _try(sender, address(inference), data);
     }
 }

@@ -3,40 +3,59 @@ pragma solidity 0.8.39;
 
 import {InferenceCoalition} from "./InferenceCoalition.sol";
 
-/// @title Searches for a coalition's profit on the inference market of release 0.2.0
+/// @title Searches for a coalition's profit on the inference market
 contract InferenceProfitTest is InferenceCoalition {
-    uint256 private constant GAMES_MAX = 500;
+    function test_aCoalitionGainsOnlyUnsampledForgeriesAndLosesOnAverage() public {
+        Outcome memory sum;
+        uint256 lucky = 0;
+        for (uint256 seed = 0; seed < _games(); ++seed) {
+            vm.resetGasMetering();
+            Outcome memory game = this.play(seed);
+            assertFalse(game.profit > int256(game.unsampled) || game.overRefunded, vm.toString(seed));
+            (sum.profit, sum.forged, sum.calls) =
+            (sum.profit + game.profit, sum.forged + game.forged, sum.calls + game.calls);
+            if (game.profit > 0) ++lucky;
+        }
+        emit log_named_uint("calls", sum.calls);
+        emit log_named_uint("forged", sum.forged);
+        emit log_named_int("profit", sum.profit);
+        emit log_named_uint("games with a profit", lucky);
+        assertTrue(sum.forged > 0 && sum.profit < 0);
+    }
+}
 
-    event log_named_uint(string name, uint256 value);
-
+/// @title The same search on the bytecode of release 0.2.0
+contract ReleasedInferenceProfitTest is InferenceCoalition {
     function test_theSearchFindsTheSelfRefund() public {
-        assertTrue(_firstProfit(Rules({failOnlyIfCharged: false, auditFees: false})).overRefunded);
+        (strictOracles, auditFees) = (false, false);
+        assertTrue(_firstTheft(500).overRefunded);
     }
 
     /// @dev Stricter oracles cannot prevent this: `commit` itself takes the fees from other consumers' pay.
     function test_theSearchFindsAuditFeesThatNoSessionPaid() public {
-        assertFalse(_firstProfit(Rules({failOnlyIfCharged: true, auditFees: true})).overRefunded);
+        Outcome memory theft = _firstTheft(500);
+        assertTrue(theft.profit > 0 && !theft.overRefunded);
     }
 
-    /// @dev The control: without those two faults, the same moves gain nothing.
-    function testFuzz_forgingGainsNothingElse(uint256 seed) public {
-        Outcome memory outcome = this.play(seed, Rules({failOnlyIfCharged: true, auditFees: false}));
-        assertFalse(outcome.profit > 0, "the coalition gains");
-        assertFalse(outcome.overRefunded, "a refund exceeds its charge");
+    function test_todaysOraclesStopTheSelfRefund() public {
+        auditFees = false;
+        assertEq(_firstTheft(64).profit, 0);
     }
 
-    function _firstProfit(Rules memory rules) private returns (Outcome memory outcome) {
-        vm.pauseGasMetering();
-        uint256 start = vm.snapshotState();
-        for (uint256 seed = 0; seed < GAMES_MAX; ++seed) {
-            outcome = this.play(seed, rules);
-            if (outcome.profit > 0) {
+    function _firstTheft(uint256 games) private returns (Outcome memory none) {
+        for (uint256 seed = 0; seed < games; ++seed) {
+            vm.resetGasMetering();
+            Outcome memory game = this.play(seed);
+            if (game.profit > int256(game.unsampled)) {
                 emit log_named_uint("game", seed);
-                emit log_named_uint("profit", uint256(outcome.profit));
-                return outcome;
+                emit log_named_int("profit", game.profit);
+                return game;
             }
-            vm.revertToState(start);
         }
-        revert("no game ends with a profit");
+        return none;
+    }
+
+    function _released() internal pure override returns (bool) {
+        return true;
     }
 }

@@ -40,11 +40,11 @@ contract InferenceAuditsTest is InferenceWorld {
             _fail(batch, i, SAMPLED, i + 1);
         }
         assertEq(dollar.balanceOf(consumer.addr), wallet + 4 * COST);
-        assertEq(_debt(), 2 * COST);
-        Batch memory honest = _commit(_batch(session, 10, COST, 0));
-        skip(HOLD_S + 1);
-        inference.release(honest.id);
-        assertEq(vault.burned(), 2 * COST);
+        assertEq(_debt(), 396 * COST);
+        _clear(batch.id);
+        Batch memory honest = _commit(_batch(session, 1, 400 * COST, 0));
+        _pay(honest.id);
+        assertEq(vault.burned(), 396 * COST);
         assertEq(_debt(), 0);
     }
 
@@ -52,12 +52,11 @@ contract InferenceAuditsTest is InferenceWorld {
         Batch memory batch = _commit(_batch(session, 2, COST, 0));
         _fail(batch, 0, SAMPLED, 1);
         _fail(batch, 1, SAMPLED, 2);
-        skip(HOLD_S + 1);
-        inference.release(batch.id);
-        assertEq(_debt(), COST);
+        _pay(batch.id);
+        assertEq(_debt(), 198 * COST);
         vm.prank(provider.addr);
         inference.exit();
-        assertEq(stake.freeStakeOf(provider.addr), STAKE - COST);
+        assertEq(stake.freeStakeOf(provider.addr), STAKE - 198 * COST);
         assertEq(_debt(), 0);
     }
 
@@ -67,8 +66,7 @@ contract InferenceAuditsTest is InferenceWorld {
         batch.window.attestation = "enclave";
         _certify(batch);
         _commit(batch);
-        (,, uint96 target,,,) = inference.accountOf(provider.addr);
-        assertEq(target, 1_000 * COST);
+
         _fail(batch, 0, SAMPLED, 1);
         assertEq(_reserve(), 501 * COST);
     }
@@ -105,25 +103,6 @@ contract InferenceAuditsTest is InferenceWorld {
         assertEq(vault.burned(), 99 * COST);
     }
 
-    function test_withholdingOneWindowDoesNotFreeTheOthers() public {
-        _fundReserve(100 * COST);
-        Batch memory sampled = _commit(_batch(session, 2, COST, 0));
-        Batch memory other = _commit(_batch(session, 60, COST, 0));
-        skip(HOLD_S);
-        inference.demand(sampled.id, sampled.seedHashes, bytes32(uint256(1)));
-        skip(ANSWER_S + 1);
-        vm.expectPartialRevert(IInferenceMarket.NotYetDue.selector);
-        inference.release(other.id);
-        _fail(sampled, 0, SAMPLED, 0);
-        _fail(sampled, 1, SAMPLED, 0);
-        // Further demands cannot hold a window for ever.
-        Batch memory later = _commit(_batch(session, 1, COST, 0));
-        inference.demand(later.id, later.seedHashes, bytes32(uint256(1)));
-        skip(VOTE_S);
-        inference.release(other.id);
-        assertEq(vault.creditOf(provider.addr), 0);
-    }
-
     function test_anOracleCanDelayPayOnlyOnceAndOnlyWithItsOwnSeed() public {
         Batch memory batch = _commit(_batch(session, 2, COST, 0));
         vm.expectRevert(IInferenceMarket.WrongSeed.selector);
@@ -137,8 +116,8 @@ contract InferenceAuditsTest is InferenceWorld {
         inference.demand(batch.id, batch.seedHashes, bytes32(uint256(1)));
         (, uint40[] memory deadlines) = inference.demandsOf(batch.id);
         assertEq(deadlines[0], _now() + ANSWER_S);
-        skip(HOLD_S + 1);
-        vm.expectPartialRevert(IInferenceMarket.NoLongerDue.selector);
+        _clear(batch.id);
+        vm.expectPartialRevert(IInferenceMarket.AlreadyCleared.selector);
         inference.demand(batch.id, batch.seedHashes, bytes32(uint256(2)));
     }
 
@@ -146,34 +125,32 @@ contract InferenceAuditsTest is InferenceWorld {
         Batch memory batch = _commit(_batch(session, 6, COST, 0));
         for (uint32 i = 0; i < 6; ++i) {
             assertFalse(_suspended());
-            _fail(batch, i, SAMPLED, i + 1);
+            _fail(batch, i, i < 3 ? SAMPLED : INVALID, i < 3 ? 0 : 7);
         }
         InferenceSession memory terms = _sessionTerms();
         vm.expectPartialRevert(IInferenceMarket.ProviderIsSuspended.selector);
         inference.open(terms, Payment(0, 0, ""));
-        skip(HOLD_S + 1);
-        inference.release(batch.id);
+        _pay(batch.id);
         vm.startPrank(provider.addr);
         vm.expectPartialRevert(IInferenceMarket.ProviderIsSuspended.selector);
         inference.exit();
         skip(SUSPENSION_S);
         inference.exit();
-        assertEq(stake.freeStakeOf(provider.addr), STAKE - 3 * COST, "only the debt of the forfeits is taken");
+        assertEq(stake.freeStakeOf(provider.addr), STAKE - 594 * COST, "only the debt of the forfeits is taken");
     }
 
-    function test_aReplayedPromptAndRequestedAuditsDoNotSuspendOrDrainTheReserve() public {
+    function test_failedReRunsDoNotSuspend() public {
         _fundReserve(1_000 * COST);
         Batch memory batch = _commit(_batch(session, 20, COST, 0));
         for (uint32 i = 0; i < 20; ++i) {
             _fail(batch, i, i < 10 ? SAMPLED : REQUESTED, 7);
         }
         assertFalse(_suspended());
-        // One full forfeit, 1.5 times what the session paid, and 1.5 prices for each further failure.
-        assertLe(1_000 * COST - _reserve(), 100 * COST + 30 * COST + 30 * COST);
+        assertEq(1_000 * COST - _reserve(), 10 * 99 * COST + 10 * COST / 2);
     }
 
     function test_onlyAuditableResponsesLowerTheScore() public {
-        _fail(_commit(_batch(session, 1, COST, 0)), 0, SAMPLED, 1);
+        _fail(_commit(_batch(session, 1, COST, 0)), 0, SAMPLED, 0);
         _commit(_batch(session, 100, COST, 0));
         assertEq(inference.scoreOf(provider.addr, MODEL), 4_605_170 - 3 * 99_000);
         skip(1 days + NOTICE_S + 1);
@@ -252,23 +229,27 @@ contract InferenceAuditsTest is InferenceWorld {
     }
 
     function testFuzz_theLedgerIsBalancesHeldPayAndReserve(uint256 seed) public {
-        bytes32[6] memory windows;
-        for (uint256 w = 0; w < windows.length; ++w) {
+        uint256 held = 0;
+        for (uint256 w = 0; w < 6; ++w) {
             seed = uint256(keccak256(abi.encode(seed)));
             if (seed % 3 == 0) _fundReserve(uint96(seed >> 8) % (200 * COST) + 1);
             uint96 amount = uint96(seed >> 16) % (BUDGET / 6);
+            uint256 charged = _balance(session);
             Batch memory batch = _commit(_batch(session, 2, amount, (seed >> 120) % 2 == 0 ? 0 : 2 * amount));
-            windows[w] = batch.id;
-            if ((seed >> 128) % 2 == 0) _fail(batch, 1, uint8((seed >> 136) % 2) + 1, uint32(seed >> 144));
+            charged -= _balance(session);
+            if (charged != 0 && (seed >> 128) % 2 == 0) {
+                _fail(batch, 1, uint8((seed >> 136) % 2) + 1, uint32(seed >> 144));
+                charged /= 2;
+            }
             if ((seed >> 200) % 2 == 0) {
-                skip(HOLD_S + 1);
-                inference.release(batch.id);
+                _pay(batch.id);
+            } else {
+                _clear(batch.id);
+                held += charged;
             }
-            uint256 sum = _balance(session) + _reserve();
-            for (uint256 k = 0; k <= w; ++k) {
-                sum += _heldPay(windows[k]);
-            }
-            assertEq(vault.ledgerOf(address(inference)), sum);
+            assertEq(
+                vault.ledgerOf(address(inference)), _balance(session) + _reserve() + held + clearing.oracleFeesOf(1)
+            );
             assertTrue(_debt() == 0 || _reserve() == 0);
         }
     }

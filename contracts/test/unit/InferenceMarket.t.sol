@@ -7,18 +7,19 @@ import {InferenceWorld} from "../InferenceWorld.sol";
 
 /// @title Sessions, windows and payouts of the inference market when nobody fails an audit
 contract InferenceMarketTest is InferenceWorld {
-    function test_earningsFillTheReserveBeforeTheProviderIsPaid() public {
+    function test_aClearedWindowIsPaidOnceAfterItsHold() public {
         bytes32 session = _open(_sessionTerms());
         Batch memory batch = _commit(_batch(session, 150, COST, 0));
         assertEq(_balance(session), BUDGET - 150 * COST);
+        _clear(batch.id);
         skip(HOLD_S);
         vm.expectPartialRevert(IInferenceMarket.NotYetDue.selector);
         inference.release(batch.id);
         skip(1);
         inference.release(batch.id);
-        assertEq(vault.creditOf(treasury), 1_500);
-        assertEq(_reserve(), 100 * COST);
-        assertEq(vault.creditOf(provider.addr), 50 * COST - 1_500);
+        assertEq(vault.creditOf(treasury), 1_500 + 3_000, "with the fee of a coordinator that nobody named");
+        assertEq(clearing.oracleFeesOf(1), 7_500);
+        assertEq(vault.creditOf(provider.addr), 138 * COST);
         vm.expectPartialRevert(IInferenceMarket.WrongPhase.selector);
         inference.release(batch.id);
     }
@@ -45,12 +46,6 @@ contract InferenceMarketTest is InferenceWorld {
         vm.expectPartialRevert(IInferenceMarket.PausedTooRecently.selector);
         vm.prank(guardian.addr);
         inference.pauseNewJobs();
-    }
-
-    function test_auditFeesGoToTheOracles() public {
-        Batch memory batch = _commit(_batch(_open(_sessionTerms()), 2, COST, 2 * COST));
-        assertEq(vault.creditOf(oraclePay), 4 * COST);
-        assertEq(_heldPay(batch.id), 2 * COST);
     }
 
     function test_theSignerEndsASessionAndTheRestReachesTheWallet() public {
@@ -125,7 +120,7 @@ contract InferenceMarketTest is InferenceWorld {
     }
 
     function test_aSessionPaysAtMostItsBudgetAndNothingAfterItsNotice() public {
-        assertEq(_heldPay(_commit(_batch(_open(_sessionTerms()), 2, BUDGET, 0)).id), BUDGET);
+        assertEq(_heldPay(_commit(_batch(_open(_sessionTerms()), 2, BUDGET, 0)).id), 0);
         bytes32 session = _open(_sessionTerms());
         skip(1 days + NOTICE_S + 1);
         assertEq(_heldPay(_commit(_batch(session, 1, COST, 0)).id), 0);
@@ -188,26 +183,21 @@ contract InferenceMarketTest is InferenceWorld {
     }
 
     function test_exitFreesBondAndReserveOnceNothingIsHeld() public {
+        _fundReserve(7);
         assertEq(stake.freeStakeOf(provider.addr), STAKE - BOND);
         Batch memory batch = _commit(_batch(_open(_sessionTerms()), 10, COST, 0));
         vm.startPrank(provider.addr);
         vm.expectPartialRevert(IInferenceMarket.WindowsHeld.selector);
         inference.exit();
-        skip(HOLD_S + 1);
-        inference.release(batch.id);
+        _pay(batch.id);
         inference.exit();
         assertEq(stake.freeStakeOf(provider.addr), STAKE);
-        assertEq(vault.creditOf(provider.addr), 10 * COST - 100);
+        assertEq(vault.creditOf(provider.addr), 10 * COST - 800 + 7);
     }
 
     function test_sessionsCannotOutliveTheirCommittee() public {
         IInferenceMarket.Params memory p = _params();
         p.sessionMaxS = OVERLAP_S;
-        bytes memory code = bytes.concat(vm.getCode("InferenceMarket.sol:InferenceMarket"), abi.encode(_wiring(), p));
-        address made;
-        assembly {
-            made := create(0, add(code, 32), mload(code))
-        }
-        assertEq(made, address(0));
+        assertEq(_create(p), address(0));
     }
 }

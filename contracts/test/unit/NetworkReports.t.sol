@@ -251,4 +251,20 @@ contract NetworkReportsTest is ReportWorld {
         vm.expectRevert(reason);
         reports.publishRoot(root, quorum);
     }
+
+    function test_aReplacedCommitteeReportsNoLaterHourAndPublishesNoRoot() public {
+        skip(WEEK);
+        (address[] memory keys, bytes32[] memory pins) = _newCommittee("successor", 4, false);
+        vm.prank(governor.addr);
+        committee.rotate(keys, pins);
+        _post(_nextReport(1)); // the hour in which it was replaced
+        INetworkReports.Report memory later = _nextReport(1);
+        INetworkReports.Quorum memory signed = _signed(reports.hashReport(later));
+        vm.expectPartialRevert(INetworkReports.CommitteeReplaced.selector);
+        reports.postReport(later, signed);
+        INetworkReports.RewardRoot memory root = _root(rewards, provider.addr, 0, 0);
+        signed = _signed(reports.hashRoot(root));
+        vm.expectPartialRevert(INetworkReports.CommitteeReplaced.selector);
+        reports.publishRoot(root, signed);
+    }
 }

@@ -24,7 +24,8 @@ final class AbiSources {
           "network.assay.contracts.protocol.inference.AuditFailure",
           "network.assay.contracts.protocol.inference.InferenceResponse",
           "network.assay.contracts.protocol.inference.InferenceSession",
-          "network.assay.contracts.protocol.inference.InferenceWindow");
+          "network.assay.contracts.protocol.inference.InferenceWindow",
+          "network.assay.contracts.protocol.inference.WindowUsage");
 
   private static final String FILE =
       """

@@ -95,7 +95,7 @@ function applySessionState(session: Session, now: SessionState): void {
     say(status, "good", "The session is open.");
   } else {
     status.replaceChildren();
-    say(one("#refund"), "wait", "The session has ended.", `The rest returns to your wallet within about ${Math.ceil(session.noticeS / 60)} min.`);
+    say(one("#refund"), "wait", "The session has ended.", `The rest returns to your wallet once the provider confirms the total, or in ${Math.ceil(session.noticeS / 60)} min.`);
     state.ended.push(session);
     state.session = null;
     showOffers();

@@ -19,6 +19,7 @@ import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeploymentPlan;
+import network.assay.contracts.client.assay.FundParams;
 import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.deploy.Deployer;
 import network.assay.contracts.client.deploy.DeploymentSteps;
@@ -158,6 +159,9 @@ final class DeployCommand implements Callable<Integer> {
                   .review(read.blockTimeS()));
       PlanPage page = new PlanPage(rpc, signer.address(), steps);
       upgrade.ifPresent(each -> warnings.addAll(each.warnings()));
+      FundParams.selfDealing(plan.funds().oracleBps(), plan.funds().emissionBps())
+          .filter(_ -> upgrade.isEmpty())
+          .ifPresent(problem -> warnings.add(problem + " Lower funds.emissionBps."));
       warnings.forEach(warning -> progress("Warning: " + warning));
       if (planOnly) {
         List<Upgrade.Proposal> proposals = upgrade.map(Upgrade::proposals).orElse(List.of());

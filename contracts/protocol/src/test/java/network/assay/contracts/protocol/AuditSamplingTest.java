@@ -2,9 +2,17 @@ package network.assay.contracts.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -31,6 +39,10 @@ class AuditSamplingTest {
   }
 
   private static InferenceResponse response(int number) {
+    return response(number, 0);
+  }
+
+  private static InferenceResponse response(int number, long auditFee) {
     return new InferenceResponse(
         Keccak.hashUtf8("request " + number),
         Bytes32.ZERO,
@@ -39,7 +51,7 @@ class AuditSamplingTest {
         1,
         1,
         BigInteger.valueOf(PRICE),
-        BigInteger.ZERO);
+        BigInteger.valueOf(auditFee));
   }
 
   private static long audits(AuditSampling sampling, int flags, int number) {
@@ -104,5 +116,72 @@ class AuditSamplingTest {
   void anOracleOutsideTheCertificateSelectsNothing() {
     assertThat(sampling(1, 0, false).audits(seed(3), request(InferenceRequest.AUDIT), response(0)))
         .isFalse();
+  }
+
+  @Test
+  void roundingUpAloneCostsACheatItsForfeitsOnAverage() {
+    AuditSampling everything = sampling(1, 0, false);
+    long raised =
+        IntStream.range(0, 20_000)
+            .filter(number ->
+                everything.roundsUp(
+                    seed(0), request(0), response(number), BigInteger.valueOf(10 * PRICE)))
+            .count();
+    // Refund and penalty are 1.5 prices, which is 15 % of the minimum.
+    assertThat(raised).isBetween(2_850L, 3_150L);
+  }
+
+  /** The oracles of the contracts' search for profit read the same file. */
+  @Test
+  void theVectorsHaveTheseDecisions() throws IOException {
+    Map<String, List<String>> byDecision =
+        IntStream.range(0, 20_000)
+            .mapToObj(AuditSamplingTest::decision)
+            .collect(
+                Collectors.groupingBy(
+                    line -> line.substring(line.length() - 128),
+                    TreeMap::new,
+                    Collectors.toList()));
+    List<String> lines =
+        byDecision.values().stream().flatMap(same -> same.stream().limit(20)).toList();
+    Path file = Path.of("../vectors/oracle-rules.txt");
+    if (Boolean.getBoolean("vectors.write")) {
+      Files.write(file, lines);
+    }
+    assertThat(Files.readAllLines(file)).hasSize(120).isEqualTo(lines);
+  }
+
+  private static String decision(int number) {
+    var random = new Random(Keccak.hashUtf8("case " + number).hex().hashCode());
+    int position = random.nextInt(3);
+    int flags = random.nextInt(2);
+    var minimum = BigInteger.valueOf(random.nextLong(1, 2L << random.nextInt(19)));
+    AuditSampling rules = sampling(1, random.nextLong(1L << random.nextInt(10, 20)), false);
+    Bytes32 seed = seed(position);
+    boolean sampled = rules.samples(seed, request(flags), response(number));
+    boolean audited = rules.audits(seed, request(flags), response(number));
+    boolean raised =
+        audited
+            && rules.roundsUp(seed, request(flags), response(number, 2 * PRICE * flags), minimum);
+    boolean small =
+        audited
+            && !raised
+            && rules.penalty(BigInteger.valueOf(PRICE), sampled).compareTo(minimum) < 0;
+    int kind =
+        raised
+            ? AuditFailure.ROUNDED_UP
+            : sampled ? AuditFailure.SAMPLED : audited ? AuditFailure.REQUESTED : 0;
+    return "%s%064x%s%s%064x%064x%064x%064x%064x%064x"
+        .formatted(
+            seed.hex(),
+            position,
+            rules.certificateHash().hex().substring(2),
+            response(number).request().hex().substring(2),
+            PRICE,
+            flags,
+            rules.reserve(),
+            minimum,
+            kind,
+            small ? 1 : 0);
   }
 }

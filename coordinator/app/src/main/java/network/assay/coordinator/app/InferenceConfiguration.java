@@ -37,7 +37,6 @@ class InferenceConfiguration {
 
   private static final Logger LOG = LoggerFactory.getLogger(InferenceConfiguration.class);
 
-  /** Devices commit a window about once a minute. */
   private static final long AUDIT_INTERVAL_MAX_S = 60;
 
   @Bean

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.service.network.HostPort;
@@ -16,6 +17,7 @@ import network.assay.contracts.service.telemetry.TelemetryHttp;
 import network.assay.coordinator.app.agents.OracleClients;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.figures.GradeReader;
+import network.assay.coordinator.app.figures.InferenceRows;
 import network.assay.coordinator.app.figures.ReportReader;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
@@ -35,6 +37,17 @@ class StatisticsConfiguration {
   PeriodicTask gradesTask(PeriodicTasks tasks, Database database, Chain chain) {
     return tasks.background(
         "grades", Duration.ofSeconds(2), new GradeReader(database, chain)::step);
+  }
+
+  @Bean
+  @Nullable PeriodicTask inferenceBackfillTask(
+      PeriodicTasks tasks, Database database, RpcEndpoints rpc, Deployment at) {
+    return at.find(InferenceCalls.PREVIOUS).isEmpty()
+        ? null
+        : tasks.background(
+            "inference history",
+            Duration.ofMinutes(1),
+            () -> InferenceRows.backfill(database, new AssayContracts(rpc, at)));
   }
 
   @Bean

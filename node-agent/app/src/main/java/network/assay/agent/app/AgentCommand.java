@@ -76,6 +76,7 @@ public final class AgentCommand {
       description = "Run and manage a node agent, which sells this machine's compute.",
       subcommands = {
         InitCommand.class,
+        EnrollCommand.class,
         Up.class,
         Status.class,
         EarningsCommand.class,

@@ -13,6 +13,7 @@ import network.assay.agent.app.job.OfferTerms;
 import network.assay.agent.app.link.Channels;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.oracle.replay.ModelId;
@@ -22,7 +23,7 @@ import network.assay.oracle.replay.ModelRegistry;
  * An agent's settings together with what they refer to.
  *
  * @param deviceKey signs offers and work
- * @param providerKey registers, stakes, pays gas and is paid
+ * @param providerKey registers, stakes, pays gas and is paid; empty if it is kept offline
  * @param models the built-in models that are loaded and offered
  * @param inference what is sold in the inference market; with it, {@code models} may be empty
  */
@@ -30,13 +31,16 @@ public record AgentConfig(
     AgentSettings settings,
     Deployment deployment,
     Secp256k1.PrivateKey deviceKey,
-    Secp256k1.PrivateKey providerKey,
+    Optional<Secp256k1.PrivateKey> providerKey,
     List<ModelId> models,
     OfferTerms offer,
     Optional<InferenceConfig> inference) {
 
   public AgentConfig {
-    if (deviceKey.address().equals(providerKey.address())) {
+    if (providerKey
+        .map(Secp256k1.PrivateKey::address)
+        .or(settings::provider)
+        .equals(Optional.of(deviceKey.address()))) {
       throw new IllegalArgumentException(
           "The device key and the provider key must differ, but both are " + deviceKey.address());
     }
@@ -48,10 +52,14 @@ public record AgentConfig(
         settings,
         deployment(settings.deploymentFile()),
         KeyFiles.load(settings.deviceKeyFile(), password),
-        KeyFiles.load(settings.providerKeyFile(), password),
+        settings.providerKeyFile().map(file -> KeyFiles.load(file, password)),
         settings.models().stream().map(AgentConfig::model).toList(),
         settings.offerTerms(),
         settings.inference().map(InferenceSettings::resolve));
+  }
+
+  public Address provider() {
+    return providerKey.map(Secp256k1.PrivateKey::address).or(settings::provider).orElseThrow();
   }
 
   ManagedChannel openCoordinator(Channels channels) {

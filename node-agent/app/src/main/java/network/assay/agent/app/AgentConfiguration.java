@@ -105,7 +105,7 @@ class AgentConfiguration {
     TransactionSender sender =
         new TransactionSender(
             rpc,
-            KeySigner.of(config.providerKey()),
+            KeySigner.of(config.providerKey().orElse(config.deviceKey())),
             store,
             SenderConfig.standard(),
             AssayErrors.reasons());
@@ -242,6 +242,7 @@ class AgentConfiguration {
 
   @Bean
   Ports ports(
+      AgentConfig config,
       ModelsRuntime runtime,
       Gpu gpu,
       Tee tee,
@@ -262,7 +263,7 @@ class AgentConfiguration {
         tee,
         new SystemClock(),
         journal,
-        new ContractsChain(rpc, contracts, sender),
+        new ContractsChain(rpc, contracts, sender, config.provider()),
         oracles,
         coordinator,
         containers);
@@ -286,7 +287,7 @@ class AgentConfiguration {
         wrapper::wrap,
         signer,
         keys,
-        new Onboarding(contracts, sender, config.deviceKey()),
+        new Onboarding(contracts, sender, config.deviceKey(), config.provider()),
         contracts.market().params().bucketS(),
         faults,
         () -> challenges.map(ChallengeLoop::standing).orElse("challenges are not answered"));
@@ -319,7 +320,8 @@ class AgentConfiguration {
         new SystemClock(),
         ports.runtime(),
         contracts.metered(),
-        sender);
+        sender,
+        config.provider());
   }
 
   @Bean

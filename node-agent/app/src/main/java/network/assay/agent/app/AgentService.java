@@ -237,10 +237,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     Deployment deployment = config.deployment();
     DeviceProfile self =
         DeviceProfile.in(
-            deployment.markets(),
-            deployment.committeeDomain(),
-            signer.device(),
-            config.providerKey().address());
+            deployment.markets(), deployment.committeeDomain(), signer.device(), config.provider());
     AgentSettings.TimingSettings timing = config.settings().timing();
     Policy policy =
         new Policy(
@@ -332,7 +329,7 @@ final class AgentService implements AgentControl, AutoCloseable {
     return new AgentStatus(
         config.settings().name(),
         config.deviceKey().address(),
-        config.providerKey().address(),
+        config.provider(),
         ports.gpu().describe(),
         CardLine.of(ports.gpu(), cdiNames()),
         ports.tee().describe(),

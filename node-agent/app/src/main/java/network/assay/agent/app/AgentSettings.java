@@ -38,7 +38,8 @@ public record AgentSettings(
     List<URI> rpc,
     Path deploymentFile,
     Path deviceKeyFile,
-    Path providerKeyFile,
+    Optional<Path> providerKeyFile,
+    Optional<Address> provider,
     Optional<Path> passwordFile,
     CoordinatorAt coordinator,
     List<OracleAt> oracles,
@@ -113,6 +114,9 @@ public record AgentSettings(
       long acceptMarginS, long runMarginS, long patienceMs, long patienceMaxMs) {}
 
   public AgentSettings {
+    require(
+        providerKeyFile.isPresent() != provider.isPresent(),
+        "Set either 'providerKeyFile', or 'provider' to keep that key offline.");
     require(!rpc.isEmpty(), "'rpc' must list at least one endpoint.");
     require(!oracles.isEmpty(), "'oracles' must list at least one oracle.");
     require(!models.isEmpty() || inference.isPresent(), "Set 'inference' or list some 'models'.");

@@ -74,7 +74,7 @@ final class EarningsCommand implements Runnable {
     Deployment at = config.deployment();
     try (RpcEndpoints rpc =
         RpcEndpoints.open(RpcConfig.of(config.settings().rpc(), at.chainId()))) {
-      Earnings earnings = read(rpc, at, config.providerKey().address());
+      Earnings earnings = read(rpc, at, config.provider());
       spec.commandLine().getOut().println(json ? Json.write(earnings) : earnings.text());
     }
   }

@@ -44,7 +44,7 @@ final class InferenceCommands {
     long suspendedUntil = status.path("suspendedUntil").asLong(0);
     StringBuilder out =
         new StringBuilder(
-            "inference %s, %s; held pay %s, reserve %s of %s, debt %s (token base units)%n"
+            "inference %s, %s; held pay %s, reserve %s, debt %s (token base units)%n"
                 .formatted(
                     text(status, "membership"),
                     suspendedUntil == 0
@@ -52,7 +52,6 @@ final class InferenceCommands {
                         : "suspended until " + Instant.ofEpochSecond(suspendedUntil),
                     text(status, "heldPay"),
                     text(status, "reserve"),
-                    text(status, "reserveTarget"),
                     text(status, "debt")));
     for (JsonNode model : status.path("models")) {
       String hardware = text(model, "hardware");

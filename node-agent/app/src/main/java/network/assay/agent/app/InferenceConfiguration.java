@@ -63,6 +63,10 @@ class InferenceConfiguration {
     if (store.isEmpty()) {
       return null;
     }
+    if (config.providerKey().isEmpty() && !contracts.inference().params().clears()) {
+      throw new ConfigProblem(
+          "The inference market of release 0.2.0 needs the provider's key. Set 'providerKeyFile'.");
+    }
     return InferenceService.start(
         config.inference().orElseThrow(),
         new InferenceService.Host(
@@ -74,7 +78,10 @@ class InferenceConfiguration {
             new SystemClock(),
             registered::isWithdrawn),
         new ContractMarket(
-            rpc, contracts, sender, new Onboarding(contracts, sender, config.deviceKey())),
+            rpc,
+            contracts,
+            sender,
+            new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
         oracles,
         new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), engines));
   }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.link.Endpoint;
@@ -48,9 +49,9 @@ class AgentCommandTest {
   void initMakesTwoKeysAndAConfigurationThatLoads() throws Exception {
     Path file = initialised();
     AgentConfig config = AgentSettings.load(file, Map.of());
-    assertThat(config.deviceKey().address()).isNotEqualTo(config.providerKey().address());
+    assertThat(config.deviceKey().address()).isNotEqualTo(config.provider());
     assertThat(out.toString())
-        .contains(config.deviceKey().address().hex(), config.providerKey().address().hex());
+        .contains(config.deviceKey().address().hex(), config.provider().hex());
     assertThat(config.offer().deviceClass()).isEqualTo(Keccak.hashUtf8("cpu/x86-64"));
     assertThat(config.settings().dataFolder())
         .isEqualTo(file.toAbsolutePath().getParent().resolve("data"));
@@ -172,7 +173,7 @@ class AgentCommandTest {
                     new InferenceConfig.Model("*", new TokenPrices(1, 2)),
                     new InferenceConfig.Model("a/b", new TokenPrices(1, 7))),
                 new EngineOptions(4, 0),
-                60,
+                Optional.empty(),
                 BigInteger.ZERO));
     Map.of(
             "{'models': ['a/b'], 'inputPrice': 1}", "The model a/b needs inference.outputPrice",

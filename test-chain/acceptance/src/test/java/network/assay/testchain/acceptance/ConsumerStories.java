@@ -112,11 +112,10 @@ abstract class ConsumerStories {
     return receipts;
   }
 
-  /** Waits until the consumer has ended a session, which starts its notice period. */
+  /** Waits until the consumer has closed a session, and has its unspent budget back. */
   private void awaitEnd(Bytes32 session) {
     Steps.polling("the end of session " + session)
-        .until(() ->
-            devnet.contracts().inference().session(session).endsAt() <= StoryChain.nowS(devnet));
+        .until(() -> devnet.contracts().inference().clearing().isSettled(session));
   }
 
   InferenceState.Session closed(Bytes32 session) {

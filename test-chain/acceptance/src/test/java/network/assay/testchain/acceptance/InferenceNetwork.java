@@ -1,6 +1,7 @@
 package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -9,7 +10,15 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import network.assay.agent.app.AgentCommand;
 import network.assay.agent.app.AgentNode;
+import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.assay.MoneyCalls;
+import network.assay.contracts.client.send.SenderConfig;
+import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.HostedPlan;
 import network.assay.coordinator.client.inference.InferenceClient;
@@ -27,6 +36,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.springframework.util.FileSystemUtils;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * One network with real models for all inference stories of a test process. A class declares {@code
@@ -57,6 +68,8 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
       try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
         RoleEndpoints.set(devnet, _ -> hosted.url());
         RoleSettings.pollAsByDefault(devnet);
+        keepOwnerOffline(devnet);
+        fundProbes(devnet);
         devnet.startRoles(true);
         models.forEach(model -> devnet.list(model.manifest()));
         devnet
@@ -71,6 +84,46 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
       return new InferenceNetwork(devnet, hosted);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The honest provider's agent never gets the provider's key. */
+  private static void keepOwnerOffline(Devnet devnet) {
+    Path file = devnet.layout().agentConfig(HONEST);
+    ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(file);
+    String key = config.remove("providerKeyFile").asString();
+    JsonMapper.shared()
+        .writeValue(file, config.put("provider", devnet.providerAddress(HONEST).hex()));
+    PrintWriter out = new PrintWriter(System.out, true, UTF_8);
+    assertThat(
+            AgentCommand.execute(
+                out,
+                out,
+                "agent",
+                "enroll",
+                "--config=" + file,
+                "--key=" + file.resolveSibling(key)))
+        .isZero();
+    devnet.sendGasMoney(devnet.deviceAddress(HONEST));
+  }
+
+  /** A new coordinator has earned no fees yet. */
+  private static void fundProbes(Devnet devnet) {
+    MoneyCalls money = devnet.contracts().money();
+    BigInteger dollar = BigInteger.valueOf(1_000_000);
+    try (var store = SqliteStore.open(devnet.layout().folder().resolve("probes.db"));
+        var sender =
+            new TransactionSender(
+                devnet.rpc(),
+                KeySigner.of(devnet.layout().key("coordinator")),
+                store,
+                SenderConfig.standard(),
+                AssayErrors.reasons())) {
+      sender.start();
+      Stream.of(
+              money.approve("approve", devnet.contracts().deployment().vault(), dollar),
+              money.deposit("deposit", dollar))
+          .forEach(intent -> sender.submit(intent).join().requireIncluded());
     }
   }
 

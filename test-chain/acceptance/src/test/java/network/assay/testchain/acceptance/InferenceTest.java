@@ -21,7 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.testing.FreePlans;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -160,21 +162,57 @@ class InferenceTest extends ConsumerStories {
       await("the provider's pay")
           .until(() -> devnet.contracts().money().credit(provider).compareTo(credit) > 0);
       assertThat(market.account(provider).debt()).as("the honest provider's debt").isZero();
+      assertThat(market.clearing().coordinator(devnet.deviceAddress(HONEST)).payee())
+          .isEqualTo(devnet.layout().key("coordinator").address());
+      await("the oracles' fees")
+          .until(() ->
+              !devnet
+                  .rpc()
+                  .logs()
+                  .all(
+                      LogFilter.of(List.of(market.domain().verifyingContract()))
+                          .events(InferenceMarketAbi.OracleFeesPaid.TYPE),
+                      0)
+                  .isEmpty());
+      theStatisticsCountTheTokens();
     });
   }
 
+  /** The command compares the coordinator's figures with the chain. */
+  private void theStatisticsCountTheTokens() throws IOException {
+    StringWriter out = new StringWriter();
+    int code =
+        OracleToolsCommand.execute(
+            new PrintWriter(out, true),
+            new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+            "stats",
+            "recompute",
+            "--json",
+            "--network=" + devnet.layout().description(),
+            "--compare=" + devnet.coordinatorUrl());
+    assertThat(code).as("%s", out).isZero();
+    assertThat(JsonMapper.shared().readTree(out.toString()).path("inference"))
+        .hasSize(5)
+        .allMatch(figure -> figure.asLong() > 0);
+    try (var page = devnet.coordinatorUrl().resolve("/network").toURL().openStream()) {
+      assertThat(page).asString(StandardCharsets.UTF_8).contains("Tokens sold");
+    }
+  }
+
   @Test
-  void fourBitWeightsAreRefundedAndTheirProviderIsSuspendedWithoutPay() throws IOException {
+  void fourBitWeightsAreRefundedAndTheirOfferIsPausedAfterAProbe() throws IOException {
     Address provider = devnet.providerAddress(FOUR_BIT);
     try (InferenceClient client = devnet.inferenceClient("cheated").open()) {
       List<Completion> answers =
-          Stream.of("rivers", "bread", "chess", "volcanoes", "bicycles", "jazz", "bees")
-              .map(topic -> client.complete(chat(FOUR_BIT, "Tell me about " + topic + ".")))
+          Stream.of("rivers", "bread")
+              .map(topic ->
+                  client.complete(chat(FOUR_BIT, "Tell me about " + topic + ".").audited()))
               .toList();
-      await("the suspension").until(() -> market.account(provider).suspendedUntil() > 0);
+
       for (Completion answer : answers) {
         assertThat(audited(client, answer).audit().state()).isEqualTo(AuditState.FAILED);
-        assertThat(market.failure(bill(answer).request())).isEqualTo(AuditFailure.SAMPLED);
+        assertThat(market.failure(bill(answer).request()))
+            .isIn(AuditFailure.REQUESTED, AuditFailure.SAMPLED);
       }
       await("the offer to be withdrawn")
           .until(() ->

@@ -3,6 +3,7 @@ package network.assay.testchain.acceptance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.polling;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -12,13 +13,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import network.assay.contracts.cli.ContractsCommand;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.Json;
@@ -27,6 +32,7 @@ import network.assay.testchain.devnet.DevnetLayout;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TestChain;
+import org.assertj.core.api.ThrowingConsumer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -39,12 +45,45 @@ public record ReleasedNetwork(Devnet devnet) implements AutoCloseable {
 
   public static ReleasedNetwork prepare(Path folder, List<ProviderSetup> providers)
       throws IOException {
+    return prepare(folder, providers, ReleasedNetwork::replayed);
+  }
+
+  /** The same keys and network file, deployed by the {@code assay deploy} of another release. */
+  public static ReleasedNetwork deployedBy(
+      ThrowingConsumer<List<?>> deploy, Path folder, List<ProviderSetup> providers)
+      throws IOException {
+    return prepare(
+        folder,
+        providers,
+        (chain, layout) -> {
+          assertThatCode(
+                  () -> {
+                    Files.delete(layout.deployment());
+                    deploy.accept(
+                        List.of(
+                            "--network",
+                            networkFile(layout, chain, "funder"),
+                            "--out",
+                            layout.deployment(),
+                            "--yes"));
+                  })
+              .doesNotThrowAnyException();
+          return chain;
+        });
+  }
+
+  private static ReleasedNetwork prepare(
+      Path folder,
+      List<ProviderSetup> providers,
+      BiFunction<TestChain, DevnetLayout, TestChain> deploy)
+      throws IOException {
     unpack(folder);
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     DevnetLayout layout = new DevnetLayout(folder);
     return new ReleasedNetwork(
         Devnet.adopt(
-            (data, funder) -> replayed(TestChain.start(TestChain.Kind.ANVIL, data, funder), layout),
+            (data, funder) ->
+                deploy.apply(TestChain.start(TestChain.Kind.ANVIL, data, funder), layout),
             folder,
             providers,
             progress));
@@ -95,15 +134,20 @@ public record ReleasedNetwork(Devnet devnet) implements AutoCloseable {
 
   /** The network file that de007ee deployed, with this endpoint, a signer and a named panel. */
   Path networkFile(String signer) throws IOException {
-    Path folder = devnet.layout().folder();
-    var _ = devnet.layout().key(signer);
+    return networkFile(devnet.layout(), devnet.chain(), signer);
+  }
+
+  private static Path networkFile(DevnetLayout layout, TestChain chain, String signer)
+      throws IOException {
+    Path folder = layout.folder();
+    var _ = layout.key(signer);
     String text =
         Files.readString(folder.resolve("network.jsonc"))
-            .replace("http://127.0.0.1:8545", devnet.chain().rpc().toString())
+            .replace("http://127.0.0.1:8545", chain.rpc().toString())
             .replace(
                 "{\"environment\": \"ASSAY_DEPLOYER_KEY\"},",
                 "{\"keystore\": \"%s\"}, \"panel\": [\"deployer\"], \"blockTimeS\": 1,"
-                    .formatted(devnet.layout().keyFile(signer)));
+                    .formatted(layout.keyFile(signer)));
     return Files.writeString(folder.resolve(signer + ".jsonc"), text);
   }
 
@@ -129,8 +173,30 @@ public record ReleasedNetwork(Devnet devnet) implements AutoCloseable {
     return output.json();
   }
 
+  /** Takes every step of the upgrade as the funder, and returns the new address book. */
+  public Path upgradeFully() throws IOException {
+    Path file = networkFile("funder");
+    awaitDelay(upgrade(file, "--yes").at("/proposals/0"));
+    awaitDelay(upgrade(file, "--yes").at("/proposals/1"));
+    assertThat(upgrade(file, "--yes").path("status").asString()).isEqualTo("upgraded");
+    return newBook();
+  }
+
+  /** Makes a draft's calls as the governor, without the timelock. */
+  public void govern(Draft draft) {
+    Address governor = devnet.contracts().governance().manager();
+    StoryChain.anvil(devnet, "anvil_setBalance", governor.hex(), "0xde0b6b3a7640000");
+    call("anvil_impersonateAccount", governor.hex());
+    draft
+        .calls()
+        .forEach(each ->
+            call(
+                "eth_sendTransactionSync",
+                Map.of("from", governor.hex(), "to", each.target().hex(), "data", each.data())));
+  }
+
   /** Runs the doctor, requires that it finds nothing bad, and returns the names of its notes. */
-  List<String> doctorNotes(Path book) {
+  public List<String> doctorNotes(Path book) {
     Output output = run("doctor", "--rpc", devnet.chain().rpc(), "--deployment", book);
     List<JsonNode> checks = output.json().path("checks").valueStream().toList();
     assertThat(checks)

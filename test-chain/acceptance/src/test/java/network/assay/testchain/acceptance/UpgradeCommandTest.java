@@ -59,7 +59,8 @@ class UpgradeCommandTest {
 
     assertThat(notes).anyMatch(note -> note.matches("contract version: .*de007ee.*"));
     assertThat(notes)
-        .filteredOn(note -> note.startsWith("known fault"))
+        .anyMatch(note -> note.contains("return 110 % of fees"))
+        .filteredOn(note -> note.startsWith("known fault") && !note.contains("110 %"))
         .allMatch(note -> note.contains("assay deploy --network FILE --upgrade"))
         .extracting(note -> note.substring(note.indexOf('(') + 1, note.indexOf(')')))
         .containsExactly(
@@ -182,7 +183,7 @@ class UpgradeCommandTest {
         .filteredOn(note -> note.startsWith("known fault"))
         .singleElement()
         .asString()
-        .contains("inference self-refund");
+        .contains("a committee gains from its own orders");
     assertThat(refusal(file, network.newBook(), folder.resolve("again.json")))
         .contains("nothing to upgrade");
   }

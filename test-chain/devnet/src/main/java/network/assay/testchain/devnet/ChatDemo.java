@@ -18,8 +18,8 @@ import network.assay.oracle.inference.manifest.Manifest;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The demo's chat: a consumer asks an honest provider and one that sells 4-bit weights as 8-bit.
- * Both are new and have no reserve, so the oracles audit every response.
+ * The demo's chat: a consumer asks an honest provider and one that sells 4-bit weights as 8-bit. It
+ * requests an audit of both responses, because the oracles sample only 3 %.
  */
 final class ChatDemo {
   private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -86,6 +86,7 @@ final class ChatDemo {
                     true));
     ApiRequest request =
         ApiRequest.of("/v1/chat/completions", body)
+            .audited()
             .pinnedTo(devnet.deviceAddress(question.provider()));
     progress.say("The consumer asks " + question.role() + ": " + question.text());
     Completion answer =
@@ -93,7 +94,7 @@ final class ChatDemo {
             request, event -> progress.stream(event.at("/choices/0/delta/content").asString("")));
     InferenceResponse bill = answer.receipt().response().message();
     progress.say(
-        "%d input and %d output tokens cost $%s."
+        "%d input and %d output tokens and their audit cost $%s."
             .formatted(
                 bill.inputTokens(),
                 bill.outputTokens(),
@@ -117,7 +118,7 @@ final class ChatDemo {
             + state.jsonName()
             + "."
             + (refunded
-                ? " The consumer is refunded, and the cheat forfeits 1.5 times the price."
+                ? " The price is refunded, and the cheat forfeits at least 1.5 times as much."
                 : ""));
     if (state != question.expected() || refunded != (state == AuditState.FAILED)) {
       failures.add(

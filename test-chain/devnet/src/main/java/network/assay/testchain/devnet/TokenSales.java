@@ -13,7 +13,7 @@ import network.assay.oracle.inference.workload.EngineOptions;
  * How a provider of a development network sells by the token.
  *
  * @param model a name, or {@code *} for every listed model
- * @param reserve token base units paid into the reserve; with none, every response is audited
+ * @param reserve token base units paid into the reserve
  * @param engines opens the provider's engines; a cheat replaces it
  */
 public record TokenSales(

@@ -13,6 +13,7 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.governance.Drafts;
+import network.assay.contracts.client.governance.InferenceDrafts;
 import network.assay.contracts.client.governance.ModelDrafts;
 import network.assay.contracts.client.governance.Parameter;
 import network.assay.contracts.client.governance.ParameterValues;
@@ -215,6 +216,47 @@ public final class ProposeCommand implements Runnable {
     Address to = Units.address(recipient);
     BigInteger amount = Units.baseUnits(dollars);
     proposing.run(subcommand(), session -> drafts(session).spend(to, amount));
+  }
+
+  @Command(
+      name = "default-coordinator",
+      description = "Name who gets the coordinator's fee of inference devices that name nobody.")
+  void defaultCoordinator(
+      @Mixin Proposing proposing,
+      @Parameters(paramLabel = "ADDRESS", description = "The coordinator's address.") String payee)
+      throws InterruptedException {
+    Address address = Units.address(payee);
+    proposing.run(
+        subcommand(),
+        session -> new InferenceDrafts(session.contracts()).defaultCoordinator(address));
+  }
+
+  @Command(
+      name = "resolve-windows",
+      description = "Pay or refund inference windows that their committee cannot clear.")
+  void resolveWindows(
+      @Mixin Proposing proposing,
+      @Parameters(paramLabel = "ADDRESS", description = "The provider.") String provider,
+      @Option(
+              names = "--count",
+              defaultValue = "1",
+              description = "How many of its oldest windows, at most 32. Default: 1.")
+          int count,
+      @Option(names = "--refund", description = "Refund the consumers instead of paying.")
+          boolean refund)
+      throws InterruptedException {
+    Address address = Units.address(provider);
+    proposing.run(
+        subcommand(),
+        session -> new InferenceDrafts(session.contracts()).resolve(address, count, refund));
+  }
+
+  @Command(
+      name = "retire-inference",
+      description = "Close the replaced inference market to new sessions, permanently.")
+  void retireInference(@Mixin Proposing proposing) throws InterruptedException {
+    proposing.run(
+        subcommand(), session -> new InferenceDrafts(session.contracts()).retirePrevious());
   }
 
   @Command(name = "call", description = "Make any other call as the governor.")

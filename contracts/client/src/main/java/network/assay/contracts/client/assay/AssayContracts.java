@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -151,6 +152,14 @@ public final class AssayContracts {
   public InferenceCalls inference() {
     return new InferenceCalls(
         rpc, reader, deployment.place(InferenceCalls.CONTRACT), deployment.chainId());
+  }
+
+  /** The current inference market, and then the one that an upgrade replaced. */
+  public List<InferenceCalls> inferenceMarkets() {
+    return Stream.of(InferenceCalls.CONTRACT, InferenceCalls.PREVIOUS)
+        .flatMap(name -> deployment.find(name).stream())
+        .map(market -> new InferenceCalls(rpc, reader, market, deployment.chainId()))
+        .toList();
   }
 
   /** The manifests of registered models. Fails where the deployment has no catalog. */

@@ -1,6 +1,7 @@
 package network.assay.contracts.client.assay;
 
 import java.math.BigInteger;
+import java.util.Optional;
 
 /**
  * Where fees go, and the numbers of what lives beside the markets: rewards, insurance, models,
@@ -40,13 +41,23 @@ public record FundParams(
         1_000,
         3_000,
         7 * DAY_S,
-        5_000,
+        3_000,
         2 * DAY_S,
         90 * DAY_S,
         TEN_DOLLARS,
         TEN_DOLLARS,
         30 * DAY_S,
         14 * DAY_S);
+  }
+
+  /** Describes the problem if a committee that buys from itself gets all of its fees back. */
+  public static Optional<String> selfDealing(int oracleBps, int emissionBps) {
+    int returnedBps = oracleBps + emissionBps;
+    return returnedBps < 10_000
+        ? Optional.empty()
+        : Optional.of(
+            "The oracles' share and the rewards return %d %% of fees, so a committee loses nothing by buying from itself."
+                .formatted(returnedBps / 100));
   }
 
   /** The same with another length of the reward week and of the veto window. */

@@ -3,13 +3,17 @@ package network.assay.contracts.client.assay;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.bindings.abi.Call;
+import network.assay.contracts.bindings.abi.EventType;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.client.assay.InferenceState.Phase;
 import network.assay.contracts.client.rpc.BlockSearch;
+import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
@@ -36,6 +40,9 @@ import network.assay.contracts.protocol.inference.WindowAck;
 public final class InferenceCalls {
   /** The contract's name in the address book. */
   public static final String CONTRACT = "InferenceMarket";
+
+  /** The name of the market that an upgrade replaced. */
+  public static final String PREVIOUS = Deployment.PREVIOUS + CONTRACT;
 
   private final RpcEndpoints rpc;
 
@@ -66,7 +73,15 @@ public final class InferenceCalls {
         p.sessionMaxS(),
         p.suspensionS(),
         p.feeBps(),
-        p.auditFactor());
+        p.auditFactor(),
+        reader
+            .readIfPresent(market, InferenceMarketAbi.fees())
+            .map(f -> new InferenceParams.Fees(f.oracleBps(), f.coordinatorBps(), f.penaltyMin())));
+  }
+
+  /** Requires {@link InferenceParams#clears}. */
+  public ClearingCalls clearing() {
+    return new ClearingCalls(reader, market);
   }
 
   public InferenceState.Account account(Address provider) {
@@ -94,10 +109,7 @@ public final class InferenceCalls {
         w.certificateHash());
   }
 
-  /**
-   * The end of a window's hold, or later while a demand on another window of its provider is
-   * undecided.
-   */
+  /** The end of a window's hold, or a later time while audits keep it from being released. */
   public long releasableAfter(Bytes32 window) {
     return reader.read(market, InferenceMarketAbi.releasableAfter(window));
   }
@@ -117,16 +129,49 @@ public final class InferenceCalls {
 
   /** The seed hashes of a committed window, from the log of the block with this timestamp. */
   public List<Bytes32> seedHashes(Bytes32 window, long committedAt) {
+    return Bounds.atMost(
+        Committee.SIZE_MAX,
+        event(InferenceMarketAbi.WindowCommitted.TYPE, window, committedAt).seedHashes());
+  }
+
+  /** What a committed window charged, by session. */
+  public Map<Bytes32, BigInteger> charges(Bytes32 window, long committedAt) {
     var committed = InferenceMarketAbi.WindowCommitted.TYPE;
-    LogFilter filter = LogFilter.of(List.of(market)).events(committed).about(window.hex());
-    long from = BlockSearch.lastUpTo(rpc, committedAt - 1) + 1;
-    long to = BlockSearch.lastUpTo(rpc, committedAt);
-    return rpc.logs().oldest(filter, from, to, _ -> true).stream()
+    var charged = InferenceMarketAbi.SessionCharged.TYPE;
+    List<ChainLog> logs =
+        logsAt(LogFilter.of(List.of(market)).events(committed, charged), committedAt);
+    // An endpoint that is behind must not make a window look unpaid, and so unaudited.
+    if (logs.stream()
         .flatMap(log -> log.decode(committed).stream())
-        .map(event -> Bounds.atMost(Committee.SIZE_MAX, event.seedHashes()))
+        .noneMatch(event -> event.id().equals(window))) {
+      throw noLog(window);
+    }
+    return logs.stream()
+        .flatMap(log -> log.decode(charged).stream())
+        .filter(event -> event.window().equals(window))
+        .collect(Collectors.toMap(event -> event.id(), event -> event.amount(), BigInteger::add));
+  }
+
+  /** The governor's call that clears or refunds a stalled window. */
+  public TxIntent resolve(String id, Bytes32 window, boolean refund) {
+    var queued = event(InferenceMarketAbi.WindowQueued.TYPE, window, window(window).committedAt());
+    return send(id, InferenceMarketAbi.resolve(queued.terms(), queued.charges(), refund));
+  }
+
+  private <T> T event(EventType<T> type, Bytes32 window, long atS) {
+    return logsAt(LogFilter.of(List.of(market)).events(type).about(window.hex()), atS).stream()
+        .flatMap(log -> log.decode(type).stream())
         .findFirst()
-        .orElseThrow(
-            () -> new RpcException.Unavailable("the chain has no log of window " + window, null));
+        .orElseThrow(() -> noLog(window));
+  }
+
+  private List<ChainLog> logsAt(LogFilter filter, long atS) {
+    return rpc.logs()
+        .between(filter, BlockSearch.lastUpTo(rpc, atS - 1) + 1, BlockSearch.lastUpTo(rpc, atS));
+  }
+
+  private static RpcException noLog(Bytes32 window) {
+    return new RpcException.Unavailable("the chain has no log of window " + window, null);
   }
 
   /** Locks the standing bond from the caller's free stake. */
@@ -139,7 +184,7 @@ public final class InferenceCalls {
     return send(id, InferenceMarketAbi.exit());
   }
 
-  /** Moves vault credit of the caller into its reserve, which lowers its audit rate at once. */
+  /** Moves vault credit of the caller into its reserve, after paying its debt. */
   public TxIntent fundReserve(String id, BigInteger amount) {
     return send(id, InferenceMarketAbi.fundReserve(amount));
   }
@@ -162,7 +207,8 @@ public final class InferenceCalls {
   }
 
   /**
-   * Charges the sessions and holds the pay. Only the device's provider may send it.
+   * Charges the sessions and holds the pay. Only the provider may send it, or the device if the
+   * market clears.
    *
    * @param certificate exactly 2f+1 acknowledgements by oracle key; its order is that of the seed
    *     hashes
@@ -184,7 +230,7 @@ public final class InferenceCalls {
         id, InferenceMarketAbi.commit(window, packed.toArray(), seedHashes, signatures.toArray()));
   }
 
-  /** Publishes an oracle's seed, starts the device's deadline and extends the window's hold. */
+  /** Publishes an oracle's seed and starts the device's deadline. */
   public TxIntent demand(String id, Bytes32 window, List<Bytes32> seedHashes, Bytes32 seed) {
     return send(id, InferenceMarketAbi.demand(window, seedHashes, seed));
   }

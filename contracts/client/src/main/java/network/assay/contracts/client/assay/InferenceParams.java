@@ -1,19 +1,21 @@
 package network.assay.contracts.client.assay;
 
 import java.math.BigInteger;
+import java.util.Optional;
 
 /**
  * The InferenceMarket's parameters. They never change after deployment.
  *
  * @param bond stake that a provider locks to sell tokens
- * @param holdS how long a committed window's pay waits for audits
+ * @param holdS the least time for which a committed window's pay is held
  * @param answerS how long a device has to open its responses after a demand on chain
- * @param voteS how long oracles then have to agree on a failure
+ * @param voteS how long oracles wait for a silent certifier or a split vote
  * @param noticeS how long after a session's end its device may still charge it
  * @param sessionMaxS the longest life of a session
  * @param suspensionS how long a suspension lasts
  * @param feeBps the network's share of released pay
  * @param auditFactor a requested audit costs this many times the response's price in addition
+ * @param fees empty on the market of release 0.2.0; in a plan, empty means the defaults
  */
 public record InferenceParams(
     BigInteger bond,
@@ -24,13 +26,55 @@ public record InferenceParams(
     long sessionMaxS,
     long suspensionS,
     int feeBps,
-    int auditFactor) {
+    int auditFactor,
+    Optional<Fees> fees) {
 
   private static final long DOLLAR = 1_000_000;
   private static final long HOUR_S = 3_600;
 
   /** A shorter challenge window marks a development chain. */
   private static final long PUBLIC_WINDOW_MIN_S = 600;
+
+  /**
+   * The oracles' and the coordinator's shares of released pay.
+   *
+   * @param penaltyMin the smallest amount that is worth an oracle's transaction
+   */
+  public record Fees(int oracleBps, int coordinatorBps, BigInteger penaltyMin) {}
+
+  public InferenceParams(
+      BigInteger bond,
+      long holdS,
+      long answerS,
+      long voteS,
+      long noticeS,
+      long sessionMaxS,
+      long suspensionS,
+      int feeBps,
+      int auditFactor) {
+    this(
+        bond,
+        holdS,
+        answerS,
+        voteS,
+        noticeS,
+        sessionMaxS,
+        suspensionS,
+        feeBps,
+        auditFactor,
+        Optional.empty());
+  }
+
+  /** Whether the market from which these were read pays only after clearance. */
+  public boolean clears() {
+    return fees.isPresent();
+  }
+
+  /** The defaults are 5 %, 2 % and one cent. Gas is free on a development chain. */
+  public Fees feesOrDefaults() {
+    BigInteger penaltyMin = BigInteger.valueOf(holdS < PUBLIC_WINDOW_MIN_S ? 1 : DOLLAR / 100);
+    return fees.orElseGet(() -> new Fees(500, 200, penaltyMin.min(bond)));
+  }
 
   /**
    * Defaults that suit the job market's parameters: seconds where its challenge window is that of a
@@ -56,8 +100,8 @@ public record InferenceParams(
     return new InferenceParams(
         BigInteger.valueOf(100 * DOLLAR),
         stepS,
-        2 * stepS,
-        stepS,
+        Math.clamp(market.windowMaxS() / 3, 2, 24 * HOUR_S),
+        Math.clamp(market.windowMaxS() / 6, 1, 6 * HOUR_S),
         Math.max(1, stepS / 2),
         sessionMaxS,
         7 * 24 * HOUR_S,

@@ -17,8 +17,9 @@ public final class InferenceState {
   /**
    * A provider's standing.
    *
-   * @param reserve held-back earnings
-   * @param reserveTarget released pay goes into the reserve until it is this large
+   * @param reserve prepaid penalties, or earnings that the market of 0.2.0 held back
+   * @param reserveTarget released pay goes into the reserve until it is this large; zero after
+   *     0.2.0
    * @param debt forfeits that the next releases must pay
    */
   public record Account(
@@ -31,6 +32,11 @@ public final class InferenceState {
     /** Whether sessions can be opened with this provider. */
     public boolean sellsAt(long nowS) {
       return bonded && nowS > suspendedUntil;
+    }
+
+    /** Whether the bond covers the debt. The market of release 0.2.0 does not ask. */
+    public boolean isSolvent(InferenceParams params) {
+      return !params.clears() || (bonded && debt.compareTo(params.bond()) <= 0);
     }
   }
 
@@ -49,7 +55,7 @@ public final class InferenceState {
    *
    * @param holdUntil the pay can be released afterwards
    * @param pay what is held for the provider, after forfeits
-   * @param reserve the provider's reserve when it committed; sets the audit rate
+   * @param reserve the cover, which sets the audit rate and caps a forfeit
    */
   public record Window(
       Phase phase,

@@ -4,12 +4,17 @@ import java.math.BigInteger;
 import network.assay.contracts.bindings.abi.AccessManagerAbi;
 import network.assay.contracts.bindings.abi.Call;
 import network.assay.contracts.bindings.abi.DisputeCourtAbi;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi;
+import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.RateMarketAbi;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
+import network.assay.contracts.bindings.abi.TokenVaultAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.FundParams;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.deploy.UpgradeProposals;
 import network.assay.contracts.protocol.Address;
@@ -22,6 +27,9 @@ import network.assay.contracts.protocol.Address;
 final class KnownFaults {
   private static final String FIX =
       " To fix it, run: assay deploy --network FILE --upgrade ADDRESS_BOOK --plan";
+
+  /** The last value of ITokenVault.ModuleState. */
+  private static final int RETIRED = 3;
 
   private final AssayContracts contracts;
   private final Deployment at;
@@ -43,7 +51,10 @@ final class KnownFaults {
           at.find("RateMarket").ifPresent(this::meteredMarket);
           at.find("DisputeCourt").ifPresent(this::court);
           at.find("RewardDistributor").ifPresent(this::veto);
-          at.find("InferenceMarket").ifPresent(this::inferenceMarket);
+          at.find("RewardDistributor").ifPresent(this::selfDealing);
+          at.find("NetworkReports").ifPresent(this::reports);
+          at.find(InferenceCalls.CONTRACT).ifPresent(market -> inferenceMarket(market, FIX));
+          at.find(InferenceCalls.PREVIOUS).ifPresent(this::replacedInferenceMarket);
           if (at.isUpgraded()) {
             leftByUpgrade();
           }
@@ -113,15 +124,41 @@ final class KnownFaults {
     }
   }
 
-  /** Every version of this contract has the fault. */
-  private void inferenceMarket(Address market) {
-    note(
-        "known fault (inference self-refund)",
-        "On the inference market "
-            + market
-            + ", a provider can refund itself from other consumers' held pay, even if every audit"
-            + " fails. There is no fix yet. Do not sell inference for real money; see"
-            + " docs/trust/THREATS.md.");
+  private void selfDealing(Address rewards) {
+    FundParams.selfDealing(
+            contracts.fees().oracleBps(), reader.read(rewards, RewardDistributorAbi.emissionBps()))
+        .ifPresent(problem ->
+            note(
+                "known fault (a committee gains from its own orders)",
+                problem + " Propose a lower share for the oracles."));
+  }
+
+  private void reports(Address reports) {
+    if (lacks(reports, NetworkReportsAbi.lastHourOf(1))) {
+      note(
+          "known fault (a replaced committee still reports)",
+          "A replaced committee can post feeds and reward roots until its overlap ends. If you replace one that you distrust, remove f+1 of its keys.");
+    }
+  }
+
+  private void inferenceMarket(Address market, String remedy) {
+    if (lacks(market, InferenceMarketAbi.fees())) {
+      note(
+          "known fault (inference self-refund)",
+          "On the inference market "
+              + market
+              + ", a provider can refund itself from other consumers' held pay, or delay audits until it is paid; see docs/trust/THREATS.md."
+              + remedy);
+    }
+  }
+
+  private void replacedInferenceMarket(Address market) {
+    BigInteger held = contracts.money().ledger(market);
+    if (reader.read(at.vault(), TokenVaultAbi.moduleOf(market)).state() != RETIRED) {
+      inferenceMarket(market, " Once its providers have moved, propose retire-inference.");
+    } else if (held.signum() > 0) {
+      inferenceMarket(market, " It is retired, and still holds " + held + " token units.");
+    }
   }
 
   private void leftByUpgrade() {

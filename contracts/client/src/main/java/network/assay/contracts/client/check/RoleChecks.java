@@ -24,6 +24,7 @@ import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.GovernanceRole;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.deploy.UpgradeProposals;
 import network.assay.contracts.client.governance.GovernanceHistory;
 import network.assay.contracts.protocol.Address;
@@ -238,10 +239,11 @@ final class RoleChecks {
 
   /** The addresses that a constructor was given, and those that an upgrade added later. */
   private List<Address> withUpgrade(List<Address> first, List<String> addedNames) {
-    return at.isUpgraded()
-        ? Stream.concat(first.stream(), addedNames.stream().flatMap(name -> at.find(name).stream()))
-            .toList()
-        : first;
+    Stream<String> added =
+        Stream.concat(
+            Stream.of(InferenceCalls.CONTRACT, InferenceCalls.PREVIOUS),
+            at.isUpgraded() ? addedNames.stream() : Stream.empty());
+    return Stream.concat(first.stream(), added.flatMap(name -> at.find(name).stream())).toList();
   }
 
   private static Set<Address> without(Set<Address> all, Collection<Address> excluded) {

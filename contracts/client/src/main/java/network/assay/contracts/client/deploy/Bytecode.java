@@ -11,6 +11,7 @@ import network.assay.contracts.bindings.DisputeCourt;
 import network.assay.contracts.bindings.FeeRouter;
 import network.assay.contracts.bindings.Governance;
 import network.assay.contracts.bindings.Guardian;
+import network.assay.contracts.bindings.InferenceClearing;
 import network.assay.contracts.bindings.InferenceMarket;
 import network.assay.contracts.bindings.InsurancePool;
 import network.assay.contracts.bindings.JobExits;
@@ -79,6 +80,7 @@ public final class Bytecode {
     all.put("ModelRegistry", ModelRegistry.BINARY);
     all.put("ModelCatalog", ModelCatalog.BINARY);
     all.put("InferenceMarket", InferenceMarket.BINARY);
+    all.put("InferenceClearing", InferenceClearing.BINARY);
     all.put("CallbackRouter", CallbackRouter.BINARY);
     all.put("Lens", Lens.BINARY);
     all.put("Governance", Governance.BINARY);

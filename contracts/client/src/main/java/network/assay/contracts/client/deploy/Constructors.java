@@ -10,6 +10,7 @@ import network.assay.contracts.bindings.abi.DisputeCourtAbi;
 import network.assay.contracts.bindings.abi.FeeRouterAbi;
 import network.assay.contracts.bindings.abi.GovernanceAbi;
 import network.assay.contracts.bindings.abi.GuardianAbi;
+import network.assay.contracts.bindings.abi.InferenceClearingAbi;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.bindings.abi.InsurancePoolAbi;
 import network.assay.contracts.bindings.abi.JobExitsAbi;
@@ -338,7 +339,13 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
 
   String inferenceMarket() {
     return InferenceMarketAbi.constructor(
-        inferenceWiring(), ParameterStructs.inference(a, plan.inference()));
+        inferenceWiring(),
+        ParameterStructs.inference(a, plan.inference()),
+        ParameterStructs.inferenceFees(a, plan.inference().feesOrDefaults()));
+  }
+
+  String inferenceClearing() {
+    return InferenceClearingAbi.constructor(inferenceWiring());
   }
 
   private Structs.InferenceMarketWiring inferenceWiring() {

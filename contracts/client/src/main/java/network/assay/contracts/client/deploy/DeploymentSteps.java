@@ -94,8 +94,8 @@ public final class DeploymentSteps {
         : CreationAddresses.of(deployer, salt(name));
   }
 
-  private boolean isKept(String name) {
-    return upgraded.isPresent() && !Upgrade.CREATED.contains(name);
+  boolean isKept(String name) {
+    return upgraded.isPresent() && !Upgrade.created(upgraded.get()).contains(name);
   }
 
   Address token() {
@@ -154,6 +154,7 @@ public final class DeploymentSteps {
     add("Lens", Constructors::lens);
     add("ModelCatalog", Constructors::modelCatalog);
     add("InferenceMarket", Constructors::inferenceMarket);
+    addMade("InferenceClearing", "InferenceMarket", 1, Constructors::inferenceClearing);
     add("Governance", Constructors::governance);
     addMade("AccessManager", "Governance", 1, Constructors::accessManager);
     addMade("TimelockController", "Governance", 2, Constructors::timelockController);

@@ -103,12 +103,20 @@ final class ParameterStructs {
         a.add("bond", p.bond(), "token base units of stake that a provider locks"),
         a.add("holdS", p.holdS(), "seconds that pay waits for audits"),
         a.add("answerS", p.answerS(), "seconds to open responses after a demand"),
-        a.add("voteS", p.voteS(), "seconds to agree on a failure after that"),
+        a.add("voteS", p.voteS(), "seconds to wait for a silent oracle"),
         a.add("noticeS", p.noticeS(), "seconds from a session's end to its refund"),
         a.add("sessionMaxS", p.sessionMaxS(), "seconds, longest session"),
         a.add("suspensionS", p.suspensionS(), "seconds that a suspension lasts"),
         a.add("feeBps", p.feeBps(), "1/10,000 of released pay"),
         a.add("auditFactor", p.auditFactor(), "prices of a response that a requested audit costs"));
+  }
+
+  static Structs.InferenceMarketFees inferenceFees(Arguments all, InferenceParams.Fees p) {
+    Arguments a = all.struct("fees");
+    return new Structs.InferenceMarketFees(
+        a.add("oracleBps", p.oracleBps(), "1/10,000 of released pay"),
+        a.add("coordinatorBps", p.coordinatorBps(), "1/10,000 of released pay"),
+        a.add("penaltyMin", p.penaltyMin(), "token base units"));
   }
 
   static Structs.FeeRouterSplit split(Arguments all, FundParams p) {

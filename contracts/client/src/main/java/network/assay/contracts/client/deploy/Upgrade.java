@@ -25,12 +25,13 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Replaces the markets, the settlement and the court of a deployment that predates the liability
- * window. All progress is read from the chain, so any run continues where the last one ended.
+ * Adds today's inference market to a released deployment. If that predates the liability window, it
+ * also replaces the job markets, the settlement and the court. All progress is read from the chain,
+ * so any run continues where the last one ended.
  */
 public final class Upgrade {
   /** The fixed contracts, those that are immutably wired to them, and all newer ones. */
-  static final Set<String> CREATED =
+  private static final Set<String> CREATED =
       Set.of(
           "JobMarket",
           "JobExits",
@@ -44,6 +45,7 @@ public final class Upgrade {
           "Lens",
           CatalogCalls.CONTRACT,
           InferenceCalls.CONTRACT,
+          "InferenceClearing",
           "NetworkReports",
           "ReportFeed",
           "SponsorPool",
@@ -51,6 +53,9 @@ public final class Upgrade {
 
   /** The timelock's timestamp of an operation that was executed. */
   private static final long EXECUTED_MARK = 1;
+
+  private static final String OLD_MARKET_STAYS =
+      "The old inference market keeps its faults, and stays open until governance retires it.";
 
   private final RpcEndpoints rpc;
   private final ContractReader reader;
@@ -105,13 +110,26 @@ public final class Upgrade {
     this.account = account;
     this.timelock = old.place("TimelockController");
     requireUpgradable();
-    this.fitted = UpgradeLimits.read(contracts, reader).fit(plan);
-    this.warnings = UpgradeLimits.changes(plan, fitted);
+    UpgradeLimits limits = UpgradeLimits.read(contracts, reader);
+    limits.requireInferenceFits(plan);
+    boolean jobsKept = hasInference(old);
+    this.fitted = jobsKept ? plan : limits.fit(plan);
+    this.warnings = jobsKept ? List.of(OLD_MARKET_STAYS) : UpgradeLimits.changes(plan, fitted);
     this.steps = DeploymentSteps.upgrading(account, fitted, old);
-    this.proposals = new UpgradeProposals(old, steps, plan.governors().publisher().isZero());
+    this.proposals =
+        new UpgradeProposals(old, steps, !jobsKept && plan.governors().publisher().isZero());
     if (proposals.replacesPublisher()) {
       requireNoForeignRoot();
     }
+  }
+
+  /** The contracts that an upgrade of this deployment creates. */
+  static Set<String> created(Deployment old) {
+    return hasInference(old) ? Set.of(InferenceCalls.CONTRACT, "InferenceClearing") : CREATED;
+  }
+
+  private static boolean hasInference(Deployment book) {
+    return book.find(InferenceCalls.CONTRACT).isPresent();
   }
 
   /** The oracles cannot continue a root whose leaves they do not have. */
@@ -132,7 +150,9 @@ public final class Upgrade {
           "The address book's market %s of chain %d does not exist on this endpoint, which serves chain %d."
               .formatted(old.market(), old.chainId(), rpc.chainId()));
     }
-    if (contracts.market().liabilityWindowS() > 0) {
+    if (hasInference(old)
+        ? contracts.inference().params().clears()
+        : contracts.market().liabilityWindowS() > 0) {
       throw new IllegalArgumentException(
           "The market " + old.market() + " already has the fixes. There is nothing to upgrade.");
     }
@@ -194,14 +214,14 @@ public final class Upgrade {
 
   /** Anyone can execute a proposal, so this one is delayed until the new modules work. */
   private Proposal activation() {
-    Address settlement = steps.at("Settlement");
-    if (!rpc.hasCode(settlement)) {
+    Address module = steps.at(InferenceCalls.CONTRACT);
+    if (!rpc.hasCode(steps.at("Settlement")) || announcement().state() != State.EXECUTED) {
       return status(proposals.activate(), Optional.empty());
     }
     long fromS =
         Math.max(
-            reader.read(old.vault(), TokenVaultAbi.moduleOf(settlement)).activeFrom(),
-            reader.read(old.stake(), StakeManagerAbi.moduleOf(settlement)).activeFrom());
+            reader.read(old.vault(), TokenVaultAbi.moduleOf(module)).activeFrom(),
+            reader.read(old.stake(), StakeManagerAbi.moduleOf(module)).activeFrom());
     return status(proposals.activate(), Optional.of(fromS));
   }
 
@@ -240,21 +260,22 @@ public final class Upgrade {
 
   /** Whether an address book is the result of this upgrade. */
   public boolean hasWritten(Deployment book) {
-    return book.market().equals(steps.at("JobMarket"));
+    return book.find(InferenceCalls.CONTRACT)
+        .equals(Optional.of(steps.at(InferenceCalls.CONTRACT)));
   }
 
   /** The new address book without the contracts of the older build, whose sources differ. */
   public Deployment createdPart(Deployment book) {
     Map<String, Deployment.Contract> created = new LinkedHashMap<>(book.contracts());
-    created.keySet().retainAll(CREATED);
+    created.keySet().retainAll(created(old));
     return book(created);
   }
 
   private Map<String, Deployment.Contract> withOld(Map<String, Deployment.Contract> created) {
     Map<String, Deployment.Contract> all = new LinkedHashMap<>();
     old.contracts()
-        .forEach((name, each) ->
-            all.put(CREATED.contains(name) ? Deployment.PREVIOUS + name : name, each));
+        .forEach(
+            (name, each) -> all.put(steps.isKept(name) ? name : Deployment.PREVIOUS + name, each));
     all.putAll(created);
     return all;
   }

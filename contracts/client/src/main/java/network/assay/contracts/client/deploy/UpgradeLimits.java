@@ -38,11 +38,15 @@ record UpgradeLimits(long overlapS, long unbondingDelayS, long answersAfterS, lo
   DeploymentPlan fit(DeploymentPlan plan) {
     long questionedS = plan.params().challengeWindowMaxS() + plan.court().disputeS();
     requireAtMost("The longest challenge window and dispute", questionedS, answersAfterS);
-    requireAtMost("The periods of \"inference\"", plan.inference().lifeS(), overlapS);
+
     long windowMinS = Math.max(plan.params().windowMinS(), safeWindowS);
     MarketParams market = plan.params().withWindows(windowMinS, marketWindowMaxS(plan, windowMinS));
     RateParams rate = plan.rate().withWindowMax(meteredWindowMaxS(plan));
     return plan.withMarkets(market, rate);
+  }
+
+  void requireInferenceFits(DeploymentPlan plan) {
+    requireAtMost("The periods of \"inference\"", plan.inference().lifeS(), overlapS);
   }
 
   private long marketWindowMaxS(DeploymentPlan plan, long windowMinS) {

@@ -57,22 +57,31 @@ public record UpgradeProposals(Deployment old, DeploymentSteps steps, boolean re
   /** Starts the module delays, during which participants can leave. No job is affected. */
   Described announce() {
     List<Step> calls = new ArrayList<>();
-    for (String name : VAULT_MODULES) {
+    for (String name : created(VAULT_MODULES)) {
       Call<?> data = TokenVaultAbi.addModule(steps.at(name));
       calls.add(asGovernor("Add the new " + name + " to the vault.", old.vault(), data));
     }
-    for (String name : STAKE_MODULES) {
+    for (String name : created(STAKE_MODULES)) {
       int role = MARKETS.contains(name) ? MARKET_ROLE : SETTLEMENT_ROLE;
       Call<?> data = StakeManagerAbi.addModule(steps.at(name), role);
       calls.add(asGovernor("Add the new " + name + " to the stake manager.", old.stake(), data));
     }
-    Address guardian = old.place("Guardian");
-    for (String name : MARKETS) {
-      Call<?> data = GuardianAbi.setMarket(steps.at(name), true);
-      calls.add(asGovernor("Let the guardian pause the new " + name + ".", guardian, data));
+    if (!steps.isKept("JobMarket")) {
+      MARKETS.forEach(name -> calls.add(guard(name)));
+      calls.add(grantVeto());
     }
-    calls.add(grantVeto());
     return batch("announce", calls);
+  }
+
+  private List<String> created(List<String> names) {
+    return names.stream().filter(name -> !steps.isKept(name)).toList();
+  }
+
+  private Step guard(String market) {
+    return asGovernor(
+        "Let the guardian pause the new " + market + ".",
+        old.place("Guardian"),
+        GuardianAbi.setMarket(steps.at(market), true));
   }
 
   private Step grantVeto() {
@@ -88,6 +97,10 @@ public record UpgradeProposals(Deployment old, DeploymentSteps steps, boolean re
    * are also retired: they take no new funds, but still pay out what they hold.
    */
   Described activate() {
+    if (steps.isKept("JobMarket")) {
+      // The old inference market stays open, because unchanged configuration files name it.
+      return batch("activate", List.of(guard(InferenceCalls.CONTRACT)));
+    }
     List<Step> calls = new ArrayList<>();
     calls.add(
         asGovernor(

@@ -16,6 +16,7 @@ import network.assay.contracts.bindings.abi.DisputeCourtAbi;
 import network.assay.contracts.bindings.abi.FeeRouterAbi;
 import network.assay.contracts.bindings.abi.FunctionType;
 import network.assay.contracts.bindings.abi.GuardianAbi;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.bindings.abi.InsurancePoolAbi;
 import network.assay.contracts.bindings.abi.JobMarketAbi;
 import network.assay.contracts.bindings.abi.ModelCatalogAbi;
@@ -82,6 +83,16 @@ public final class CallText {
   }
 
   private void addParameters() {
+    rule(
+        "InferenceMarket",
+        InferenceMarketAbi.NameCoordinatorCall.TYPE,
+        c -> "Pay the default coordinator's fee to " + c.coordinator() + ".");
+    rule(
+        "InferenceMarket",
+        InferenceMarketAbi.ResolveCall.TYPE,
+        c ->
+            "%s a window of %d responses of device %s."
+                .formatted(c.refund() ? "Refund" : "Pay", c.terms().count(), c.terms().device()));
     rule("FeeRouter", FeeRouterAbi.SetSplitCall.TYPE, c -> split(c.split()));
     rule(
         "StakeManager",

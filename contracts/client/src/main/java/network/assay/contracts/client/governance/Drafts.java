@@ -17,6 +17,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.reports.NetworkFeeds;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Address;
@@ -105,7 +106,8 @@ public final class Drafts {
         Stream.of(
                 at.find("JobMarket").map(market -> new ContractCall(market, fixed)),
                 at.find("RateMarket").map(market -> new ContractCall(market, metered)),
-                at.find("InferenceMarket").map(market -> new ContractCall(market, inference)))
+                at.find("InferenceMarket").map(market -> new ContractCall(market, inference)),
+                at.find(InferenceCalls.PREVIOUS).map(market -> new ContractCall(market, inference)))
             .flatMap(Optional::stream)
             .toList());
   }

@@ -5,17 +5,17 @@ import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
 /**
- * An oracle's vote that a response failed. The market applies it with 2f+1 signatures.
+ * An oracle's vote that a response failed. The market applies it with 2f+1 signatures. The market
+ * of release 0.2.0 knows only the first three kinds.
  *
- * @param promptTag short hash of the prompt, so that a replayed prompt counts once towards
- *     suspension; zero where the opening was withheld or the kind is not {@link #SAMPLED}
+ * @param promptTag short hash of the prompt; zero where the opening was withheld
  */
 public record AuditFailure(Bytes32 window, Bytes32 request, int kind, long promptTag)
     implements TypedStruct {
   public static final StructType TYPE =
       StructType.of("AuditFailure(bytes32 window,bytes32 request,uint8 kind,uint32 promptTag)");
 
-  /** A randomly sampled response failed or was withheld, or a complaint was confirmed. */
+  /** A randomly sampled response failed or was withheld. */
   public static final int SAMPLED = 1;
 
   /** A response failed an audit that the consumer requested, or was withheld from it. */
@@ -23,6 +23,15 @@ public record AuditFailure(Bytes32 window, Bytes32 request, int kind, long promp
 
   /** The signed token counts contradict the signed transcript. */
   public static final int CONTRADICTION = 3;
+
+  /** The reference cannot judge the response. It is refunded without a penalty. */
+  public static final int UNJUDGED = 4;
+
+  /** A complaint showed that the response fails the exact checks. */
+  public static final int INVALID = 5;
+
+  /** A small penalty that was drawn to cost the minimum; see {@link AuditSampling#roundsUp}. */
+  public static final int ROUNDED_UP = 6;
 
   public AuditFailure {
     var _ = TYPE.encode(window, request, kind, promptTag);

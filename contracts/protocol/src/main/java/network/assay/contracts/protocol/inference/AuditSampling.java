@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.Keccak;
  * on the other oracles' seed hashes, which the oracle cannot know when it picks its seed.
  *
  * @param seedHashes those of the certificate, in the order in which they went on chain
- * @param reserve the provider's held-back earnings when the window was committed
+ * @param reserve the window's cover, which caps a forfeit
  * @param attested whether an enclave countersigned the window's responses
  */
 public record AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolean attested) {
@@ -51,14 +51,7 @@ public record AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolea
     if (request.sealed() || !seedHashes.contains(seedHash(seed))) {
       return false;
     }
-    Bytes32 random =
-        Keccak.hash(
-            Bytes.start()
-                .utf8("assay/inference/sample/v1")
-                .raw(seed)
-                .raw(certificateHash())
-                .raw(response.request())
-                .toArray());
+    Bytes32 random = random("assay/inference/sample/v1", seed, response);
     return Long.remainderUnsigned(new ByteReader(random.toArray()).u64(), ALWAYS_PPM)
         < ratePpm(response.amount());
   }
@@ -102,6 +95,38 @@ public record AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolea
             .divide(spare.multiply(BigInteger.valueOf(honestMin())))
             .add(BigInteger.ONE);
     return Math.max(base, raised.min(BigInteger.valueOf(ALWAYS_PPM)).longValueExact());
+  }
+
+  /** What a failure costs beyond its refund, as the market computes it. */
+  public BigInteger penalty(BigInteger amount, boolean sampled) {
+    BigInteger half = amount.add(BigInteger.ONE).shiftRight(1);
+    long factor = attested ? ATTESTED_FACTOR * FORFEIT_FACTOR : FORFEIT_FACTOR;
+    BigInteger forfeit = amount.multiply(BigInteger.valueOf(factor)).min(reserve);
+    return sampled ? half.max(forfeit.subtract(amount)) : half;
+  }
+
+  /**
+   * Whether a failure's penalty is raised to {@code penaltyMin}. A smaller one is, with probability
+   * (penalty + price + audit fee) / penaltyMin. Oracles may then leave the others unsent, and a
+   * cheat still loses as much on average.
+   */
+  public boolean roundsUp(
+      Bytes32 seed, InferenceRequest request, InferenceResponse response, BigInteger penaltyMin) {
+    BigInteger penalty = penalty(response.amount(), samples(seed, request, response));
+    BigInteger draw =
+        new BigInteger(1, random("assay/inference/round-up/v1", seed, response).toArray());
+    return penalty.compareTo(penaltyMin) < 0
+        && draw.mod(penaltyMin).compareTo(penalty.add(response.total())) < 0;
+  }
+
+  private Bytes32 random(String purpose, Bytes32 seed, InferenceResponse response) {
+    return Keccak.hash(
+        Bytes.start()
+            .utf8(purpose)
+            .raw(seed)
+            .raw(certificateHash())
+            .raw(response.request())
+            .toArray());
   }
 
   private int honestMin() {

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.reports.Distributor;
 import network.assay.contracts.client.reports.PostedReport;
@@ -140,7 +141,9 @@ public final class WeeklyRewards {
 
   private void addFees(Earnings earnings, long firstWeek, long lastWeek) {
     Map<Long, List<FinalFee>> byWeek =
-        jobs.finalFees(firstWeek * weekS, (lastWeek + 1) * weekS).stream()
+        LongStream.rangeClosed(firstWeek, lastWeek)
+            .boxed()
+            .flatMap(week -> jobs.finalFees(week * weekS, (week + 1) * weekS).stream())
             .collect(Collectors.groupingBy(fee -> fee.finalS() / weekS));
     byWeek.forEach((week, fees) -> {
       Map<Seller, BigInteger> sums = new HashMap<>();

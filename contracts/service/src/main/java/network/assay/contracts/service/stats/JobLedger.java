@@ -2,12 +2,14 @@ package network.assay.contracts.service.stats;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import network.assay.contracts.bindings.abi.InferenceMarketAbi;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketParams;
@@ -34,11 +36,15 @@ public final class JobLedger {
   /** Bounds the logs that are in memory at once. */
   private static final long CHUNK_BLOCKS = 100_000;
 
+  /** How long a cleared window's busy time can wait behind that of earlier ones. */
+  private static final long BACKLOG_S = 6 * 3_600;
+
   private final AssayContracts contracts;
   private final RpcEndpoints rpc;
   private final LogFilter filter;
   private final long firstBlock;
   private final LedgerEvents events = new LedgerEvents();
+  private final InferenceLogs inference;
   private final BlockTimes clock;
 
   /** The blocks at which earlier reads ended, oldest first. */
@@ -48,7 +54,7 @@ public final class JobLedger {
     Deployment at = contracts.deployment();
     Set<Address> sources = new HashSet<>(at.marketAddresses());
     sources.addAll(List.of(at.settlement(), at.devices()));
-    at.find("InferenceMarket").ifPresent(sources::add);
+    this.inference = new InferenceLogs(contracts);
     this.contracts = contracts;
     this.rpc = contracts.rpc();
     this.filter = LogFilter.of(sources);
@@ -64,7 +70,27 @@ public final class JobLedger {
 
   /** What each device sold in [fromS, toS), as known at this block. */
   public synchronized Map<Address, DeviceSales> sales(long block, long fromS, long toS) {
-    return events.sales(range(block, fromS, toS), clock::of);
+    Map<Address, SalesTally> tallies = new LinkedHashMap<>();
+    inference.cleared(
+        range(block, fromS - BACKLOG_S, toS).firstBlock(),
+        block,
+        (window, at) ->
+            tallies
+                .computeIfAbsent(window.device(), _ -> new SalesTally(fromS, toS))
+                .addWindow(clock.of(at), InferenceSales.of(window).busyS()));
+    return events.sales(range(block, fromS, toS), clock::of, tallies);
+  }
+
+  /** What the inference windows that were cleared in [fromS, toS) sold, by device. */
+  public synchronized Map<Address, InferenceSales> inference(long block, long fromS, long toS) {
+    Map<Address, InferenceSales> sales = new HashMap<>();
+    long lastBlock = Math.min(block, clock.lastBefore(toS, readToBlock(block)));
+    inference.cleared(
+        range(block, fromS, toS).firstBlock(),
+        lastBlock,
+        (window, _) ->
+            sales.merge(window.device(), InferenceSales.of(window), InferenceSales::plus));
+    return sales;
   }
 
   /** The jobs that ended in [fromS, toS), as known at this block. */
@@ -76,7 +102,10 @@ public final class JobLedger {
   public synchronized List<FinalFee> finalFees(long fromS, long toS) {
     MarketParams params = contracts.market().params();
     var terms = new JobHistory.FeeTerms(params.feeBps(), params.bucketS());
-    return events.finalFees(range(lastBlockBefore(toS), fromS, toS), terms, clock::of);
+    Range range = range(lastBlockBefore(toS), fromS, toS);
+    return Stream.concat(
+            events.finalFees(range, terms, clock::of).stream(), inference.fees(range).stream())
+        .toList();
   }
 
   /** The last block that is older than this time; -1 if there is none. */
@@ -154,9 +183,5 @@ public final class JobLedger {
         .events()
         .decode(log)
         .ifPresent(event -> events.add(block, event, log.transactionHash()));
-    log.decode(InferenceMarketAbi.WindowCommitted.TYPE)
-        .ifPresent(e -> events.windowCommitted(e.id(), e.device()));
-    log.decode(InferenceMarketAbi.WindowReleased.TYPE)
-        .ifPresent(e -> events.windowReleased(block, e.id(), e.provider(), e.fee()));
   }
 }

@@ -1,6 +1,5 @@
 package network.assay.contracts.service.stats;
 
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -9,21 +8,16 @@ import java.util.Map;
 import java.util.function.LongUnaryOperator;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Bytes32;
 
 /** The events that a {@link JobLedger} has read, and the arithmetic on them. It does no I/O. */
 final class LedgerEvents {
   private record DeviceChange(long block, AssayEvent event) {}
-
-  private record InferenceFee(long block, Address provider, Address device, BigInteger fee) {}
 
   /** Blocks first..last, both included, and the chain time that they stand for. */
   record Range(long firstBlock, long lastBlock, long fromS, long toS) {}
 
   private final Map<Long, JobHistory> jobs = new LinkedHashMap<>();
   private final List<DeviceChange> deviceChanges = new ArrayList<>();
-  private final Map<Bytes32, Address> windowDevices = new HashMap<>();
-  private final List<InferenceFee> inferenceFees = new ArrayList<>();
 
   void add(long block, AssayEvent event, String tx) {
     switch (event) {
@@ -35,23 +29,10 @@ final class LedgerEvents {
     }
   }
 
-  /** A window's id is a hash over its device, so a reorganisation cannot make this entry wrong. */
-  void windowCommitted(Bytes32 window, Address device) {
-    windowDevices.put(window, device);
-  }
-
-  void windowReleased(long block, Bytes32 window, Address provider, BigInteger fee) {
-    Address device = windowDevices.get(window);
-    if (device != null) {
-      inferenceFees.add(new InferenceFee(block, provider, device, fee));
-    }
-  }
-
   void dropAbove(long block) {
     jobs.values().forEach(job -> job.dropAbove(block));
     jobs.values().removeIf(JobHistory::isEmpty);
     deviceChanges.removeIf(change -> change.block() > block);
-    inferenceFees.removeIf(fee -> fee.block() > block);
   }
 
   Map<Address, RegisteredDevice> devices(long block) {
@@ -73,8 +54,9 @@ final class LedgerEvents {
     return devices;
   }
 
-  Map<Address, DeviceSales> sales(Range range, LongUnaryOperator timeOf) {
-    Map<Address, SalesTally> tallies = new LinkedHashMap<>();
+  /** Adds the jobs to these tallies, which may have inference already. */
+  Map<Address, DeviceSales> sales(
+      Range range, LongUnaryOperator timeOf, Map<Address, SalesTally> tallies) {
     for (JobHistory history : overlapping(range)) {
       JobTally job = history.tally(range.lastBlock(), timeOf);
       if (job.device != null) {
@@ -108,12 +90,7 @@ final class LedgerEvents {
     for (JobHistory job : jobs.values()) {
       fees.addAll(job.fees(range.firstBlock(), range.lastBlock(), terms, timeOf));
     }
-    for (InferenceFee each : inferenceFees) {
-      if (each.block() >= range.firstBlock() && each.block() <= range.lastBlock()) {
-        long finalS = timeOf.applyAsLong(each.block());
-        fees.add(new FinalFee(each.provider(), each.device(), each.fee(), finalS));
-      }
-    }
+
     return fees.stream()
         .filter(fee -> fee.fee().signum() > 0)
         .filter(fee -> fee.finalS() >= range.fromS() && fee.finalS() < range.toS())

@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import network.assay.contracts.protocol.Offer;
 
-/** Adds up one device's jobs into its {@link DeviceSales} of a span. */
+/** Adds up one device's jobs and inference into its {@link DeviceSales} of a span. */
 final class SalesTally {
   private record Interval(long fromS, long toS) {}
 
@@ -15,6 +15,7 @@ final class SalesTally {
   private final List<Interval> sold = new ArrayList<>();
   private BigInteger paid = BigInteger.ZERO;
   private long paidS;
+  private long inferenceToS;
 
   SalesTally(long fromS, long toS) {
     this.fromS = fromS;
@@ -38,6 +39,16 @@ final class SalesTally {
     } else if (endedS != null && endedS >= fromS && endedS < toS) {
       price(job.paid, job.soldS());
     }
+  }
+
+  /**
+   * A window is known only once it is cleared, so its busy time counts from then on, after that of
+   * earlier windows. It is too rough for a price.
+   */
+  void addWindow(long clearedS, long busyS) {
+    long begunS = Math.max(clearedS, inferenceToS);
+    inferenceToS = begunS + busyS;
+    sold.add(new Interval(Math.clamp(begunS, fromS, toS), Math.clamp(inferenceToS, fromS, toS)));
   }
 
   private void price(BigInteger amount, long seconds) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -57,7 +58,7 @@ class LedgerEventsTest {
   }
 
   private Map<Address, DeviceSales> sales(long fromS, long toS) {
-    return events.sales(new Range(fromS, toS - 1, fromS, toS), block -> block);
+    return events.sales(new Range(fromS, toS - 1, fromS, toS), block -> block, new HashMap<>());
   }
 
   private List<FinalFee> fees(long fromS, long toS) {
@@ -131,14 +132,11 @@ class LedgerEventsTest {
   }
 
   @Test
-  void vouchersAndInferenceAreFinalAtOnceAndSellNoTime() {
+  void vouchersAreFinalAtOnceAndSellNoTime() {
     openMetered(100, 1, 2, 10, 900);
     add(110, new AssayEvent.VoucherPaid(1, PROVIDER, n(700), n(7), n(700)));
-    events.windowCommitted(ANY, DEVICE);
-    events.windowReleased(120, ANY, PROVIDER, n(4));
-    assertThat(fees(100, 200))
-        .containsExactly(
-            new FinalFee(PROVIDER, DEVICE, n(7), 110), new FinalFee(PROVIDER, DEVICE, n(4), 120));
+
+    assertThat(fees(100, 200)).containsExactly(new FinalFee(PROVIDER, DEVICE, n(7), 110));
     assertThat(fees(200, 300)).isEmpty();
     assertThat(sales(100, 200)).isEmpty();
   }
@@ -156,5 +154,14 @@ class LedgerEventsTest {
     assertThat(events.devices(200).values()).singleElement().matches(RegisteredDevice::active);
     assertThat(sales(200, 300)).isEqualTo(Map.of(DEVICE, new DeviceSales(100, n(0), 0)));
     assertThat(fees(0, 1_000)).isEmpty();
+  }
+
+  @Test
+  void windowsThatAreClearedTogetherCountOneAfterTheOther() {
+    SalesTally hour = new SalesTally(100, 200);
+    hour.addWindow(60, 30);
+    hour.addWindow(60, 30);
+    hour.addWindow(190, 30);
+    assertThat(hour.sales()).isEqualTo(new DeviceSales(20 + 10, BigInteger.ZERO, 0));
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.coordinator.app.store.Transaction;
 
@@ -33,7 +34,8 @@ public record Figures(
     List<OfClass> classes,
     List<Step> steps,
     WorkCounts work,
-    Telemetry telemetry) {
+    Telemetry telemetry,
+    InferenceSales inference) {
 
   /** The last block that was read, and its time. */
   public record Through(long block, long atS) {}
@@ -107,7 +109,8 @@ public record Figures(
         classes(tx, span),
         steps(tx, span),
         Work.of(tx, span, Optional.empty()),
-        Telemetry.of(tx, span));
+        Telemetry.of(tx, span),
+        InferenceRows.of(tx, span));
   }
 
   static Time time(ResultSet row) throws SQLException {

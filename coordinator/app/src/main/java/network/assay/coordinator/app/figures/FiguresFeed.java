@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.AssayEvents;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.follow.ChainFollower;
 import network.assay.contracts.client.follow.ChainHandler;
 import network.assay.contracts.client.follow.FollowerConfig;
@@ -37,6 +39,7 @@ public final class FiguresFeed implements ChainHandler {
       Lease lease, RpcEndpoints rpc, Deployment at, Duration pollInterval) {
     Set<Address> wanted = new HashSet<>(at.marketAddresses());
     wanted.addAll(Set.of(at.settlement(), at.devices()));
+    at.find(InferenceCalls.CONTRACT).ifPresent(wanted::add);
     FollowerConfig f = FollowerConfig.of("figures", wanted, at.deployBlock());
     FollowerConfig ours =
         new FollowerConfig(
@@ -58,6 +61,8 @@ public final class FiguresFeed implements ChainHandler {
     Transaction tx = Transaction.on(connection);
     List<Step> steps = new ArrayList<>();
     for (ChainLog log : logs) {
+      log.decode(InferenceMarketAbi.WindowCleared.TYPE)
+          .ifPresent(window -> InferenceRows.add(tx, window, header.number(), header.timestampS()));
       AssayEvent event = events.decode(log).orElse(null);
       if (event == null) {
         continue;
@@ -123,6 +128,7 @@ public final class FiguresFeed implements ChainHandler {
   public void onRollback(long toBlock, Connection connection) {
     Transaction tx = Transaction.on(connection);
     TallyRows.undoAbove(tx, toBlock);
+    tx.sql("DELETE FROM network_windows WHERE block>?", toBlock).update();
     tx.sql("DELETE FROM network_devices WHERE block>?", toBlock).update();
     tx.sql(
             "UPDATE network_devices SET retired_s=NULL, retired_tx=NULL, retired_block=NULL"

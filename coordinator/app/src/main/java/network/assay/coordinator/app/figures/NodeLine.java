@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +27,11 @@ public record NodeLine(
     @Nullable Long seenToS,
     Figures.Time time,
     Sums sums,
-    Optional<DeviceTotals> telemetry) {
+    Optional<DeviceTotals> telemetry,
+    InferenceSales inference) {
 
   private static final String PAGE =
-      "SELECT d.*, t.*, s.*, l.* FROM network_devices d"
+      "SELECT d.*, t.*, s.*, l.*, i.* FROM network_devices d"
           + " LEFT JOIN (SELECT device AS seen_device, seen_s, busy_s, sold_seen_s"
           + " FROM network_time(?,?)) t ON t.seen_device=d.device"
           + " LEFT JOIN (SELECT device AS of_device,"
@@ -38,10 +40,13 @@ public record NodeLine(
           + " ON s.of_device=d.device"
           + " LEFT JOIN LATERAL (SELECT n.to_s, n.model FROM network_seen n"
           + " WHERE n.device=d.device ORDER BY n.to_s DESC LIMIT 1) l ON true"
+          + " LEFT JOIN LATERAL ("
+          + InferenceRows.SUMS
+          + " AND w.device=d.device) i ON true"
           + " WHERE ?::bytea IS NULL OR d.device=?";
 
   private static final String ORDER =
-      " ORDER BY paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
+      " ORDER BY coalesce(paid, 0)+inference_paid DESC, paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
 
   /** Highest revenue first. */
   public static List<NodeLine> of(Transaction tx, Span span, int max) {
@@ -57,7 +62,7 @@ public record NodeLine(
     long fromS = span.fromS();
     long toS = span.toS();
     String sql = "SELECT * FROM (" + PAGE + ORDER + " LIMIT ?) d" + DeviceTotals.JOIN + ORDER;
-    return tx.sql(sql, fromS, toS, fromS, toS, only, only, max, fromS, toS)
+    return tx.sql(sql, fromS, toS, fromS, toS, fromS, toS, only, only, max, fromS, toS)
         .query((row, _) -> read(row))
         .list();
   }
@@ -74,6 +79,7 @@ public record NodeLine(
         row.getObject("to_s", Long.class),
         Figures.time(row),
         row.getBytes("of_device") == null ? Sums.NOTHING : Sums.read(row),
-        DeviceTotals.read(row));
+        DeviceTotals.read(row),
+        InferenceRows.read(row));
   }
 }

@@ -26,6 +26,7 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
   private final InferenceChain chain;
   private final ModelDirectory models;
   private final OfferBook book;
+  private final Address payee;
   private final Function<SignedStruct, Address> authenticate;
 
   /**
@@ -35,7 +36,9 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
       InferenceChain chain,
       ModelDirectory models,
       OfferBook book,
-      Function<SignedStruct, Address> authenticate) {
+      Function<SignedStruct, Address> authenticate,
+      Address payee) {
+    this.payee = payee;
     this.chain = chain;
     this.models = models;
     this.book = book;
@@ -105,12 +108,16 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
             "NOT_SELLING",
             "Device "
                 + device
-                + " is not registered, or its provider has no inference bond or is suspended.");
+                + " is not registered, or its provider has no inference bond, owes more than it, or is suspended.");
       }
       Map<Bytes32, DeviceOffer> offers = offers(hello, device);
       if (link == null) {
         link = new DeviceLink(device, commands);
+        link.setSelling(!chain.paysOther(device));
         book.add(link);
+        if (hello.getSettles() && chain.terms().params().clears()) {
+          link.askForFee(payee);
+        }
       }
       link.setOffers(offers);
       offers.keySet().forEach(models::prepare);

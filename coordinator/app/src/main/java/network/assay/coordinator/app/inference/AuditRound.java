@@ -114,7 +114,9 @@ final class AuditRound {
       return committed(tracked, window.get(), reports, committee);
     }
     boolean quorum = answered.size() >= committee.quorum();
-    boolean seenCommitted = !receipt.audit().results().isEmpty();
+    boolean auditedAtOnce =
+        chain.terms().params().clears() && receipt.request().message().auditRequested();
+    boolean seenCommitted = !receipt.audit().results().isEmpty() && !auditedAtOnce;
     if ((tracked.sessionClosed() || seenCommitted || !quorum) && chain.failed(receipt.id())) {
       return settled(AuditState.FAILED, receipt.audit().results());
     }
@@ -131,6 +133,11 @@ final class AuditRound {
   private Outcome committed(
       Tracked tracked, CommittedWindow window, List<Report> reports, Committee committee) {
     InferenceReceipt receipt = tracked.receipt();
+    if (tracked.sessionClosed()
+        && window.onChain().committedAt()
+            > tracked.sessionEndsAt() + chain.terms().params().noticeS()) {
+      return settled(AuditState.UNCLAIMED, List.of());
+    }
     // A device can put countersigned responses into an unattested window, which is sampled more.
     boolean attested =
         receipt.countersignature().isPresent() && reports.stream().noneMatch(Report::selected);
@@ -143,7 +150,10 @@ final class AuditRound {
       return settled(AuditState.FAILED, results);
     }
     boolean holdOver = window.isHoldOver(nowS);
-    if (!holdOver && (tracked.complained() || has(results, AuditResult.FAILED))) {
+    if (!holdOver
+        && (tracked.complained()
+            || (has(results, AuditResult.FAILED)
+                && !RequestedAudits.isPassed(results, committee)))) {
       return new Outcome(new Audit(AuditState.PENDING, results), Optional.of(nowS));
     }
     AuditState state = state(selection, results, holdOver);
@@ -195,11 +205,21 @@ final class AuditRound {
   /** The stored and the new results about this response, one for each committee member. */
   private List<SignedMessage<AuditResult>> results(
       InferenceReceipt receipt, List<Report> reports, Committee committee) {
+    return validResults(
+        receipt,
+        Stream.concat(
+            receipt.audit().results().stream(),
+            reports.stream().flatMap(report -> report.result().stream())),
+        committee);
+  }
+
+  static List<SignedMessage<AuditResult>> validResults(
+      InferenceReceipt receipt,
+      Stream<SignedMessage<AuditResult>> candidates,
+      Committee committee) {
     Bytes32 transcriptHash = receipt.response().message().transcriptHash();
     Map<Address, SignedMessage<AuditResult>> byOracle = new TreeMap<>();
-    Stream.concat(
-            receipt.audit().results().stream(),
-            reports.stream().flatMap(report -> report.result().stream()))
+    candidates
         .distinct()
         .filter(result ->
             result.message().request().equals(receipt.id())
@@ -207,7 +227,7 @@ final class AuditRound {
                 && result.message().outcome() >= AuditResult.PASSED
                 && result.message().outcome() <= AuditResult.INCONCLUSIVE)
         .forEach(result ->
-            InferenceReceiptCheck.auditor(domain, result)
+            InferenceReceiptCheck.auditor(receipt.domain(), result)
                 .filter(committee.keys()::contains)
                 .ifPresent(oracle -> byOracle.put(oracle, result)));
     return List.copyOf(byOracle.values());

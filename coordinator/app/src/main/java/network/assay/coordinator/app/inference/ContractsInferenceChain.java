@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceState;
@@ -21,6 +22,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
@@ -53,6 +55,8 @@ public final class ContractsInferenceChain implements InferenceChain {
   private final ModelCatalog catalog;
   private final TransactionSender sender;
   private final MarketTerms terms;
+  private final Optional<InferenceChain> previous;
+  private final ConcurrentLruCache<Address, Supplier<ClearingCalls.Coordinator>> payees;
   private final ConcurrentLruCache<Address, Supplier<Optional<InferenceState.Account>>> accounts;
 
   public ContractsInferenceChain(
@@ -60,9 +64,23 @@ public final class ContractsInferenceChain implements InferenceChain {
       AssayContracts contracts,
       TransactionSender sender,
       BigInteger depositMin) {
+    this(chain, contracts, sender, depositMin, 0);
+  }
+
+  private ContractsInferenceChain(
+      ContractsChain chain,
+      AssayContracts contracts,
+      TransactionSender sender,
+      BigInteger depositMin,
+      int index) {
+    List<InferenceCalls> markets = contracts.inferenceMarkets();
+    this.previous =
+        Optional.of(index + 1)
+            .filter(next -> next < markets.size())
+            .map(next -> new ContractsInferenceChain(chain, contracts, sender, depositMin, next));
     this.chain = chain;
 
-    this.market = contracts.inference();
+    this.market = markets.get(index);
     this.catalog = new ModelCatalog(contracts);
     this.sender = sender;
     Deployment at = contracts.deployment();
@@ -70,6 +88,10 @@ public final class ContractsInferenceChain implements InferenceChain {
     this.accounts =
         new ConcurrentLruCache<>(
             DEVICES_MAX, device -> contracts.rpc().watch(sources, () -> account(device)));
+    this.payees =
+        new ConcurrentLruCache<>(
+            DEVICES_MAX,
+            device -> contracts.rpc().watch(sources, () -> market.clearing().coordinator(device)));
     this.terms =
         new MarketTerms(
             market.domain(),
@@ -102,7 +124,36 @@ public final class ContractsInferenceChain implements InferenceChain {
 
   @Override
   public boolean sells(Address device) {
-    return ask(accounts.get(device)).filter(account -> account.sellsAt(nowS())).isPresent();
+    return ask(accounts.get(device))
+        .filter(account -> account.sellsAt(nowS()) && account.isSolvent(terms.params()))
+        .isPresent();
+  }
+
+  @Override
+  public boolean paysOther(Address device) {
+    if (!terms.params().clears()) {
+      return false;
+    }
+    ClearingCalls.Coordinator coordinator = ask(payees.get(device));
+    return coordinator.named() && !coordinator.payee().equals(sender.address());
+  }
+
+  @Override
+  public InferenceChain marketOf(InferenceSession session, Bytes32 id) {
+    return previous.filter(old -> session.digest(old.terms().domain()).equals(id)).orElse(this);
+  }
+
+  @Override
+  public boolean isSettled(Bytes32 session) {
+    return terms.params().clears() && ask(() -> market.clearing().isSettled(session));
+  }
+
+  @Override
+  public Sent settle(InferenceSession session, Signature close, SignedMessage<SessionFinal> total) {
+    return send(
+        "settle",
+        total.message().session(),
+        ContractsChain.call(market.clearing().settle(UNNAMED, session, close, total)));
   }
 
   /** Empty unless the device is active. */

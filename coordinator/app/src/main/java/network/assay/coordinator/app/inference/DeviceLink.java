@@ -1,20 +1,27 @@
 package network.assay.coordinator.app.inference;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.SessionFinal;
+import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.InferenceCommand;
 import network.assay.contracts.wire.InferenceError;
 import network.assay.contracts.wire.InferenceEvent;
+import network.assay.contracts.wire.SessionFinish;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +34,14 @@ final class DeviceLink {
   /** Counted for each delta, so that empty ones cannot fill the memory. */
   private static final int DELTA_OVERHEAD_BYTES = 32;
 
+  private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(5);
+
   private final Address device;
   private final StreamObserver<InferenceCommand> commands;
   private final Map<Long, Exchange> exchanges = new ConcurrentHashMap<>();
   private volatile Map<Bytes32, DeviceOffer> offers = Map.of();
   private volatile boolean selling = true;
+  private volatile boolean settles;
   private long lastId;
   private boolean closed;
 
@@ -82,10 +92,37 @@ final class DeviceLink {
     if (active(model) >= slots(model) + EXTRA_CALLS_MAX) {
       throw Refusals.busy("Device " + device + " has too many requests in progress.");
     }
+    return begin(model, InferenceCommand.newBuilder().setCall(call));
+  }
+
+  private synchronized Exchange begin(Bytes32 model, InferenceCommand.Builder command) {
     Exchange exchange = new Exchange(++lastId, model);
     exchanges.put(exchange.id, exchange);
-    send(InferenceCommand.newBuilder().setId(exchange.id).setCall(call).build());
+    send(command.setId(exchange.id).build());
     return exchange;
+  }
+
+  /** Tells a device that understands it who gets the coordinator's fee. */
+  void askForFee(Address payee) {
+    settles = true;
+    send(InferenceCommand.newBuilder().setPayee(ByteString.copyFrom(payee.toArray())).build());
+  }
+
+  boolean settles() {
+    return settles;
+  }
+
+  /** Asks for the total of a closed session. The market checks the answer. */
+  Optional<SignedMessage<SessionFinal>> finish(InferenceSession session, Signature close) {
+    SessionFinish.Builder finish =
+        SessionFinish.newBuilder()
+            .setSession(ByteString.copyFrom(session.words()))
+            .setCloseSignature(ByteString.copyFrom(close.toArray()));
+    try (Exchange exchange = begin(Bytes32.ZERO, InferenceCommand.newBuilder().setFinish(finish))) {
+      return Optional.ofNullable(exchange.next(FINISH_TIMEOUT))
+          .filter(InferenceEvent::hasSessionFinal)
+          .flatMap(event -> WireMessages.read(event.getSessionFinal(), SessionFinal::fromWords));
+    }
   }
 
   private synchronized void send(InferenceCommand command) {

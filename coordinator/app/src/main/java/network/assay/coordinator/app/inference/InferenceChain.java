@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.coordinator.app.chain.PayerSignatures;
 import network.assay.coordinator.app.chain.Sender.Sent;
@@ -35,8 +36,18 @@ public interface InferenceChain {
 
   List<ListedModel> models();
 
-  /** Whether the device is registered and its provider is bonded and not suspended. */
+  /** Whether the device is registered and its provider is bonded, solvent and not suspended. */
   boolean sells(Address device);
+
+  /** Whether the device has named somebody else for the coordinator's fee. */
+  boolean paysOther(Address device);
+
+  /** The market of a stored session, which may be the one that an upgrade replaced. */
+  default InferenceChain marketOf(InferenceSession session, Bytes32 id) {
+    return this;
+  }
+
+  boolean isSettled(Bytes32 session);
 
   InferenceState.Session session(Bytes32 id);
 
@@ -64,6 +75,8 @@ public interface InferenceChain {
   Sent open(InferenceSession session, MarketCalls.Payment payment);
 
   Sent end(InferenceSession session, Signature signature);
+
+  Sent settle(InferenceSession session, Signature close, SignedMessage<SessionFinal> total);
 
   Sent close(Bytes32 session);
 

@@ -26,7 +26,9 @@ public final class InferenceModule implements AutoCloseable {
   private final OfferBook offers;
   private final SessionKeeper keeper;
   private final Sessions sessions;
+  private final Probes probes;
   private final Receipts receipts;
+  private final InterruptedRequests interrupted;
   private final RequestRelay relay;
   private final Purchases purchases;
   private final AgentInferenceService agents;
@@ -57,17 +59,30 @@ public final class InferenceModule implements AutoCloseable {
     models =
         new ModelDirectory(chain, with.workloads(), with.tokenizers(), executor, with.clockMs());
     offers = new OfferBook(chain, models, with.clockMs());
-    keeper = new SessionKeeper(chain, sessionStore, executor);
+    keeper = new SessionKeeper(chain, sessionStore, offers, executor);
     sessions = new Sessions(chain, offers, sessionStore, keeper);
-    receipts = new Receipts(chain, receiptStore, oracles, with.clockMs());
-    relay = new RequestRelay(chain, models, offers, sessions, receiptStore, oracles);
+    probes = new Probes(this, with.key(), with.clockMs());
+    receipts = new Receipts(chain, receiptStore, oracles, with.clockMs(), probes::onFailure);
+    interrupted = new InterruptedRequests(chain, with.jdbc(), receiptStore, oracles);
+    relay =
+        new RequestRelay(
+            chain,
+            models,
+            offers,
+            sessions,
+            receiptStore,
+            oracles,
+            new RequestedAudits(chain, oracles, receipts),
+            interrupted);
     purchases =
         new Purchases(chain, offers, sessionStore, sessions, relay, with.key(), with.clockMs());
-    agents = new AgentInferenceService(chain, models, offers, with.authenticate());
+    agents =
+        new AgentInferenceService(chain, models, offers, with.authenticate(), with.key().address());
   }
 
   public void refreshOffers() {
     offers.refresh();
+    probes.startDue(executor);
   }
 
   public void sweepSessions() {
@@ -75,6 +90,7 @@ public final class InferenceModule implements AutoCloseable {
   }
 
   public void sweepReceipts() {
+    interrupted.sweep();
     receipts.sweep();
   }
 

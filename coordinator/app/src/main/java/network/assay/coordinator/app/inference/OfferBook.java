@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -31,6 +32,11 @@ public final class OfferBook {
   private final Map<Address, Long> hiddenUntilMs = new ConcurrentHashMap<>();
 
   private final Map<Address, Long> unreliableUntilMs = new ConcurrentHashMap<>();
+
+  private final Set<Key> paused = ConcurrentHashMap.newKeySet();
+
+  /** Names an offer. */
+  record Key(Address device, Bytes32 model) {}
 
   /** An offer that can be bought now. */
   public record Available(DeviceOffer offer, ModelDirectory.Loaded model, int freeSlots) {}
@@ -67,9 +73,25 @@ public final class OfferBook {
     if (link == null || !link.isSelling()) {
       throw Refusals.deviceUnavailable(
           device,
-          link == null ? "is not connected" : "belongs to a suspended or unbonded provider");
+          link == null
+              ? "is not connected"
+              : "belongs to a provider that is suspended, unbonded, in debt or paying another coordinator");
     }
     return link;
+  }
+
+  /** The stream of a device that signs the totals of closed sessions. */
+  Optional<DeviceLink> settling(Address device) {
+    return Optional.ofNullable(links.get(device)).filter(DeviceLink::settles);
+  }
+
+  /** See {@link Probes}. */
+  void setPaused(Key offer, boolean failed) {
+    var _ = failed ? paused.add(offer) : paused.remove(offer);
+  }
+
+  boolean isPaused(Address device, Bytes32 model) {
+    return paused.contains(new Key(device, model));
   }
 
   /** Keeps new sessions away from a device for a while. */
@@ -97,6 +119,7 @@ public final class OfferBook {
             .forEach((id, offer) ->
                 models
                     .loaded(id)
+                    .filter(_ -> !isPaused(link.device(), id))
                     .filter(_ -> listed.contains(id) && offer.terms().expiry() > nowS)
                     .ifPresent(model -> all.add(new Available(offer, model, link.freeSlots(id)))));
       }
@@ -135,7 +158,7 @@ public final class OfferBook {
     hiddenUntilMs.values().removeIf(untilMs -> untilMs <= clockMs.getAsLong());
     unreliableUntilMs.values().removeIf(untilMs -> untilMs <= clockMs.getAsLong());
     for (DeviceLink link : links.values()) {
-      link.setSelling(chain.sells(link.device()));
+      link.setSelling(chain.sells(link.device()) && !chain.paysOther(link.device()));
       link.offers().keySet().forEach(models::prepare);
     }
   }

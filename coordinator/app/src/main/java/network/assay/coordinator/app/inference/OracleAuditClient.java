@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditQuery;
+import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.AuditStates;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.OracleAuditsGrpc.OracleAuditsBlockingStub;
@@ -74,14 +77,32 @@ final class OracleAuditClient {
 
   /** Sends a complaint in the background, and retries the oracles that did not accept it. */
   void complain(ResponseOpening opening) {
+    inBackground(opening, () -> deliver(opening));
+  }
+
+  /** The state of a requested audit at each of these oracles that took it, by its pin. */
+  Map<Bytes32, AuditState> audit(Collection<Bytes32> pins, ResponseOpening opening) {
+    Map<Bytes32, Channel> chosen = new HashMap<>(channels.get());
+    chosen.keySet().retainAll(pins);
+    return ask(chosen, TIMEOUT, stub -> stub.audit(opening));
+  }
+
+  void pass(AuditPasses passes) {
+    var _ = ask(channels.get(), TIMEOUT, stub -> stub.pass(passes));
+  }
+
+  /** Runs a task that keeps an opening in memory, unless too many do. */
+  void inBackground(ResponseOpening opening, Runnable task) {
     int size = opening.getSerializedSize();
     if (!complaintBytes.tryAcquire(size)) {
-      LOG.warn("Dropped a complaint because too many are waiting for the oracles.");
+      LOG.warn("A response was not sent to the oracles, because too many are waiting for them.");
       return;
     }
     executor.execute(() -> {
       try {
-        deliver(opening);
+        task.run();
+      } catch (RuntimeException e) {
+        LOG.warn("A response could not be sent to the oracles: {}", e.getMessage());
       } finally {
         complaintBytes.release(size);
       }

@@ -37,7 +37,7 @@ final class PurchaseQuotes {
   private static final long REFUNDABLE_S = 240;
 
   /** The session ends when its request does. This limit applies if the coordinator crashes. */
-  private static final long SESSION_S = 1_800;
+  private static final long SESSION_S = 3_600;
 
   private static final int SESSION_BYTES = Bytes32.SIZE * InferenceSession.TYPE.fields().size();
 

@@ -10,10 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.ReceiptStore.Tracked;
 import org.slf4j.Logger;
@@ -35,6 +38,7 @@ public final class Receipts {
   private final ReceiptStore store;
   private final OracleAuditClient oracles;
   private final LongSupplier clockMs;
+  private final Consumer<InferenceSession> onFailure;
 
   /** Guards the fields below, and lets one query run at a time. */
   private final ReentrantLock querying = new ReentrantLock();
@@ -43,7 +47,12 @@ public final class Receipts {
   private long nextReadQueryMs;
 
   Receipts(
-      InferenceChain chain, ReceiptStore store, OracleAuditClient oracles, LongSupplier clockMs) {
+      InferenceChain chain,
+      ReceiptStore store,
+      OracleAuditClient oracles,
+      LongSupplier clockMs,
+      Consumer<InferenceSession> onFailure) {
+    this.onFailure = onFailure;
     this.chain = chain;
     this.store = store;
     this.oracles = oracles;
@@ -103,13 +112,39 @@ public final class Receipts {
     }
   }
 
+  /** Stores the results of a requested audit, unless the receipt has as many already. */
+  void addResults(Bytes32 id, InferenceReceipt.Audit audit) {
+    querying.lock();
+    try {
+      store
+          .find(id)
+          .filter(receipt -> receipt.audit().results().size() < audit.results().size())
+          .ifPresent(receipt ->
+              store.update(List.of(receipt.withAudit(audit)), Map.of(id, 0L), clockMs.getAsLong()));
+    } finally {
+      querying.unlock();
+    }
+  }
+
   private void refresh(List<Tracked> batch, long nowS) {
+    batch.stream()
+        .collect(
+            Collectors.groupingBy(each ->
+                chain.marketOf(
+                    each.receipt().session(), each.receipt().request().message().session())))
+        .forEach((market, part) -> refresh(market, part, nowS));
+  }
+
+  private void refresh(InferenceChain market, List<Tracked> batch, long nowS) {
     List<Bytes32> ids = batch.stream().map(each -> each.receipt().id()).toList();
-    AuditRound round = new AuditRound(chain, oracles.audits(ids), this::window, nowS);
+    AuditRound round = new AuditRound(market, oracles.audits(ids), id -> window(market, id), nowS);
     List<InferenceReceipt> updated = new ArrayList<>();
     Map<Bytes32, Long> dueS = new HashMap<>();
     for (Tracked tracked : batch) {
       AuditRound.Outcome outcome = round.decide(tracked);
+      if (outcome.audit().state() == InferenceReceipt.AuditState.FAILED) {
+        onFailure.accept(tracked.receipt().session());
+      }
       updated.add(tracked.receipt().withAudit(outcome.audit()));
       outcome.dueS().ifPresent(due -> dueS.put(tracked.receipt().id(), Math.max(due, nowS + 1)));
     }
@@ -117,14 +152,14 @@ public final class Receipts {
   }
 
   /** Reads a window from the chain, and asks for its seeds until all are known. */
-  private Optional<CommittedWindow> window(Bytes32 id) {
-    InferenceState.Window onChain = chain.window(id);
+  private Optional<CommittedWindow> window(InferenceChain market, Bytes32 id) {
+    InferenceState.Window onChain = market.window(id);
     if (onChain.phase() == InferenceState.Phase.NONE) {
       return Optional.empty();
     }
     CommittedWindow known = windows.get(id);
     if (known == null || !known.onChain().certificateHash().equals(onChain.certificateHash())) {
-      known = new CommittedWindow(onChain, chain.seedHashes(id, onChain.committedAt()), Set.of());
+      known = new CommittedWindow(onChain, market.seedHashes(id, onChain.committedAt()), Set.of());
     }
     Set<Bytes32> seeds = new HashSet<>(known.seeds());
     if (!known.hasAllSeeds()) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -45,6 +46,8 @@ public final class RequestRelay {
   private final Sessions sessions;
   private final ReceiptStore receipts;
   private final OracleAuditClient oracles;
+  private final RequestedAudits audits;
+  private final InterruptedRequests interrupted;
 
   /** A request that its session's signer has signed. */
   record Submission(
@@ -70,7 +73,11 @@ public final class RequestRelay {
       OfferBook book,
       Sessions sessions,
       ReceiptStore receipts,
-      OracleAuditClient oracles) {
+      OracleAuditClient oracles,
+      RequestedAudits audits,
+      InterruptedRequests interrupted) {
+    this.audits = audits;
+    this.interrupted = interrupted;
     this.chain = chain;
     this.models = models;
     this.book = book;
@@ -101,6 +108,10 @@ public final class RequestRelay {
         && receipts.find(request.digest(domain)).isEmpty()) {
       throw Refusals.of(409, "SESSION_ENDED", "The session has ended. Open another one.");
     }
+    if (book.isPaused(session.terms().device(), session.terms().model())) {
+      throw Refusals.deviceUnavailable(
+          session.terms().device(), "has failed an audit of this model");
+    }
     return relay(new Submission(session.terms(), signed, payload), sink);
   }
 
@@ -123,8 +134,16 @@ public final class RequestRelay {
             .build();
     StringBuilder streamed = new StringBuilder();
     InferenceResult result;
+    Bytes32 id = submission.request().message().digest(chain.terms().domain());
+    boolean first = interrupted.begin(id, submission.request());
     try (DeviceLink.Exchange exchange = link.start(session.model(), call)) {
       result = stream(exchange, session.device(), sink, streamed);
+    } catch (RequestRefused refused) {
+      // A device that disconnects may still charge what it has generated.
+      if (first && !refused.code().equals("DEVICE_UNAVAILABLE")) {
+        interrupted.forget(id);
+      }
+      throw refused;
     }
     try {
       ResponseCheck check = new ResponseCheck(chain.terms(), model, submission, enclave, result);
@@ -194,6 +213,14 @@ public final class RequestRelay {
     }
     if (problem.isPresent()) {
       throw Refusals.invalidResponse(problem.get() + " See receipt " + stored.id() + ".");
+    }
+    if (submission.request().message().auditRequested()
+        && chain.terms().params().clears()
+        && stored.audit().results().isEmpty()) {
+      audits.start(
+          stored,
+          sessions.get(submission.request().message().session()).epoch(),
+          check.opening(Payload.parse(submission.payload())));
     }
     return stored;
   }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SessionClose;
@@ -48,6 +49,19 @@ public final class Sessions {
       checkTerms(terms, nowS);
       checkPayment(id, terms, payment);
     }
+    return add(id, terms, payment, nowS);
+  }
+
+  /** Opens a session from this coordinator's vault credit, even for a paused offer. */
+  StoredSession openOwn(InferenceSession terms, Signature signature) {
+    Bytes32 id = terms.digest(market.domain());
+    var payment = new MarketCalls.Payment(0, 0, signature);
+    checkPayment(id, terms, payment);
+    return add(id, terms, payment, chain.nowS());
+  }
+
+  private StoredSession add(
+      Bytes32 id, InferenceSession terms, MarketCalls.Payment payment, long nowS) {
     store.removeRefused(id);
     StoredSession session = StoredSession.opening(id, terms, payment, Optional.empty());
     store.add(session, nowS + SessionKeeper.RETRY_S);
@@ -151,12 +165,15 @@ public final class Sessions {
             Refusals.of(404, "SESSION_UNKNOWN", "This coordinator has no session " + id + "."));
   }
 
-  /** Ends a session. The keeper refunds the rest after the notice period. Idempotent. */
+  /**
+   * Ends a session. The keeper refunds the rest at once, or else after the notice period.
+   * Idempotent.
+   */
   public StoredSession end(Bytes32 id, Signature signature) {
     InferenceSession terms = get(id).terms();
     SignedMessage<SessionClose> close = new SignedMessage<>(new SessionClose(id), signature);
-    if (!close.isSignedBy(market.domain(), terms.signer())
-        && !close.isSignedBy(market.domain(), terms.consumer())) {
+    Eip712Domain domain = chain.marketOf(terms, id).terms().domain();
+    if (!close.isSignedBy(domain, terms.signer()) && !close.isSignedBy(domain, terms.consumer())) {
       throw Refusals.wrongSignature("Only the session's signer or consumer can close it.");
     }
     store.requestEnd(id, signature);

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.app.chain.PayerSignatures;
@@ -264,5 +265,20 @@ final class FakeMarket implements InferenceChain {
   public void contradict(
       SignedMessage<InferenceResponse> first, SignedMessage<InferenceResponse> second) {
     contradictions.add(first.message().request());
+  }
+
+  @Override
+  public boolean paysOther(Address device) {
+    return false;
+  }
+
+  @Override
+  public boolean isSettled(Bytes32 session) {
+    return false;
+  }
+
+  @Override
+  public Sent settle(InferenceSession session, Signature close, SignedMessage<SessionFinal> total) {
+    throw new AssertionError("The market of release 0.2.0 cannot settle.");
   }
 }

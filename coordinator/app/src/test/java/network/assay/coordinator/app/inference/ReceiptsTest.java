@@ -205,4 +205,27 @@ class ReceiptsTest extends RigTest {
     }
     assertThat(liar.queries).hasValue(before + 1);
   }
+
+  @Test
+  void aResponseThatWasChargedButNeverArrivedGetsItsReceiptFromTheOracles() {
+    device.behaviour = FakeDevice.Behaviour.DIES_MID_STREAM;
+    var _ = buyer.ask("hello");
+    var claimed =
+        WireMessages.read(
+                device.stored.values().iterator().next().getResponse(),
+                InferenceResponse::fromWords)
+            .orElseThrow();
+    Bytes32 window = commit("window", FULL_RESERVE);
+    rig.oracles.stream().skip(1).forEach(oracle -> oracle.certify(claimed, window));
+    rig.market.time.set(buyer.session.expiry() + FakeMarket.NOTICE_S + 1);
+    rig.module.keeper().advance(buyer.id).join();
+    assertThat(buyer.view().path("spent").asString()).isEqualTo("0");
+
+    rig.module.sweepReceipts();
+    assertThat(buyer.view().path("spent").asString())
+        .isEqualTo(claimed.message().total().toString());
+    assertThat(
+            InferenceReceiptCheck.problems(rig.module.receipts().get(claimed.message().request())))
+        .isEmpty();
+  }
 }

@@ -148,7 +148,7 @@ public final class InferenceClient implements AutoCloseable {
     }
   }
 
-  /** Closes all sessions. The contract refunds their rest after its notice period. */
+  /** Closes all sessions. The contract refunds their rest at once, or after its notice period. */
   @Override
   public void close() {
     if (closed.getAndSet(true)) {

@@ -195,7 +195,12 @@ final class Purchase {
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused && !mayBeCharged(refused)) {
         client.budget().refuse(reservation);
-        client.receipts().cancel(exchange.id());
+        if (refused.code().equals(Errors.DEVICE_UNAVAILABLE)) {
+          // A device that disconnects may still charge what it has generated.
+          client.receipts().expect(exchange.id(), _ -> {});
+        } else {
+          client.receipts().cancel(exchange.id());
+        }
       } else {
         client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
       }

@@ -29,7 +29,9 @@ import tools.jackson.databind.node.ObjectNode;
  * so the next start can close what a killed process left, and no key is ever on disk.
  */
 final class SessionManager {
-  private static final long LIFE_MAX_S = 3_600;
+  /** Each session costs gas, and one that expires forces its device to commit a window early. */
+  private static final long LIFE_MAX_S = 86_400;
+
   private static final long PAYMENT_VALID_S = 300;
   private static final SecureRandom RANDOM = new SecureRandom();
 

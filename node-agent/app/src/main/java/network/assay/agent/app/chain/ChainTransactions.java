@@ -15,6 +15,7 @@ import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TransactionSender.Status;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
+import network.assay.contracts.protocol.Address;
 
 /**
  * Sends a transaction and waits for it. A purpose (such as "accept/17") may need several tries; a
@@ -56,6 +57,10 @@ public final class ChainTransactions {
       }
     }
     throw new PortException(purpose + " failed " + TRIES_MAX + " times");
+  }
+
+  public boolean sendsAs(Address account) {
+    return sender.address().equals(account);
   }
 
   /** Whether a transaction for this purpose may still be mined. */

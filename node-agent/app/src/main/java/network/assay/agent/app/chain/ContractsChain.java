@@ -68,10 +68,11 @@ public final class ContractsChain implements Chain {
   private final AtomicReference<BlockPace> pace = new AtomicReference<>(BlockPace.UNKNOWN);
   private final AtomicBoolean paceWasRead = new AtomicBoolean();
 
-  public ContractsChain(RpcEndpoints rpc, AssayContracts contracts, TransactionSender sender) {
+  public ContractsChain(
+      RpcEndpoints rpc, AssayContracts contracts, TransactionSender sender, Address provider) {
     this.rpc = rpc;
     this.contracts = contracts;
-    this.provider = sender.address();
+    this.provider = provider;
     this.transactions = new ChainTransactions(sender, PATIENCE);
     this.metered =
         contracts

@@ -104,7 +104,8 @@ final class MeteredChain {
   void giveUp(Ticket ticket, JobCard card, long nowS) throws PortException, InterruptedException {
     long jobId = ticket.jobId();
     RateFacts job = read(() -> market.job(jobId));
-    if (nowS <= job.runUntil() && !job.stopping()) {
+    // Only the provider's own key can stop a job. Without it, the job closes at its deadline.
+    if (nowS <= job.runUntil() && !job.stopping() && transactions.sendsAs(provider)) {
       transactions.send("stop/" + JobIds.text(jobId), id -> market.stop(id, jobId, card));
     } else {
       close(jobId, card, nowS);

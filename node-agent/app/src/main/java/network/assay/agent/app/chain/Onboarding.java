@@ -29,9 +29,12 @@ public final class Onboarding {
   private final ChainTransactions transactions;
 
   public Onboarding(
-      AssayContracts contracts, TransactionSender sender, Secp256k1.PrivateKey deviceKey) {
+      AssayContracts contracts,
+      TransactionSender sender,
+      Secp256k1.PrivateKey deviceKey,
+      Address provider) {
     this.contracts = contracts;
-    this.provider = sender.address();
+    this.provider = provider;
     this.deviceKey = deviceKey;
     this.transactions = new ChainTransactions(sender, PATIENCE);
   }
@@ -47,6 +50,7 @@ public final class Onboarding {
     Address device = deviceKey.address();
     Device known = ContractsChain.read(() -> contracts.devices().device(device));
     if (!known.known()) {
+      requireOwner("Registering the device", "");
       // The hour is rounded so that a restart meets its own transaction, should that still be under
       // way.
       long expiry = (chainTimeS / REGISTRATION_VALID_S + 2) * REGISTRATION_VALID_S;
@@ -86,7 +90,7 @@ public final class Onboarding {
     boolean isRequested =
         setting.last().filter(last -> want.compareTo(last) > 0).isPresent()
             || !ContractsChain.read(() -> contracts.devices().device(deviceKey.address())).known();
-    topUp(want, isRequested);
+    topUp(want, isRequested && transactions.sendsAs(provider));
     setting.save(want);
   }
 
@@ -106,6 +110,19 @@ public final class Onboarding {
     ensureCredit(missing);
     transactions.send("stake", id -> contracts.money().addStake(id, missing));
     LOG.info("staked {} for {}, {} in all", missing, provider, want);
+  }
+
+  public Address provider() {
+    return provider;
+  }
+
+  /** Refuses an action that needs the provider's key while that is kept offline. */
+  public void requireOwner(String action, String option) throws PortException {
+    if (!transactions.sendsAs(provider)) {
+      throw new PortException(
+          "%s needs the provider's key. Run \"assay agent enroll --key FILE%s\" where you keep it."
+              .formatted(action, option));
+    }
   }
 
   /** Deposits from the wallet until the provider's vault credit is at least {@code amount}. */

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.service.ConfigProblem;
 
 /** Runs a {@link WindowClaim} for every window that is not paid yet. */
 final class Claims {
@@ -27,6 +28,15 @@ final class Claims {
 
   /** Takes up the windows in the journal. */
   void resume() {
+    if (context
+        .journal()
+        .anyUnpaid()
+        .filter(served ->
+            !served.session().digest(context.domain()).equals(served.response().session()))
+        .isPresent()) {
+      throw new ConfigProblem(
+          "Responses on another inference market are still unpaid. Start with the old address book, run \"assay agent inference leave\", and switch once the status shows \"left\".");
+    }
     context.journal().windows().forEach(this::start);
   }
 

@@ -49,7 +49,7 @@ public final class ContractMarket implements Market {
     this.contracts = contracts;
     this.calls = contracts.inference();
     this.params = calls.params();
-    this.provider = sender.address();
+    this.provider = onboarding.provider();
     this.transactions = new ChainTransactions(sender, TRANSACTION_TIMEOUT);
     this.onboarding = onboarding;
     Deployment at = contracts.deployment();
@@ -125,11 +125,13 @@ public final class ContractMarket implements Market {
 
   @Override
   public void join() throws PortException, InterruptedException {
+    onboarding.requireOwner("Joining", "");
     transactions.send("inference/join", calls::join);
   }
 
   @Override
   public void leave() throws PortException, InterruptedException {
+    onboarding.requireOwner("Leaving", " --leave");
     transactions.send("inference/leave", calls::leave);
   }
 
@@ -138,7 +140,7 @@ public final class ContractMarket implements Market {
     if (transactions.isPending(RESERVE)) {
       throw new PortException("An earlier payment is not mined yet.");
     }
-    if (!transactions.wasMined(RESERVE)) {
+    if (transactions.sendsAs(provider) && !transactions.wasMined(RESERVE)) {
       onboarding.ensureCredit(amount);
       transactions.send(RESERVE, id -> calls.fundReserve(id, amount));
     }
@@ -163,5 +165,14 @@ public final class ContractMarket implements Market {
   @Override
   public void release(Bytes32 window) throws PortException, InterruptedException {
     transactions.send("inference/release/" + window.hex(), id -> calls.release(id, window));
+  }
+
+  @Override
+  public void nameCoordinator(Address device, Address payee)
+      throws PortException, InterruptedException {
+    if (!calls.clearing().coordinator(device).payee().equals(payee)) {
+      transactions.send(
+          "inference/coordinator", id -> calls.clearing().nameCoordinator(id, device, payee));
+    }
   }
 }

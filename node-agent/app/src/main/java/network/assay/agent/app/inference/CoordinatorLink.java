@@ -18,6 +18,7 @@ import network.assay.agent.app.link.Wire;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceSigner;
 import network.assay.agent.execute.PortException;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.AgentInferenceGrpc;
@@ -27,6 +28,7 @@ import network.assay.contracts.wire.InferenceError;
 import network.assay.contracts.wire.InferenceEvent;
 import network.assay.contracts.wire.InferenceHello;
 import network.assay.contracts.wire.InferenceResult;
+import network.assay.contracts.wire.SessionFinish;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,7 @@ final class CoordinatorLink implements AutoCloseable {
   private final Clock clock;
   private final Offers offers;
   private final RequestServer server;
+  private final CoordinatorTerms payments;
   private final Semaphore calls;
   private final SecureRandom random = new SecureRandom();
 
@@ -65,7 +68,9 @@ final class CoordinatorLink implements AutoCloseable {
       Clock clock,
       Offers offers,
       RequestServer server,
+      CoordinatorTerms payments,
       int slots) {
+    this.payments = payments;
     this.channel = channel;
     this.signer = signer;
     this.clock = clock;
@@ -155,6 +160,7 @@ final class CoordinatorLink implements AutoCloseable {
           InferenceEvent.newBuilder()
               .setHello(
                   InferenceHello.newBuilder()
+                      .setSettles(true)
                       .setHello(Wire.signed(signer.hello(clock.wallMs(), Bytes32.of(nonce))))
                       .addAllOffers(terms.stream().map(offers::sign).toList())));
       announced = terms;
@@ -176,8 +182,24 @@ final class CoordinatorLink implements AutoCloseable {
         AtomicBoolean cancelled = new AtomicBoolean();
         cancellations.put(id, cancelled);
         workers.execute(() -> answer(id, command.getCall(), cancelled));
-      } else if (command.hasCall()) {
+      } else if (command.hasFinish() && calls.tryAcquire()) {
+        workers.execute(() -> finish(id, command.getFinish()));
+      } else if (command.hasCall() || command.hasFinish()) {
         refuse(id, Refusals.busy());
+      } else if (command.getPayee().size() == Address.SIZE) {
+        payments.askForFee(Address.of(command.getPayee().toByteArray()));
+      }
+    }
+
+    private void finish(long id, SessionFinish command) {
+      try {
+        send(InferenceEvent.newBuilder().setId(id).setSessionFinal(payments.finish(command)));
+      } catch (RequestRefused refused) {
+        refuse(id, refused);
+      } catch (InterruptedException | RuntimeException e) {
+        refuse(id, Refusals.unavailable("The device cannot finish the session now."));
+      } finally {
+        calls.release();
       }
     }
 

@@ -2,6 +2,8 @@ package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.workload.EngineOptions;
 
@@ -14,7 +16,7 @@ import network.assay.oracle.inference.workload.EngineOptions;
  * @param reserve token base units that are paid into the reserve once, after joining
  */
 public record InferenceConfig(
-    List<Model> models, EngineOptions engine, long windowS, BigInteger reserve) {
+    List<Model> models, EngineOptions engine, Optional<Long> windowS, BigInteger reserve) {
   private static final int SLOTS_MAX = 256;
   private static final long WINDOW_MAX_S = 3_600;
 
@@ -33,10 +35,15 @@ public record InferenceConfig(
     }
     requireRange("slots", engine.slots(), 1, SLOTS_MAX);
     requireRange("threads", engine.threads(), 0, Short.MAX_VALUE);
-    requireRange("windowS", windowS, 1, WINDOW_MAX_S);
+    windowS.ifPresent(seconds -> requireRange("windowS", seconds, 1, WINDOW_MAX_S));
     if (reserve.signum() < 0) {
       throw new IllegalArgumentException("inference.reserve must not be negative.");
     }
+  }
+
+  /** On a market that clears, neither refunds nor requested audits wait for a window. */
+  long windowS(InferenceParams market) {
+    return windowS.orElse(market.clears() ? Math.min(WINDOW_MAX_S, market.holdS()) : 60);
   }
 
   private static void requireRange(String key, long value, long min, long max) {

@@ -58,6 +58,7 @@ public final class InferenceService implements AutoCloseable {
   private final SessionBudgets budgets;
   private final Claims claims;
   private final RequestServer server;
+  private final CoordinatorTerms payments;
   private final CoordinatorLink link;
   private final TaskGroup tasks = new TaskGroup("inference");
 
@@ -90,11 +91,13 @@ public final class InferenceService implements AutoCloseable {
     this.coverage = new OracleCoverage(context, tasks);
     this.offers = new Offers(context, slots, models, coverage, this::obstacle);
     this.budgets = new SessionBudgets(context);
-    WindowBuilder builder = new WindowBuilder(context, budgets, config.windowS());
+    WindowBuilder builder = new WindowBuilder(context, budgets, config.windowS(market.params()));
     this.claims = new Claims(context, builder, tasks, offers::pauseEnclaves);
     this.server = new RequestServer(context, offers, budgets, builder);
+    this.payments = new CoordinatorTerms(context, budgets);
     this.link =
-        new CoordinatorLink(host.coordinator(), host.signer(), host.clock(), offers, server, slots);
+        new CoordinatorLink(
+            host.coordinator(), host.signer(), host.clock(), offers, server, payments, slots);
   }
 
   /** Starts selling. Joining and loading continue in the background. */
@@ -122,6 +125,8 @@ public final class InferenceService implements AutoCloseable {
     tasks.repeat(
         "ask the oracles for their models", RETRY_MAX, every(WAITING_POLL, this::askOracles));
     tasks.repeat("reach the coordinator", RETRY_MAX, link::maintain);
+    tasks.repeat(
+        "name the coordinator", PRUNE_INTERVAL, every(WAITING_POLL, payments::nameCoordinator));
     tasks.repeat("close windows", WAITING_POLL, every(TICK, this::closeWindows));
     tasks.repeat(
         "prune the journal",

@@ -18,7 +18,7 @@ public record InferenceSettings(
     Optional<Long> outputPrice,
     @DefaultValue("4") int slots,
     @DefaultValue("0") int threads,
-    @DefaultValue("60") long windowS,
+    Optional<Long> windowS,
     @DefaultValue("0") long reserve) {
 
   /** A model's name alone, or an object with the name and its own prices. */

@@ -42,7 +42,7 @@ interface Market {
 
   InferenceState.Window window(Bytes32 id);
 
-  /** Later than the end of the hold while a demand on another window is undecided. */
+  /** Later than the end of the hold while audits keep the window from being released. */
   long releasableAfter(Bytes32 window);
 
   List<InferenceState.Demand> demands(Bytes32 window);
@@ -66,4 +66,7 @@ interface Market {
   boolean isCommitting(Bytes32 window);
 
   void release(Bytes32 window) throws PortException, InterruptedException;
+
+  /** Names who gets the coordinator's fee, unless the market has that payee already. */
+  void nameCoordinator(Address device, Address payee) throws PortException, InterruptedException;
 }

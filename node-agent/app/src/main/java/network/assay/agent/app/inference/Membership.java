@@ -72,7 +72,9 @@ final class Membership {
               + " after failed audits.");
     }
     if (account.bonded()) {
-      return Optional.empty();
+      return Optional.of(
+              "The provider's debt exceeds its bond. Sales resume once released pay has lowered it.")
+          .filter(_ -> !account.isSolvent(context.params()));
     }
     return Optional.of(
         mayJoin(now, account)

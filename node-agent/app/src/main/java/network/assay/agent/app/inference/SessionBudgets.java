@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceSession;
@@ -19,6 +20,7 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 final class SessionBudgets {
   private static final long REFRESH_MAX_MS = 30_000;
   private static final long IDLE_MS = 600_000;
+  private static final long FINISH_WAIT_NS = 3_000_000_000L;
 
   /** The coordinator's RPC endpoint may be a block ahead of the agent's. */
   private static final int UNKNOWN_RETRIES = 12;
@@ -72,6 +74,7 @@ final class SessionBudgets {
         entry.spent = entry.spent.add(charged);
         entry.reserved = entry.reserved.subtract(amount);
         entry.running--;
+        entries.notifyAll();
       }
     }
   }
@@ -119,6 +122,9 @@ final class SessionBudgets {
   Reservation reserve(Bytes32 id, BigInteger budget, BigInteger amount) {
     synchronized (entries) {
       Entry entry = Objects.requireNonNull(entries.get(id));
+      if (context.journal().isFinished(id)) {
+        throw Refusals.sessionEnded("The session has ended.");
+      }
       BigInteger left = budget.subtract(entry.spent).subtract(entry.reserved);
       if (amount.compareTo(left) > 0) {
         throw Refusals.sessionExhausted(left, amount);
@@ -126,6 +132,30 @@ final class SessionBudgets {
       entry.reserved = entry.reserved.add(amount);
       entry.running++;
       return new Reservation(entry, amount);
+    }
+  }
+
+  /**
+   * Refuses a session's further requests, also after a restart, and returns what it costs in all.
+   *
+   * @throws RequestRefused if the session is not open, or a request is still running
+   */
+  BigInteger finish(Bytes32 id, long expiry) throws InterruptedException {
+    if (watch(id).phase() != InferenceState.Phase.OPEN) {
+      throw Refusals.sessionUnknown();
+    }
+    long deadlineNs = System.nanoTime() + FINISH_WAIT_NS;
+    synchronized (entries) {
+      context.journal().finish(id, expiry);
+      Entry entry = Objects.requireNonNull(entries.get(id));
+      while (entry.running > 0) {
+        long leftNs = deadlineNs - System.nanoTime();
+        if (leftNs <= 0) {
+          throw Refusals.busy();
+        }
+        TimeUnit.NANOSECONDS.timedWait(entries, leftNs);
+      }
+      return entry.spent;
     }
   }
 

@@ -107,8 +107,8 @@ public final class SessionLoop implements AutoCloseable {
       Clock clock,
       WorkloadRuntime runtime,
       RateCalls market,
-      TransactionSender sender) {
-    Address provider = sender.address();
+      TransactionSender sender,
+      Address provider) {
     SessionBook book =
         new SessionBook(
             signer, provider, runtime.models(), market::job, () -> clock.wallMs() / 1_000);

@@ -86,13 +86,16 @@ final class FakeCoordinator extends AgentInferenceGrpc.AgentInferenceImplBase {
     };
   }
 
-  synchronized Exchange send(InferenceCall call) {
+  Exchange send(InferenceCall call) {
+    return send(InferenceCommand.newBuilder().setCall(call));
+  }
+
+  synchronized Exchange send(InferenceCommand.Builder command) {
     Exchange exchange =
         new Exchange(
             exchanges.size() + 1L, new CopyOnWriteArrayList<>(), new CompletableFuture<>());
     exchanges.put(exchange.id(), exchange);
-    Objects.requireNonNull(stream)
-        .onNext(InferenceCommand.newBuilder().setId(exchange.id()).setCall(call).build());
+    Objects.requireNonNull(stream).onNext(command.setId(exchange.id()).build());
     return exchange;
   }
 

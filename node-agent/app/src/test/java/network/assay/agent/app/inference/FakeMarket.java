@@ -251,4 +251,9 @@ final class FakeMarket implements Market, Clock {
             held.reserve(),
             held.certificateHash()));
   }
+
+  @Override
+  public void nameCoordinator(Address device, Address payee) {
+    throw new AssertionError("The market of release 0.2.0 pays no coordinator.");
+  }
 }

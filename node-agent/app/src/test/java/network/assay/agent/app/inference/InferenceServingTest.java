@@ -11,13 +11,18 @@ import java.util.List;
 import java.util.stream.IntStream;
 import network.assay.agent.app.inference.FakeCoordinator.Exchange;
 import network.assay.agent.app.link.Wire;
+import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.SessionClose;
+import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.wire.InferenceCall;
+import network.assay.contracts.wire.InferenceCommand;
 import network.assay.contracts.wire.InferenceResult;
+import network.assay.contracts.wire.SessionFinish;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -222,5 +227,30 @@ class InferenceServingTest extends ProviderTestBase {
     coordinator.disconnect();
     provider.awaitOffers(1);
     assertThat(provider.ask(provider.open(1_000), "hello").response().amount()).isEqualTo(20);
+  }
+
+  @Test
+  void aFinishedSessionHasItsTotalAndIsNotServedAgainAfterARestart() {
+    InferenceSession session = provider.open(1_000);
+    BigInteger cost = provider.ask(session, "hello").response().total();
+    assertThat(finish(session, Provider.DEVICE).error()).isEqualTo("400 WRONG_SIGNATURE");
+    cost = cost.add(provider.ask(session, "hello").response().total());
+
+    var total = new SessionFinal(session.digest(DOMAIN), cost);
+    assertThat(finish(session, Provider.SIGNER).last().getSessionFinal())
+        .isEqualTo(Wire.struct(total, total.sign(DOMAIN, Provider.DEVICE)));
+    provider.kill();
+    provider.start();
+    assertThat(provider.ask(session, "free?").error()).isEqualTo("409 SESSION_ENDED");
+  }
+
+  private Exchange finish(InferenceSession session, Secp256k1.PrivateKey closer) {
+    byte[] signature = new SessionClose(session.digest(DOMAIN)).sign(DOMAIN, closer).toArray();
+    return coordinator.send(
+        InferenceCommand.newBuilder()
+            .setFinish(
+                SessionFinish.newBuilder()
+                    .setSession(ByteString.copyFrom(session.words()))
+                    .setCloseSignature(ByteString.copyFrom(signature))));
   }
 }

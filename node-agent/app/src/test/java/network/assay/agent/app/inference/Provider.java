@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -148,7 +149,7 @@ final class Provider implements AutoCloseable {
                 new InferenceConfig(
                     List.of(new InferenceConfig.Model("*", PRICES)),
                     new EngineOptions(2, 0),
-                    windowS,
+                    Optional.of(windowS),
                     BigInteger.valueOf(reserve)),
                 new InferenceService.Host(
                     DEVICE, signer, connect(coordinatorPort), store, tee, market, () -> draining),

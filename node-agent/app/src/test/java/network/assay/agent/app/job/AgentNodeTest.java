@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -99,7 +100,7 @@ class AgentNodeTest {
         loaded.settings(),
         loaded.deployment(),
         net.deviceKey,
-        providerKey,
+        Optional.of(providerKey),
         loaded.models(),
         loaded.offer(),
         loaded.inference());

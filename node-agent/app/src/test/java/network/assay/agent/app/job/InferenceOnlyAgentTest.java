@@ -94,7 +94,7 @@ class InferenceOnlyAgentTest {
         NetServers servers = new NetServers(net, certificates)) {
       BigInteger bond = market.contracts.inference().params().bond();
       AgentConfig config = config(market, servers, certificates.get(4).pin(), bond);
-      Address provider = config.providerKey().address();
+      Address provider = config.provider();
       market.anvil.fund(provider);
       market.giveTokens(provider, bond.longValueExact() + 3 * RESERVE);
 

@@ -26,7 +26,8 @@ class OnboardingTest {
 
   /** Does what a start of the agent does, and returns the stake that is not unbonding. */
   private long start(AnvilMarket market, TransactionSender sender, long setting) throws Exception {
-    Onboarding onboarding = new Onboarding(market.contracts, sender, FakeNet.key("device"));
+    Onboarding onboarding =
+        new Onboarding(market.contracts, sender, FakeNet.key("device"), sender.address());
     onboarding.stake(BigInteger.valueOf(setting), folder);
     onboarding.register(Keccak.hashUtf8("class"), Keccak.hashUtf8("name"), market.anvil.nowS());
     MoneyCalls.Stake stake = market.contracts.money().stake(sender.address());

@@ -1,5 +1,8 @@
 package network.assay.oracle.inference.chat;
 
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.llama.LlamaServer;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -11,6 +14,7 @@ import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Workload;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Chat completions from a GGUF model. */
 public final class ChatWorkload implements Workload {
@@ -61,5 +65,19 @@ public final class ChatWorkload implements Workload {
   @Override
   public ResponseFormat format(byte[] requestBody, ResponseFormat.Header header) {
     return new ChatFormat(ChatRequest.parse(requestBody), header);
+  }
+
+  @Override
+  public Optional<byte[]> probe(String model, int seed) {
+    var message =
+        Map.of(
+            "role",
+            "user",
+            "content",
+            "Write a story about the parcel with the number " + seed + ".");
+    return Optional.of(
+        JsonMapper.shared()
+            .writeValueAsBytes(
+                Map.of("model", model, "max_tokens", 48, "messages", List.of(message))));
   }
 }

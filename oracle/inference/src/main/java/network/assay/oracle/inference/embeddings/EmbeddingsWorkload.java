@@ -2,6 +2,7 @@ package network.assay.oracle.inference.embeddings;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Workload;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Text embeddings, as sentence-transformers computes them. */
 public final class EmbeddingsWorkload implements Workload {
@@ -99,5 +101,17 @@ public final class EmbeddingsWorkload implements Workload {
     public Manifest calibrate(LocalModel model, Consumer<String> progress) {
       return Calibration.run(model, progress);
     }
+  }
+
+  @Override
+  public Optional<byte[]> probe(String model, int seed) {
+    return Optional.of(
+        JsonMapper.shared()
+            .writeValueAsBytes(
+                Map.of(
+                    "model",
+                    model,
+                    "input",
+                    "The parcel with the number " + seed + " arrived late.")));
   }
 }

@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.workload;
 
+import java.util.Optional;
 import network.assay.oracle.inference.manifest.LocalModel;
 
 /**
@@ -27,4 +28,12 @@ public interface Workload {
 
   /** Shapes a verified output as OpenAI's clients expect it. Needs no model files. */
   ResponseFormat format(byte[] requestBody, ResponseFormat.Header header);
+
+  /**
+   * A short, ordinary request with which a coordinator tests a provider. It differs with the seed,
+   * so that no answer can be stored.
+   */
+  default Optional<byte[]> probe(String model, int seed) {
+    return Optional.empty();
+  }
 }

@@ -5,11 +5,12 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.send.TransactionSender;
-import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.inference.DeployedMarket;
 import network.assay.oracle.node.inference.InferenceAudits;
+import network.assay.oracle.node.inference.Market;
 import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.operate.AccountMonitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +20,10 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
 
   /** Empty where inference is not configured, or the deployment has no inference market. */
   static Optional<InferenceResources> open(
-      OracleConfig config, AssayContracts contracts, TransactionSender sender, GasAllowance purse) {
+      OracleConfig config,
+      AssayContracts contracts,
+      TransactionSender sender,
+      AccountMonitor account) {
     if (config.inference().isEmpty()) {
       return Optional.empty();
     }
@@ -30,7 +34,9 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
     ModelLoader models = ModelLoader.of(contracts, config.inference().get());
     InferenceAudits.Parts audits =
         new InferenceAudits.Parts(
-            new DeployedMarket(contracts, sender, purse),
+            contracts.inferenceMarkets().stream()
+                .<Market>map(calls -> new DeployedMarket(contracts, calls, sender, account::share))
+                .toList(),
             models,
             config.confirmationsBlocks(),
             InstantSource.system());

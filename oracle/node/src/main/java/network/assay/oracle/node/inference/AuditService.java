@@ -4,12 +4,15 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
+import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditQuery;
 import network.assay.contracts.wire.AuditSeed;
 import network.assay.contracts.wire.AuditState;
@@ -18,6 +21,7 @@ import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.WindowEntry;
 import network.assay.contracts.wire.WindowProposal;
 import network.assay.contracts.wire.WindowQuery;
 import network.assay.oracle.node.chain.ChainException;
@@ -33,16 +37,23 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private static final int QUERIED_MAX = 1_024;
 
   private final AuditContext context;
-  private final Certifier certifier;
-  private final FollowedWindows windows;
-  private final OpeningIntake intake;
+  private final List<MarketAudits> markets;
 
-  AuditService(
-      AuditContext context, Certifier certifier, FollowedWindows windows, OpeningIntake intake) {
-    this.context = context;
-    this.certifier = certifier;
-    this.windows = windows;
-    this.intake = intake;
+  AuditService(List<MarketAudits> markets) {
+    this.context = markets.getFirst().context;
+    this.markets = markets;
+  }
+
+  private MarketAudits marketOf(WindowEntry entry) {
+    return MarketAudits.of(markets, entry);
+  }
+
+  private MarketAudits marketOf(WindowProposal proposal) {
+    return proposal.getEntriesCount() == 0 ? markets.getFirst() : marketOf(proposal.getEntries(0));
+  }
+
+  private Optional<FollowedWindow> window(Bytes32 id) {
+    return markets.stream().flatMap(market -> market.windows.find(id).stream()).findFirst();
   }
 
   @Override
@@ -57,7 +68,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void certify(WindowProposal proposal, StreamObserver<SignedStruct> reply) {
-    if (!respond(reply, () -> certifier.certify(proposal))) {
+    if (!respond(reply, () -> marketOf(proposal).certifier.certify(proposal))) {
       context.metrics().count("inference_windows_refused");
     }
   }
@@ -68,8 +79,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   }
 
   private Bytes32 seed(WindowQuery query) {
-    return windows
-        .find(Wire.bytes32(query.getWindow()))
+    return window(Wire.bytes32(query.getWindow()))
         .orElseThrow(() ->
             new Refusal(
                 Status.Code.NOT_FOUND, "UNKNOWN_WINDOW", "This oracle does not follow the window."))
@@ -78,12 +88,28 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void open(ResponseOpening opening, StreamObserver<Accepted> reply) {
-    accept(reply, () -> intake.open(opening));
+    accept(reply, () -> marketOf(opening.getEntry()).intake.open(opening));
   }
 
   @Override
   public void complain(ResponseOpening opening, StreamObserver<Accepted> reply) {
-    accept(reply, () -> intake.complain(opening));
+    accept(reply, () -> marketOf(opening.getEntry()).intake.complain(opening));
+  }
+
+  @Override
+  public void audit(ResponseOpening opening, StreamObserver<AuditState> reply) {
+    respond(
+        reply,
+        () -> {
+          AuditState.Builder state = AuditState.newBuilder();
+          marketOf(opening.getEntry()).intake.audit(opening).ifPresent(state::setResult);
+          return state.build();
+        });
+  }
+
+  @Override
+  public void pass(AuditPasses passes, StreamObserver<Accepted> reply) {
+    accept(reply, () -> marketOf(passes.getEntry()).passes.add(passes));
   }
 
   /** An answer can hold a prompt, so only authenticated oracles may accuse. */
@@ -117,8 +143,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   private AuditState state(WindowStore.Request request) {
     boolean selected =
-        windows
-            .find(request.window())
+        window(request.window())
             .map(window -> window.selected().containsKey(request.id()))
             .orElse(request.selected());
     AuditState.Builder state =
@@ -128,7 +153,14 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .setSelected(selected);
     request
         .result()
-        .ifPresent(result -> state.setResult(Messages.stored(SignedStruct.parser(), result)));
+        .map(result -> Messages.stored(SignedStruct.parser(), result))
+        // A requested audit can end before its window is acknowledged.
+        .or(() ->
+            markets
+                .getFirst()
+                .openings
+                .result(InferenceResponse.fromWords(state.getResponse().getWords().toByteArray())))
+        .ifPresent(state::setResult);
     return state.build();
   }
 

@@ -2,6 +2,7 @@ package network.assay.oracle.node.inference;
 
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,8 +46,8 @@ final class Ballot {
   private final Set<Integer> acquitting = ConcurrentHashMap.newKeySet();
   private final Map<AuditFailure, Map<Integer, Signature>> votes = new ConcurrentHashMap<>();
 
-  /** A member is asked again once the accuser has the opening. */
-  private record Question(int member, boolean opened) {}
+  /** A member is asked again once the accuser has the opening, and to end a split vote. */
+  private record Question(int member, boolean opened, long round) {}
 
   Ballot(AuditContext context, Openings openings, Voters voters, Bytes32 window, Duty duty) {
     this.context = context;
@@ -63,10 +64,16 @@ final class Ballot {
   }
 
   /** Asks every member that has not given a final answer and is not being asked. Does not wait. */
-  void ask(Accusation bare) {
+  void ask(Accusation bare, boolean overdue) {
     Accusation accusation = bare.toBuilder().addAllVotes(leadingVotes()).build();
+    // Repeated, because a member whose chain is behind does not endorse yet.
+    long round =
+        overdue && hasSupport()
+            ? 1 + (context.chain().head().block() - firstBlock) / RECENT_BLOCKS
+            : 0;
+    asked.removeIf(question -> question.round() != round);
     for (int member = 0; member < committee.n(); member++) {
-      Question question = new Question(member, accusation.hasOpening());
+      Question question = new Question(member, accusation.hasOpening(), round);
       if (asked.add(question)) {
         context.executor().execute(() -> ask(question, accusation));
       }
@@ -121,9 +128,19 @@ final class Ballot {
     }
   }
 
-  /** Whether so many members declined after seeing the opening that no quorum is possible. */
-  boolean isLost() {
-    return acquitting.size() > committee.f();
+  /**
+   * Whether f+1 members declined after seeing the opening, or a quorum has answered an overdue vote
+   * and no f+1 agree. Either way, an honest member does not support the failure.
+   */
+  boolean isLost(boolean overdue) {
+    Set<Integer> answered = new HashSet<>(acquitting);
+    votes.values().forEach(tally -> answered.addAll(tally.keySet()));
+    return acquitting.size() > committee.f()
+        || (overdue && !isRecent() && answered.size() >= committee.quorum() && !hasSupport());
+  }
+
+  private boolean hasSupport() {
+    return leadingVotes().size() > committee.f();
   }
 
   Optional<Quorum> quorum() {

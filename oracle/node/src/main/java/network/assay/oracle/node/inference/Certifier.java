@@ -19,15 +19,19 @@ import network.assay.oracle.node.store.WindowStore.Acknowledged;
 
 /** Checks proposed windows and acknowledges them. Thread-safe. */
 final class Certifier {
-  /** Bounds the storage and polling that one provider can cause without paying for a commit. */
+  /**
+   * Bounds the storage, polling and demands that one provider can cause without paying for them.
+   */
   static final int UNCOMMITTED_MAX = 256;
 
   private final AuditContext context;
   private final FollowedWindows windows;
+  private final GasRations rations;
   private final Enclaves enclaves;
   private final SecureRandom random = new SecureRandom();
 
-  Certifier(AuditContext context, FollowedWindows windows, Enclaves enclaves) {
+  Certifier(AuditContext context, FollowedWindows windows, GasRations rations, Enclaves enclaves) {
+    this.rations = rations;
     this.context = context;
     this.windows = windows;
     this.enclaves = enclaves;
@@ -62,7 +66,12 @@ final class Certifier {
     Bytes32 seed = Bytes32.of(secret);
     Signature signature = context.key().sign(ack(id, seed).digest(context.domain()));
     Acknowledged fresh = new Acknowledged(id, provider, seed, signature, chargeableUntilS);
-    byte[] encoded = proposal.toBuilder().clearEnclave().build().toByteArray();
+    byte[] encoded =
+        WindowProposal.newBuilder()
+            .setWindow(Wire.struct(window, Wire.words(proposal.getWindow()).signature()))
+            .addAllEntries(claims.stream().map(Claim::entry).toList())
+            .build()
+            .toByteArray();
     Acknowledged stored =
         context
             .store()
@@ -84,10 +93,16 @@ final class Certifier {
           "NOT_SEATED", "This oracle does not sign for epoch " + window.epoch() + ".");
     }
     Auditor _ = context.auditor(window.model());
-    if (windows.uncommitted(provider) >= UNCOMMITTED_MAX) {
+    // Providers that used up the gas must not stop the others from being paid.
+    if (!(rations.hasUsed(provider) ? context.market().hasSpareGas() : context.market().hasGas())) {
+      throw Refusal.busy("NO_GAS", "This oracle cannot afford to audit further windows today.");
+    }
+    if (windows.uncommitted(provider) + rations.demands(provider) >= UNCOMMITTED_MAX) {
       throw Refusal.busy(
           "TOO_MANY_WINDOWS",
-          "The provider has " + UNCOMMITTED_MAX + " uncommitted windows. Commit them first.");
+          "The provider has "
+              + UNCOMMITTED_MAX
+              + " windows that are uncommitted, or needed a demand in the last day.");
     }
     return provider;
   }

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.oracle.node.error.Refusal;
+import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
 
 /** One response with its request and session. Their ids match; signatures are not yet checked. */
@@ -35,18 +36,36 @@ record Claim(
     return claim;
   }
 
-  /** Reads an entry that this oracle has checked before. */
+  /**
+   * Keeps only an entry's fields of fixed size. A padded entry could otherwise make the accusation
+   * of its response too large to send.
+   */
   static Claim of(WindowEntry entry) {
+    SignedWords asked = Wire.words(entry.getRequest());
+    SignedWords answered = Wire.words(entry.getResponse());
+    InferenceRequest request = InferenceRequest.fromWords(asked.words());
+    InferenceResponse response = InferenceResponse.fromWords(answered.words());
+    ByteString countersignature = entry.getEnclaveSignature();
+    WindowEntry plain =
+        WindowEntry.newBuilder()
+            .setRequest(Wire.struct(request, asked.signature()))
+            .setResponse(Wire.struct(response, answered.signature()))
+            .setSession(entry.getSession())
+            .setEnclaveSignature(
+                countersignature.size() == Signature.SIZE ? countersignature : ByteString.EMPTY)
+            .build();
     return new Claim(
-        entry,
-        InferenceSession.fromWords(entry.getSession().toByteArray()),
-        InferenceRequest.fromWords(Wire.words(entry.getRequest()).words()),
-        InferenceResponse.fromWords(Wire.words(entry.getResponse()).words()));
+        plain, InferenceSession.fromWords(entry.getSession().toByteArray()), request, response);
   }
 
   /** The request id. */
   Bytes32 id() {
     return response.request();
+  }
+
+  /** Whether the request was signed for the market with this domain. */
+  boolean isIn(Eip712Domain domain) {
+    return id().equals(request.digest(domain));
   }
 
   long chargeableUntilS(InferenceParams params) {

@@ -16,12 +16,17 @@ record Deadlines(long holdS, long blockS) {
     return Math.max(1, holdS / 8);
   }
 
+  /** How often something that may wait for hours is tried again. */
+  long retryS() {
+    return Math.max(1, holdS / 60);
+  }
+
   /** How long before a deadline a transaction is sent. */
   long marginS() {
     return Math.min(holdS / 2, Math.max(holdS / 3, INCLUSION_BLOCKS * blockS));
   }
 
-  /** The market accepts a demand only during the first, unextended hold. */
+  /** The market of release 0.2.0 accepts a demand only during the first, unextended hold. */
   long demandUntilS(InferenceState.Window window) {
     return window.committedAt() + holdS;
   }

@@ -1,10 +1,14 @@
 package network.assay.oracle.node.inference;
 
+import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -16,6 +20,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.Cleared;
 import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.chain.GasAllowance;
 import org.springframework.util.function.SingletonSupplier;
@@ -24,15 +29,24 @@ import org.springframework.util.function.SingletonSupplier;
 public final class DeployedMarket implements Market {
   private static final int ATTEMPTS_MAX = 32;
 
+  /** Shares of the daily gas. The difference is for windows that are already certified. */
+  private static final int SPARE_PERCENT = 60;
+
+  private static final int SEND_PERCENT = 80;
+
   private final AssayContracts contracts;
   private final InferenceCalls calls;
   private final TransactionSender sender;
-  private final GasAllowance purse;
+  private final IntFunction<GasAllowance> purse;
   private final Supplier<InferenceParams> params;
 
-  public DeployedMarket(AssayContracts contracts, TransactionSender sender, GasAllowance purse) {
+  public DeployedMarket(
+      AssayContracts contracts,
+      InferenceCalls calls,
+      TransactionSender sender,
+      IntFunction<GasAllowance> purse) {
     this.contracts = contracts;
-    this.calls = contracts.inference();
+    this.calls = calls;
     this.sender = sender;
     this.purse = purse;
     this.params = SingletonSupplier.of(calls::params)::obtain;
@@ -56,8 +70,40 @@ public final class DeployedMarket implements Market {
   }
 
   @Override
-  public boolean isBonded(Address provider) {
-    return calls.account(provider).bonded();
+  public InferenceState.Account account(Address provider) {
+    return calls.account(provider);
+  }
+
+  @Override
+  public Map<Bytes32, BigInteger> charges(Bytes32 window, long committedAt) {
+    return calls.charges(window, committedAt);
+  }
+
+  @Override
+  public boolean hasGas() {
+    return purse.apply(SEND_PERCENT).closed().isEmpty();
+  }
+
+  @Override
+  public boolean hasSpareGas() {
+    return purse.apply(SPARE_PERCENT).closed().isEmpty();
+  }
+
+  @Override
+  public List<Bytes32> uncleared(Address provider) {
+    return calls.clearing().uncleared(provider);
+  }
+
+  @Override
+  public ClearingCalls.Certifiers certifiers(Bytes32 window) {
+    return calls.clearing().certifiers(window);
+  }
+
+  @Override
+  public void clear(Cleared cleared, QuorumSignatures quorum) {
+    send(
+        "inference-clear-" + cleared.windows().getFirst().window().hex(),
+        id -> calls.clearing().clear(id, cleared, quorum));
   }
 
   @Override
@@ -76,8 +122,8 @@ public final class DeployedMarket implements Market {
   }
 
   @Override
-  public boolean hasFailed(Bytes32 request) {
-    return calls.failure(request) != 0;
+  public int failure(Bytes32 request) {
+    return calls.failure(request);
   }
 
   @Override
@@ -107,7 +153,7 @@ public final class DeployedMarket implements Market {
 
   /** An attempt that was refused or reverted is followed by one with another id. */
   private void send(String name, Function<String, TxIntent> intent) {
-    Optional<String> closed = purse.closed();
+    Optional<String> closed = purse.apply(SEND_PERCENT).closed();
     if (closed.isPresent()) {
       throw new ChainException(closed.get());
     }

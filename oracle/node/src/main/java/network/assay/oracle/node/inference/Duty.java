@@ -22,7 +22,7 @@ record Duty(Claim claim, Market.Proof proof, boolean selected, int turn) {
   }
 
   /**
-   * The duties of the oracle with this seed, earliest turn first.
+   * The duties of the oracle with this seed, by turn and then dearest first.
    *
    * @param complained whether a complaint reported a response
    */
@@ -44,7 +44,9 @@ record Duty(Claim claim, Market.Proof proof, boolean selected, int turn) {
         duties.add(new Duty(claim, proof, selected, turn(claim, sampling, seed, selected)));
       }
     }
-    duties.sort(Comparator.comparingInt(Duty::turn));
+    duties.sort(
+        Comparator.<Duty>comparingInt(Duty::turn)
+            .thenComparing(duty -> duty.claim().response().amount(), Comparator.reverseOrder()));
     return duties;
   }
 

@@ -16,9 +16,10 @@ import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
 
 /**
- * The vote of an oracle that has not loaded the model. It signs a failure that f+1 members have
- * signed, because one of them is honest. Otherwise one colluder among the 2f+1 oracles that
- * certified a window could block every failure. Pure.
+ * The vote of an oracle that has not loaded the model, and of every oracle once a split vote is
+ * overdue. It signs a failure that f+1 members have signed, because one of them is honest.
+ * Otherwise one colluder among the 2f+1 oracles that certified a window could block every failure.
+ * Pure.
  *
  * @param removed keys whose votes no longer count
  * @param domain the InferenceMarket's

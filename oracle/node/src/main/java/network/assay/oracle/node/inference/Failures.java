@@ -1,16 +1,22 @@
 package network.assay.oracle.node.inference;
 
+import java.math.BigInteger;
+import java.util.Optional;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.verify.Finding;
 
-/** Derives the AuditFailure of a response. Honest voters must all derive the same one. */
-final class Failures {
-  private Failures() {}
-
+/**
+ * Derives the AuditFailure of a response in a window. Honest voters must all derive the same one.
+ */
+record Failures(InferenceParams params, Bytes32 window, Claim claim) {
   static boolean isContradiction(Finding.Rejected rejection) {
     return rejection.reason().equals(RequestCodec.WRONG_COUNTS);
   }
@@ -24,32 +30,70 @@ final class Failures {
   }
 
   /**
-   * The failure to vote for after a complaint. It costs as much as a sampled one. Otherwise a
-   * device could complain about its own wrong responses once it has seen that they are sampled.
+   * It costs as much as a sampled failure. Otherwise a device could complain about its own wrong
+   * responses once it has seen that they are sampled.
    */
-  static AuditFailure ofComplaint(
-      Bytes32 window, Opening opening, Finding.Rejected rejection, Auditor auditor) {
-    return of(
-        window,
-        opening.claim().id(),
-        true,
-        isContradiction(rejection),
-        promptTag(auditor, opening));
+  AuditFailure ofComplaint(boolean contradiction, long promptTag) {
+    return contradiction
+        ? of(AuditFailure.CONTRADICTION, 0)
+        : of(params.clears() ? AuditFailure.INVALID : AuditFailure.SAMPLED, promptTag);
+  }
+
+  /** Empty if the verdict is no reason for a refund. */
+  Optional<AuditFailure> ofVerdict(AuditSampling sampling, Bytes32 seed, Verdict verdict) {
+    if (verdict.outcome() == AuditResult.FAILED) {
+      long tag = params.clears() ? Math.max(1, verdict.promptTag()) : verdict.promptTag();
+      return Optional.of(
+          verdict.contradiction()
+              ? of(AuditFailure.CONTRADICTION, 0)
+              : selected(sampling, seed, tag));
+    }
+    return Optional.of(of(AuditFailure.UNJUDGED, 0))
+        .filter(_ -> params.clears() && verdict.outcome() == AuditResult.INCONCLUSIVE);
+  }
+
+  AuditFailure ofWithheld(AuditSampling sampling, Bytes32 seed) {
+    return selected(sampling, seed, 0);
+  }
+
+  /** Whether a failure is about this response, and does not count it as withheld. */
+  boolean isOpened(AuditFailure failure) {
+    return failure.window().equals(window)
+        && failure.request().equals(claim.id())
+        && !failure.equals(of(AuditFailure.SAMPLED, 0))
+        && !failure.equals(of(AuditFailure.ROUNDED_UP, 0));
   }
 
   /**
-   * The failure to vote for.
+   * Whether an oracle may leave a failure unsent. Rounded-up failures stand for the small sampled
+   * ones, and sampling alone deters what complaints find.
    *
-   * @param sampled whether the accuser's seed selects the response at random
-   * @param promptTag zero for a withheld opening
+   * @param selected false if only a complaint reported the response
    */
-  static AuditFailure of(
-      Bytes32 window, Bytes32 request, boolean sampled, boolean contradiction, long promptTag) {
-    if (contradiction) {
-      return new AuditFailure(window, request, AuditFailure.CONTRADICTION, 0);
+  boolean isSmall(AuditFailure failure, AuditSampling sampling, boolean selected) {
+    int kind = failure.kind();
+    if (kind == AuditFailure.ROUNDED_UP
+        || (kind == AuditFailure.CONTRADICTION && selected && params.clears())) {
+      return false;
     }
-    return sampled
-        ? new AuditFailure(window, request, AuditFailure.SAMPLED, promptTag)
-        : new AuditFailure(window, request, AuditFailure.REQUESTED, 0);
+    BigInteger penalty =
+        sampling.penalty(claim.response().amount(), kind != AuditFailure.REQUESTED);
+    return kind == AuditFailure.UNJUDGED
+        || penalty.compareTo(params.feesOrDefaults().penaltyMin()) < 0;
+  }
+
+  private AuditFailure selected(AuditSampling sampling, Bytes32 seed, long promptTag) {
+    if (params.clears()
+        && sampling.roundsUp(
+            seed, claim.request(), claim.response(), params.feesOrDefaults().penaltyMin())) {
+      return of(AuditFailure.ROUNDED_UP, promptTag);
+    }
+    return sampling.samples(seed, claim.request(), claim.response())
+        ? of(AuditFailure.SAMPLED, promptTag)
+        : of(AuditFailure.REQUESTED, 0);
+  }
+
+  private AuditFailure of(int kind, long promptTag) {
+    return new AuditFailure(window, claim.id(), kind, promptTag);
   }
 }

@@ -1,21 +1,19 @@
 package network.assay.oracle.node.inference;
 
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ObjLongConsumer;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.AuditSampling;
-import network.assay.contracts.protocol.inference.InferenceWindow;
-import network.assay.contracts.wire.WindowProposal;
+import network.assay.contracts.protocol.inference.AuditReport;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.error.Refusal;
-import network.assay.oracle.node.store.OpeningStore.Held;
-import network.assay.oracle.node.store.WindowStore;
 import network.assay.oracle.node.store.WindowStore.Acknowledged;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,26 +31,21 @@ final class FollowedWindow {
   private final Acknowledged acknowledged;
   private final AtomicBoolean stepping = new AtomicBoolean();
   private volatile long dueS;
-  private final AtomicInteger unseenComplaints = new AtomicInteger();
-  private volatile @Nullable Confirmed confirmed;
+  private final ObjLongConsumer<Address> onConfirmed;
+  private final Queue<Bytes32> addedSeeds = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable CommittedAudits confirmed;
   private @Nullable Sighting sighting;
   private String lastProblem = "";
 
   /** The block in which this oracle first saw a commitment. */
   private record Sighting(Bytes32 certificateHash, long committedAt, long block) {}
 
-  /**
-   * A confirmed commitment.
-   *
-   * @param selected the leaves of the responses that this oracle audits, by request id
-   */
-  private record Confirmed(
-      InferenceState.Window state,
-      AuditSampling sampling,
-      Map<Bytes32, Bytes32> selected,
-      WindowAudit audit) {}
-
-  FollowedWindow(WindowAudit.Tools tools, Acknowledged acknowledged, long firstStepS) {
+  FollowedWindow(
+      WindowAudit.Tools tools,
+      Acknowledged acknowledged,
+      long firstStepS,
+      ObjLongConsumer<Address> onConfirmed) {
+    this.onConfirmed = onConfirmed;
     this.tools = tools;
     this.context = tools.context();
     this.view = context.view();
@@ -76,38 +69,64 @@ final class FollowedWindow {
    * The leaves of the responses that this oracle audits, by request id. Empty before the reveal.
    */
   Map<Bytes32, Bytes32> selected() {
-    Confirmed now = confirmed;
-    return now == null ? Map.of() : now.selected();
+    CommittedAudits now = confirmed;
+    return now == null ? Map.of() : now.selected;
   }
 
   /** Starts a step if one is due. Does not wait. */
   void onBlock(long nowS) {
     if (!isFinished()
-        && (nowS >= dueS || (unseenComplaints.get() > 0 && isConfirmed()))
+        && (nowS >= dueS || (!addedSeeds.isEmpty() && isConfirmed()))
         && stepping.compareAndSet(false, true)) {
       context.executor().execute(this::step);
     }
   }
 
   void onComplaint() {
-    unseenComplaints.incrementAndGet();
+    queue(acknowledged.seed());
+  }
+
+  /** Audits this seed's sample too. */
+  void adopt(Bytes32 seed) {
+    if (!seed.equals(acknowledged.seed())) {
+      queue(seed);
+    }
+  }
+
+  private void queue(Bytes32 seed) {
+    // The first one may be in progress, and may have missed the latest complaint.
+    if (Collections.frequency(addedSeeds, seed) < 2) {
+      addedSeeds.add(seed);
+    }
+  }
+
+  Optional<AuditReport> report() {
+    return Optional.ofNullable(confirmed).flatMap(CommittedAudits::report);
+  }
+
+  boolean isCharged(Bytes32 request, List<Bytes32> seedHashes) {
+    return !requireConfirmed(seedHashes).uncharged.contains(request);
   }
 
   /** Returns the seed once the commitment is confirmed and has this oracle's seed hash. */
   Bytes32 reveal(List<Bytes32> seedHashes) {
-    Confirmed now = confirmed == null ? confirm(seedHashes) : confirmed;
-    if (now == null) {
-      throw Refusal.notNow("NOT_COMMITTED", "The window is not committed and confirmed yet.");
-    }
-    if (!now.sampling().seedHashes().contains(AuditSampling.seedHash(acknowledged.seed()))) {
+    if (!requireConfirmed(seedHashes).isCertifier()) {
       throw Refusal.invalid("NOT_CERTIFIER", "The window was committed without this oracle.");
     }
     return acknowledged.seed();
   }
 
+  private CommittedAudits requireConfirmed(List<Bytes32> seedHashes) {
+    CommittedAudits now = confirmed == null ? confirm(seedHashes) : confirmed;
+    if (now == null) {
+      throw Refusal.notNow("NOT_COMMITTED", "The window is not committed and confirmed yet.");
+    }
+    return now;
+  }
+
   private synchronized void step() {
     try {
-      Confirmed now = confirmed;
+      CommittedAudits now = confirmed;
       dueS = now == null ? awaitCommitment() : audit(now);
     } catch (RuntimeException e) {
       dueS = NEXT_BLOCK;
@@ -137,11 +156,11 @@ final class FollowedWindow {
     if (nowS < searchAtS && !view.learn(state, List.of())) {
       return searchAtS;
     }
-    Confirmed now = confirm(List.of());
+    CommittedAudits now = confirm(List.of());
     return now == null ? NEXT_BLOCK : audit(now);
   }
 
-  private synchronized @Nullable Confirmed confirm(List<Bytes32> seedHashes) {
+  private synchronized @Nullable CommittedAudits confirm(List<Bytes32> seedHashes) {
     if (confirmed != null || isFinished()) {
       return confirmed;
     }
@@ -153,7 +172,8 @@ final class FollowedWindow {
     boolean _ = view.learn(state, seedHashes);
     dueS = NEXT_BLOCK;
     if (isDeep(state)) {
-      confirmed = sample(state);
+      confirmed = new CommittedAudits(tools, acknowledged, state);
+      onConfirmed.accept(acknowledged.provider(), view.deadlines().demandAtS(state));
     }
     return confirmed;
   }
@@ -176,37 +196,19 @@ final class FollowedWindow {
     return head.block() - first.block() >= context.confirmations();
   }
 
-  private Confirmed sample(InferenceState.Window state) {
-    WindowProposal proposal = proposal();
-    boolean attested = !terms(proposal).attestation().equals(Bytes32.ZERO);
-    AuditSampling sampling = view.sampling(acknowledged.id(), state, attested);
-    WindowAudit audit =
-        new WindowAudit(tools, acknowledged.id(), acknowledged.seed(), sampling.seedHashes());
-    Map<Bytes32, Bytes32> selected = new HashMap<>();
-    for (Duty duty : duties(proposal, sampling)) {
-      audit.add(duty);
-      if (duty.selected()) {
-        selected.put(duty.claim().id(), duty.leaf());
-      }
-    }
-    return new Confirmed(state, sampling, Map.copyOf(selected), audit);
-  }
-
   /** Returns when the next step is due. */
-  private long audit(Confirmed now) {
-    int complaints = unseenComplaints.get();
-    if (complaints > 0) {
-      duties(proposal(), now.sampling()).forEach(now.audit()::add);
-      unseenComplaints.addAndGet(-complaints);
+  private long audit(CommittedAudits now) {
+    for (Bytes32 seed; (seed = addedSeeds.peek()) != null; addedSeeds.remove()) {
+      now.add(seed);
     }
     // Until the hold could end, nothing that changes on chain matters here.
     Deadlines deadlines = view.deadlines();
     long nowS = view.nowS();
     boolean current =
-        now.audit().isDone()
-            ? nowS > deadlines.abandonAtS(now.state())
-            : nowS >= deadlines.demandAtS(now.state());
-    InferenceState.Window state = current ? view.window(acknowledged.id()) : now.state();
+        now.isDone()
+            ? nowS > deadlines.abandonAtS(now.state)
+            : nowS >= deadlines.demandAtS(now.state);
+    InferenceState.Window state = current ? view.window(acknowledged.id()) : now.state;
     if (state.phase() == InferenceState.Phase.NONE) {
       confirmed = null; // A deep reorganisation removed the commitment, which can be sent again.
       return NEXT_BLOCK;
@@ -214,34 +216,10 @@ final class FollowedWindow {
     if (view.isOver(state)) {
       return NEVER;
     }
-    now.audit().advance(state);
-    return now.audit().isDone() ? deadlines.abandonAtS(state) + 1 : NEXT_BLOCK;
-  }
-
-  private List<Duty> duties(WindowProposal proposal, AuditSampling sampling) {
-    Set<Bytes32> reported = new HashSet<>();
-    tools.openings().all().stream()
-        .filter(Held::complaint)
-        .forEach(held -> reported.add(held.leaf()));
-    return Duty.of(
-        terms(proposal),
-        proposal.getEntriesList().stream().map(Claim::of).toList(),
-        sampling,
-        acknowledged.seed(),
-        claim -> !reported.isEmpty() && reported.contains(claim.response().leaf()));
-  }
-
-  /** Read when needed, so that uncommitted windows take no memory. */
-  private WindowProposal proposal() {
-    byte[] stored =
-        context
-            .store()
-            .inTransaction(tx -> WindowStore.proposal(tx, acknowledged.id()))
-            .orElseThrow();
-    return Messages.stored(WindowProposal.parser(), stored);
-  }
-
-  private static InferenceWindow terms(WindowProposal proposal) {
-    return InferenceWindow.fromWords(proposal.getWindow().getWords().toByteArray());
+    now.advance(state);
+    if (now.isDone()) {
+      return deadlines.abandonAtS(state) + 1;
+    }
+    return view.isVoteOverdue(state) && !now.isVoting() ? nowS + deadlines.retryS() : NEXT_BLOCK;
   }
 }

@@ -3,8 +3,12 @@ package network.assay.oracle.node.inference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -28,6 +32,7 @@ final class FollowedWindows {
   private final AuditContext context;
   private final Openings openings;
   private final Map<Bytes32, FollowedWindow> windows = new ConcurrentHashMap<>();
+  private final Queue<Map.Entry<Address, Long>> confirmed = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean cleaning = new AtomicBoolean();
   private volatile long cleanAtS;
   private volatile long archiveAtS;
@@ -37,13 +42,32 @@ final class FollowedWindows {
     this.context = tools.context();
     this.openings = tools.openings();
     for (Acknowledged window : context.store().inTransaction(WindowStore::unarchived)) {
-      windows.put(window.id(), new FollowedWindow(tools, window, 0));
+      // The markets of an upgraded deployment share the tables.
+      if (CommittedAudits.terms(CommittedAudits.proposal(context, window.id()))
+          .digest(context.domain())
+          .equals(window.id())) {
+        follow(window, 0);
+      }
     }
   }
 
   void follow(Acknowledged window) {
     long firstStepS = context.view().nowS() + context.view().deadlines().pollS();
-    windows.put(window.id(), new FollowedWindow(tools, window, firstStepS));
+    follow(window, firstStepS);
+  }
+
+  private void follow(Acknowledged window, long firstStepS) {
+    windows.put(
+        window.id(),
+        new FollowedWindow(
+            tools, window, firstStepS, (provider, atS) -> confirmed.add(Map.entry(provider, atS))));
+  }
+
+  /** Hands over the provider of each newly confirmed window, and when its audits should be over. */
+  void takeConfirmed(ObjLongConsumer<Address> receiver) {
+    for (Map.Entry<Address, Long> each; (each = confirmed.poll()) != null; ) {
+      receiver.accept(each.getKey(), each.getValue());
+    }
   }
 
   Optional<FollowedWindow> find(Bytes32 id) {
@@ -82,23 +106,24 @@ final class FollowedWindows {
     }
   }
 
+  /**
+   * Anybody may deliver an opening under another window, so the acknowledged one must be over too.
+   */
   private boolean isObsolete(Held held, long nowS) {
-    Optional<InferenceState.Window> committed =
-        windowOf(held)
-            .map(context.view()::window)
-            .filter(state -> state.phase() != InferenceState.Phase.NONE);
-    return committed
-        .map(context.view()::isOver)
-        .orElseGet(() -> nowS > held.chargeableUntilS() + context.market().params().holdS());
-  }
-
-  private Optional<Bytes32> windowOf(Held held) {
-    return held.window().equals(Bytes32.ZERO)
-        ? context
+    Optional<Bytes32> acknowledged =
+        context
             .store()
             .inTransaction(tx -> WindowStore.request(tx, held.request()))
-            .map(WindowStore.Request::window)
-        : Optional.of(held.window());
+            .map(WindowStore.Request::window);
+    List<InferenceState.Window> committed =
+        Stream.concat(acknowledged.stream(), Stream.of(held.window()))
+            .filter(id -> !id.isZero())
+            .map(context.view()::window)
+            .filter(state -> state.phase() != InferenceState.Phase.NONE)
+            .toList();
+    return committed.isEmpty()
+        ? nowS > held.chargeableUntilS() + context.market().params().holdS()
+        : committed.stream().allMatch(context.view()::isOver);
   }
 
   private void archive(long nowS) {

@@ -2,6 +2,8 @@ package network.assay.oracle.node.inference;
 
 import io.grpc.Channel;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,63 +27,57 @@ public final class InferenceAudits implements AutoCloseable {
   /**
    * What the audits need besides the node's other parts.
    *
+   * @param markets the current one first
    * @param confirmations blocks on top of a commitment before this oracle reveals its seed
    * @param clock the age of hardware evidence and this node's uptime are measured with it
    */
-  public record Parts(Market market, Auditors auditors, int confirmations, InstantSource clock) {}
+  public record Parts(
+      List<Market> markets, Auditors auditors, int confirmations, InstantSource clock) {}
 
   /** What the audits share with the rest of the node. */
   public record Node(EcdsaSigner key, Store store, Chain chain, Optional<HardwareRules> hardware) {}
 
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
-  private final Reruns reruns;
-  private final FollowedWindows windows;
-  private final AuditService ingress;
-  private final PeerVoters peers;
+  private final List<MarketAudits> markets = new ArrayList<>();
 
   /** Migrates the store and resumes what it holds. Work starts with the first block. */
   public InferenceAudits(
       Node node, Parts parts, Function<Address, Optional<Channel>> channels, Metrics metrics) {
     node.store().migrate(InferenceSchema.COMPONENT, InferenceSchema.STEPS);
-    AuditContext context =
-        new AuditContext(
-            node.key(),
-            node.store(),
-            node.chain(),
-            parts.market(),
-            new MarketView(parts.market(), node.chain()),
-            parts.auditors(),
-            metrics,
-            executor,
-            parts.confirmations());
-    Openings openings = new Openings(context);
-    reruns = new Reruns(context, openings);
-    long startedMs = parts.clock().millis();
-    Voter voter =
-        new Voter(context, openings, reruns, () -> (parts.clock().millis() - startedMs) / 1_000);
-    peers = new PeerVoters(node.key().address(), voter, channels);
-    windows = new FollowedWindows(new WindowAudit.Tools(context, openings, reruns, peers));
-    Certifier certifier =
-        new Certifier(
-            context, windows, new Enclaves(context.domain(), node.hardware(), parts.clock()));
-    ingress =
-        new AuditService(
-            context, certifier, windows, new OpeningIntake(context, openings, windows));
-    reruns.start();
+    Peers peers = new Peers(node.key().address(), channels);
+    for (Market market : parts.markets()) {
+      AuditContext context =
+          new AuditContext(
+              node.key(),
+              node.store(),
+              node.chain(),
+              market,
+              new MarketView(market, node.chain()),
+              parts.auditors(),
+              metrics,
+              executor,
+              parts.confirmations());
+      markets.add(new MarketAudits(context, peers, node.hardware(), parts.clock()));
+      markets.getLast().reruns.start();
+    }
   }
 
   public Servers.LargeServices services() {
-    return new Servers.LargeServices(ingress, peers, MESSAGE_BYTES_MAX);
+    return new Servers.LargeServices(
+        new AuditService(markets), new PeerService(markets), MESSAGE_BYTES_MAX);
   }
 
   /** Starts whatever is due. It does not wait, so the chain follower may call it. */
   public void onHead(Chain.Head head) {
-    windows.onBlock(head.timestampS());
+    for (MarketAudits market : markets) {
+      market.windows.onBlock(head.timestampS());
+      market.clearances.onHead(head);
+    }
   }
 
   @Override
   public void close() {
-    reruns.close();
+    markets.forEach(market -> market.reruns.close());
     executor.shutdownNow();
   }
 }

@@ -1,7 +1,10 @@
 package network.assay.oracle.node.inference;
 
+import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
@@ -10,6 +13,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.Cleared;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 
@@ -22,7 +26,7 @@ public interface Market {
   /** The provider of a device; empty if the device was never registered. */
   Optional<Address> provider(Address device);
 
-  boolean isBonded(Address provider);
+  InferenceState.Account account(Address provider);
 
   InferenceState.Session session(Bytes32 session);
 
@@ -30,10 +34,27 @@ public interface Market {
 
   List<InferenceState.Demand> demands(Bytes32 window);
 
-  boolean hasFailed(Bytes32 request);
+  /** The kind of failure that the market has applied to a request, or 0. */
+  int failure(Bytes32 request);
 
   /** Searches the chain's logs, which takes several requests. */
   List<Bytes32> seedHashes(Bytes32 window, long committedAt);
+
+  /** What a window charged, by session. Searches the chain's logs. */
+  Map<Bytes32, BigInteger> charges(Bytes32 window, long committedAt);
+
+  /** Whether this oracle may still spend gas on inference today. Answers from memory. */
+  boolean hasGas();
+
+  /** Whether it is also well below that limit. */
+  boolean hasSpareGas();
+
+  /** This and the next two methods require {@link InferenceParams#clears}. */
+  List<Bytes32> uncleared(Address provider);
+
+  ClearingCalls.Certifiers certifiers(Bytes32 window);
+
+  void clear(Cleared cleared, QuorumSignatures quorum);
 
   /** Sends {@code demand}, unless this oracle's last attempt is still under way. */
   void demand(Bytes32 window, List<Bytes32> seedHashes, Bytes32 seed);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -26,6 +27,7 @@ final class MarketView {
   private final Chain chain;
   private final ConcurrentLruCache<Stamped<Address>, Address> providers;
   private final ConcurrentLruCache<Stamped<Address>, Boolean> bonds;
+  private final ConcurrentLruCache<Stamped<Address>, InferenceState.Account> accounts;
   private final ConcurrentLruCache<Bytes32, Long> epochs;
   private final ConcurrentLruCache<Stamped<Bytes32>, InferenceState.Window> windows;
   private final ConcurrentLruCache<Stamped<Bytes32>, List<InferenceState.Demand>> demands;
@@ -42,6 +44,7 @@ final class MarketView {
     // A lookup that throws is not cached, so only positive answers are.
     providers = new ConcurrentLruCache<>(ENTRIES_MAX, at -> readProvider(at.key()));
     bonds = new ConcurrentLruCache<>(ENTRIES_MAX, at -> readBond(at.key()));
+    accounts = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.account(at.key()));
     epochs = new ConcurrentLruCache<>(ENTRIES_MAX, this::readEpoch);
     windows = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.window(at.key()));
     demands = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.demands(at.key()));
@@ -77,10 +80,20 @@ final class MarketView {
   }
 
   private boolean readBond(Address provider) {
-    if (!market.isBonded(provider)) {
+    if (!market.account(provider).bonded()) {
       throw Refusal.notNow("NOT_BONDED", "The provider " + provider + " has no standing bond.");
     }
     return true;
+  }
+
+  boolean isSolvent(Address provider) {
+    return accounts.get(new Stamped<>(provider, chain.head().block())).isSolvent(market.params());
+  }
+
+  /** Whether a vote in this window has had its time, so that f+1 oracles decide it. */
+  boolean isVoteOverdue(InferenceState.Window window) {
+    InferenceParams params = market.params();
+    return params.clears() && nowS() > window.committedAt() + params.holdS() + params.voteS();
   }
 
   /** The epoch of a session. Refuses a session that was never opened. */

@@ -1,10 +1,14 @@
 package network.assay.oracle.node.inference;
 
+import java.math.BigInteger;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.wire.ResponseOpening;
+import network.assay.contracts.wire.SignedStruct;
+import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
@@ -21,6 +25,7 @@ final class OpeningIntake {
 
   private final AuditContext context;
   private final Openings openings;
+  private final Reruns reruns;
   private final FollowedWindows windows;
 
   /** Complaints are anonymous, so their checks get one core at most. */
@@ -28,7 +33,8 @@ final class OpeningIntake {
 
   private final Semaphore complaints = new Semaphore(COMPLAINTS_MAX);
 
-  OpeningIntake(AuditContext context, Openings openings, FollowedWindows windows) {
+  OpeningIntake(AuditContext context, Openings openings, Reruns reruns, FollowedWindows windows) {
+    this.reruns = reruns;
     this.context = context;
     this.openings = openings;
     this.windows = windows;
@@ -71,6 +77,34 @@ final class OpeningIntake {
     }
     throw Refusal.notNow(
         "NOT_SELECTED", "Neither a revealed seed nor a demand selects this response.");
+  }
+
+  /** Starts a requested audit at once, and returns its result when there is one. */
+  Optional<SignedStruct> audit(ResponseOpening message) {
+    Claim claim = Claim.parse(context.domain(), message.getEntry());
+    InferenceParams params = context.market().params();
+    // Without clearance, a provider could use these re-runs to delay its audits until it is paid.
+    if (!params.clears()) {
+      throw Refusal.invalid(
+          "NOT_SUPPORTED", "This market audits a response only after its commit.");
+    }
+    new WindowRules(context.domain(), params).checkRequested(claim);
+    Auditor _ = context.auditor(claim.session().model());
+    if (openings.find(claim.response().leaf()).isEmpty()) {
+      Opening opening = Opening.bind(claim, message);
+      if (context
+              .market()
+              .session(claim.request().session())
+              .balance()
+              .compareTo(claim.response().total().max(BigInteger.ONE))
+          < 0) {
+        throw Refusal.notNow("SESSION_EXHAUSTED", "The session cannot pay for this audit.");
+      }
+      requireRoom(opening);
+      openings.keep(opening, Bytes32.ZERO);
+    }
+    reruns.request(claim.response(), true);
+    return openings.result(claim.response());
   }
 
   /** Stores a response that its device signed and that fails the exact checks. */

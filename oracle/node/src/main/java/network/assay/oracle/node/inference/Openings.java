@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
@@ -28,11 +29,24 @@ final class Openings {
   Openings(AuditContext context) {
     this.context = context;
     this.store = context.store();
-    store.inTransaction(OpeningStore::all).forEach(each -> held.put(each.leaf(), each));
+    // The markets of an upgraded deployment share the tables.
+    store.inTransaction(OpeningStore::all).stream()
+        .filter(each -> load(each.leaf()).orElseThrow().claim().isIn(context.domain()))
+        .forEach(each -> held.put(each.leaf(), each));
   }
 
   Optional<Held> find(Bytes32 leaf) {
     return Optional.ofNullable(held.get(leaf));
+  }
+
+  /** This oracle's signed AuditResult, once it has one. */
+  Optional<SignedStruct> result(InferenceResponse response) {
+    return find(response.leaf())
+        .map(Held::verdict)
+        .filter(verdict -> !verdict.equals(Verdict.PENDING))
+        .map(verdict ->
+            context.sign(
+                new AuditResult(response.request(), response.transcriptHash(), verdict.outcome())));
   }
 
   Collection<Held> all() {
@@ -53,7 +67,7 @@ final class Openings {
         .map(message -> new Opening(Claim.of(message.getEntry()), message));
   }
 
-  /** Stores the opening of a response in a committed window. */
+  /** Stores the opening of a response in a committed window, or with zero in a future one. */
   void keep(Opening opening, Bytes32 window) {
     put(opening, window, false);
   }

@@ -1,18 +1,25 @@
 package network.assay.oracle.node.inference;
 
+import java.util.Map;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.verify.Finding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Re-runs stored openings on one thread, each at most once. Thread-safe. */
+/** Re-runs stored openings on one thread, until each has a verdict. Thread-safe. */
 final class Reruns implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reruns.class);
 
+  /** An overloaded or restarting engine must not cost a provider its pay. */
+  private static final int ATTEMPTS_MAX = 3;
+
+  private final Map<Bytes32, Integer> attempts = BoundedMap.fifo(InferenceWindow.COUNT_MAX);
   private final AuditContext context;
   private final Openings openings;
   private final RerunQueue queue = new RerunQueue();
@@ -69,6 +76,10 @@ final class Reruns implements AutoCloseable {
       return; // The shutdown may have made the re-run inconclusive.
     }
     context.metrics().took("inference_audit_seconds", System.nanoTime() - startNanos);
+    if (verdict.outcome() == AuditResult.INCONCLUSIVE
+        && attempts.merge(leaf, 1, Integer::sum) < ATTEMPTS_MAX) {
+      return; // Whoever waits for the verdict requests it again.
+    }
     InferenceResponse response = opening.claim().response();
     AuditResult result =
         new AuditResult(response.request(), response.transcriptHash(), verdict.outcome());
@@ -87,7 +98,10 @@ final class Reruns implements AutoCloseable {
     Bytes32 request = opening.claim().id();
     Finding finding;
     try {
-      finding = auditor.audit(opening.call(), opening.answer());
+      // Two markets share the model.
+      synchronized (auditor) {
+        finding = auditor.audit(opening.call(), opening.answer());
+      }
     } catch (RuntimeException e) {
       finding = Finding.inconclusive(e.toString());
     }

@@ -7,7 +7,6 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
-import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.Accusation;
@@ -24,9 +23,16 @@ final class Voter {
   private final AuditContext context;
   private final Openings openings;
   private final Reruns reruns;
+  private final FollowedWindows windows;
   private final LongSupplier uptimeS;
 
-  Voter(AuditContext context, Openings openings, Reruns reruns, LongSupplier uptimeS) {
+  Voter(
+      AuditContext context,
+      Openings openings,
+      Reruns reruns,
+      FollowedWindows windows,
+      LongSupplier uptimeS) {
+    this.windows = windows;
     this.context = context;
     this.openings = openings;
     this.reruns = reruns;
@@ -48,6 +54,19 @@ final class Voter {
     if (context.view().isOver(state) || !context.isSeated(window.epoch())) {
       return declined("The window is released, or this oracle does not sign for its epoch.");
     }
+    // Every quorum has an honest certifier. That stops the self-refund on the market of 0.2.0.
+    if (windows
+        .find(id)
+        .filter(own -> !own.isCharged(claim.id(), Messages.hashes(accusation.getSeedHashesList())))
+        .isPresent()) {
+      return declined("The window did not charge this response.");
+    }
+    if (context.view().isVoteOverdue(state)) {
+      AccusationAnswer endorsed = endorse(id, claim, accusation);
+      if (endorsed.hasFailure()) {
+        return endorsed;
+      }
+    }
     if (accusation.getSeed().isEmpty()) {
       return onComplaint(id, Opening.bind(claim, accusation.getOpening()), accusation);
     }
@@ -67,7 +86,9 @@ final class Voter {
     }
     Auditor auditor = context.auditor(opening.claim().session().model());
     return auditor.codec().check(opening.call(), opening.answer()) instanceof Finding.Rejected why
-        ? signed(Failures.ofComplaint(window, opening, why, auditor))
+        ? signed(
+            failures(window, opening.claim())
+                .ofComplaint(Failures.isContradiction(why), Failures.promptTag(auditor, opening)))
         : declined("The response does not fail the exact checks.");
   }
 
@@ -77,37 +98,39 @@ final class Voter {
     if (!sampling.audits(seed, claim.request(), claim.response())) {
       return declined("The seed is not in the certificate, or does not select the response.");
     }
-    boolean sampled = sampling.samples(seed, claim.request(), claim.response());
+
     Bytes32 leaf = claim.response().leaf();
     if (accusation.hasOpening() && openings.find(leaf).isEmpty()) {
       openings.keep(Opening.bind(claim, accusation.getOpening()), window);
     }
     Optional<Held> held = openings.find(leaf);
     if (held.isEmpty()) {
-      return onWithheld(window, claim, seed, sampled);
+      return onWithheld(window, claim, sampling, seed);
     }
     Verdict verdict = held.get().verdict();
     AccusationAnswer answer =
         verdict.equals(Verdict.PENDING) && !canRun(claim)
             ? endorse(window, claim, accusation)
-            : onOpened(window, claim, verdict, sampled);
+            : onOpened(window, claim, verdict, sampling, seed);
     return accusation.hasOpening()
         ? answer
         : answer.toBuilder().setOpening(openings.load(leaf).orElseThrow().message()).build();
   }
 
-  private AccusationAnswer onOpened(Bytes32 window, Claim claim, Verdict verdict, boolean sampled) {
+  private AccusationAnswer onOpened(
+      Bytes32 window, Claim claim, Verdict verdict, AuditSampling sampling, Bytes32 seed) {
     if (verdict.equals(Verdict.PENDING)) {
       reruns.request(claim.response(), true);
       return pending("The re-run is not finished.");
     }
-    return verdict.outcome() == AuditResult.FAILED
-        ? signed(
-            Failures.of(window, claim.id(), sampled, verdict.contradiction(), verdict.promptTag()))
-        : declined("The response did not fail this oracle's re-run.");
+    return failures(window, claim)
+        .ofVerdict(sampling, seed, verdict)
+        .map(this::signed)
+        .orElseGet(() -> declined("The response did not fail this oracle's re-run."));
   }
 
-  private AccusationAnswer onWithheld(Bytes32 window, Claim claim, Bytes32 seed, boolean sampled) {
+  private AccusationAnswer onWithheld(
+      Bytes32 window, Claim claim, AuditSampling sampling, Bytes32 seed) {
     long nowS = context.view().nowS();
     if (context
         .view()
@@ -121,20 +144,23 @@ final class Voter {
     if (uptimeS.getAsLong() < Math.min(params.answerS(), params.voteS() / 4)) {
       return pending("This oracle has just started and is waiting for the opening.");
     }
-    return signed(Failures.of(window, claim.id(), sampled, false, 0));
+    return signed(failures(window, claim).ofWithheld(sampling, seed));
   }
 
-  /** This oracle has the opening, so it never endorses a vote that calls it withheld. */
+  /** Never endorses a vote that calls the response withheld, because that may be out of date. */
   private AccusationAnswer endorse(Bytes32 window, Claim claim, Accusation accusation) {
     long epoch = InferenceWindow.fromWords(accusation.getWindow().toByteArray()).epoch();
-    AuditFailure withheld = Failures.of(window, claim.id(), true, false, 0);
+
     return new Endorsement(
             context.chain().committee(epoch), context.chain().removedKeys(), context.domain())
         .of(accusation.getVotesList())
-        .filter(failure -> failure.window().equals(window) && failure.request().equals(claim.id()))
-        .filter(failure -> !failure.equals(withheld))
+        .filter(failures(window, claim)::isOpened)
         .map(this::signed)
         .orElseGet(() -> pending("This oracle has not loaded the model, and needs f+1 votes."));
+  }
+
+  private Failures failures(Bytes32 window, Claim claim) {
+    return new Failures(context.market().params(), window, claim);
   }
 
   private boolean canRun(Claim claim) {

@@ -10,19 +10,21 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.wire.Accusation;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
+import network.assay.oracle.node.store.WindowStore.Acknowledged;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works through this oracle's duties in one committed window: re-runs, demand, accusations and
+ * Works through the duties of one seed in a committed window: re-runs, demand, accusations and
  * {@code fail}. It stores nothing, because all of it follows from the chain and the stored
  * openings. One thread at a time.
  */
@@ -36,25 +38,44 @@ final class WindowAudit {
   private static final long TURN_BLOCKS = 3;
 
   /** The services that an audit uses. */
-  record Tools(AuditContext context, Openings openings, Reruns reruns, Ballot.Voters voters) {}
+  record Tools(
+      AuditContext context,
+      Openings openings,
+      Reruns reruns,
+      Passes passes,
+      GasRations rations,
+      Ballot.Voters voters) {}
 
   private final Tools tools;
   private final AuditContext context;
   private final Bytes32 window;
   private final Bytes32 seed;
+  private final Address provider;
+  private final AuditSampling sampling;
   private final List<Bytes32> seedHashes;
+
+  /** Certifiers that take over a sample send its failures after its own certifier. */
+  private final int extraTurns;
+
   private final Map<Bytes32, Duty> open = new LinkedHashMap<>();
   private final Set<Bytes32> known = new HashSet<>();
   private final Map<Bytes32, Ballot> ballots = new HashMap<>();
   private final Map<Bytes32, Long> quorumBlocks = new HashMap<>();
+  private final Set<Bytes32> withheld = new HashSet<>();
   private boolean demandSent;
 
-  WindowAudit(Tools tools, Bytes32 window, Bytes32 seed, List<Bytes32> seedHashes) {
+  WindowAudit(Tools tools, Acknowledged window, Bytes32 seed, AuditSampling sampling) {
     this.tools = tools;
     this.context = tools.context();
-    this.window = window;
+    this.window = window.id();
+    this.provider = window.provider();
     this.seed = seed;
-    this.seedHashes = seedHashes;
+    this.sampling = sampling;
+    this.seedHashes = sampling.seedHashes();
+    this.extraTurns =
+        seed.equals(window.seed())
+            ? 0
+            : 1 + seedHashes.indexOf(AuditSampling.seedHash(window.seed()));
   }
 
   void add(Duty duty) {
@@ -65,6 +86,10 @@ final class WindowAudit {
 
   boolean isDone() {
     return open.isEmpty();
+  }
+
+  boolean isVoting() {
+    return ballots.values().stream().anyMatch(Ballot::isRecent);
   }
 
   /** Does what is possible in this block. */
@@ -84,17 +109,51 @@ final class WindowAudit {
 
   /** Returns whether the duty is done. */
   private boolean advance(Bytes32 leaf, Duty duty, InferenceState.Window state) {
-    Optional<Verdict> verdict = tools.openings().find(leaf).map(Held::verdict);
-    if (verdict.isEmpty()) {
-      return isOverdue(state) && accuse(leaf, duty, state);
+    Claim claim = duty.claim();
+
+    Verdict verdict = tools.openings().find(leaf).map(Held::verdict).orElse(null);
+    if (verdict == null) {
+      withheld.add(leaf);
+      return isOverdue(state)
+          && accuse(leaf, duty, failures(duty).ofWithheld(sampling, seed), state);
     }
-    if (verdict.get().equals(Verdict.PENDING)) {
-      if (context.auditors().find(duty.claim().session().model()).isPresent()) {
-        tools.reruns().request(duty.claim().response(), false);
+    if (withheld.remove(leaf)) {
+      ballots.remove(leaf); // Its votes are out of date.
+    }
+    if (verdict.equals(Verdict.PENDING)) {
+      if (context.auditors().find(claim.session().model()).isPresent()) {
+        if (isPassedElsewhere(duty)) {
+          return true;
+        }
+        tools.reruns().request(claim.response(), false);
       }
       return false;
     }
-    return verdict.get().outcome() != AuditResult.FAILED || accuse(leaf, duty, state);
+    return failures(duty)
+        .ofVerdict(sampling, seed, verdict)
+        .map(failure ->
+            duty.selected()
+                ? failure
+                : failures(duty).ofComplaint(verdict.contradiction(), verdict.promptTag()))
+        .map(failure -> accuse(leaf, duty, failure, state))
+        .orElse(true);
+  }
+
+  /** Others' passes cover only the transcript, so the counts and the text are still checked. */
+  private boolean isPassedElsewhere(Duty duty) {
+    Claim claim = duty.claim();
+    return tools.passes().contains(claim.response())
+        && !sampling.samples(seed, claim.request(), claim.response())
+        && tools
+            .openings()
+            .load(duty.leaf())
+            .filter(opening ->
+                context
+                    .auditor(claim.session().model())
+                    .codec()
+                    .check(opening.call(), opening.answer())
+                    .holds())
+            .isPresent();
   }
 
   /** Whether the device has missed the deadline of this oracle's demand. */
@@ -111,20 +170,22 @@ final class WindowAudit {
   private void demandIfDue(InferenceState.Window state) {
     Deadlines deadlines = context.view().deadlines();
     long nowS = context.view().nowS();
-    if (isDone()
+    boolean clears = context.market().params().clears();
+    if (open.values().stream().noneMatch(duty -> duty.selected() || !clears)
         || nowS < deadlines.demandAtS(state)
-        || nowS >= deadlines.demandUntilS(state)
+        || (!clears && nowS >= deadlines.demandUntilS(state))
         || !seedHashes.contains(AuditSampling.seedHash(seed))
         || context.view().demand(window, seed).isPresent()) {
       return;
     }
-    // Only a missing opening needs this oracle's own seed. Any demand extends the hold.
+    // Without clearance any demand extends the hold, and only a missing opening needs this seed.
     boolean missing =
         open.keySet().stream().anyMatch(leaf -> tools.openings().find(leaf).isEmpty());
-    if (missing || state.holdUntil() - nowS <= deadlines.marginS()) {
+    if (clears || missing || state.holdUntil() - nowS <= deadlines.marginS()) {
       context.market().demand(window, seedHashes, seed);
       if (!demandSent) {
         demandSent = true;
+        tools.rations().noteDemand(provider, window);
         context.metrics().count("inference_demands");
         LOG.info(
             "Sent a demand for window {}, where {} audits are unfinished.", window, open.size());
@@ -133,27 +194,51 @@ final class WindowAudit {
   }
 
   /** Returns whether the accusation is over. */
-  private boolean accuse(Bytes32 leaf, Duty duty, InferenceState.Window state) {
+  private boolean accuse(Bytes32 leaf, Duty duty, AuditFailure own, InferenceState.Window state) {
+    if (!tools.rations().allows(provider, duty.claim().id())) {
+      AuditFailure failure =
+          Optional.ofNullable(ballots.get(leaf))
+              .flatMap(Ballot::quorum)
+              .map(Ballot.Quorum::failure)
+              .orElse(own);
+      // An insolvent provider's larger failures wait for the next day, and so does all its pay.
+      if (isSmall(duty, failure) || !context.view().isSolvent(provider)) {
+        return isSmall(duty, failure);
+      }
+    }
     if (!ballots.containsKey(leaf)
         && ballots.values().stream().filter(Ballot::isRecent).count() >= BALLOTS_MAX) {
       return false;
     }
-    if (context.market().hasFailed(duty.claim().id())) {
+    // A cheat's own oracle can send the cheaper kind first. The market then still rounds it up.
+    int applied = context.market().failure(duty.claim().id());
+    if (applied != 0
+        && !(applied == AuditFailure.REQUESTED && own.kind() == AuditFailure.ROUNDED_UP)) {
       return true;
     }
     Ballot ballot =
         ballots.computeIfAbsent(
             leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
     Optional<Ballot.Quorum> quorum = ballot.quorum();
+    boolean overdue = context.view().isVoteOverdue(state);
     if (quorum.isPresent()) {
       sendInTurn(leaf, duty, quorum.get(), state);
-    } else if (ballot.isLost()) {
+    } else if (ballot.isLost(overdue)
+        || (overdue && !ballot.isRecent() && own.kind() == AuditFailure.UNJUDGED)) {
       LOG.warn("The committee does not confirm the failure of {}.", duty.claim().id());
       return true;
     } else {
-      ballot.ask(accusation(leaf, duty));
+      ballot.ask(accusation(leaf, duty), overdue);
     }
     return false;
+  }
+
+  private boolean isSmall(Duty duty, AuditFailure failure) {
+    return failures(duty).isSmall(failure, sampling, duty.selected());
+  }
+
+  private Failures failures(Duty duty) {
+    return new Failures(context.market().params(), window, duty.claim());
   }
 
   private void sendInTurn(
@@ -161,8 +246,11 @@ final class WindowAudit {
     Chain.Head head = context.chain().head();
     long waitedBlocks = head.block() - quorumBlocks.computeIfAbsent(leaf, _ -> head.block());
     boolean urgent =
-        state.holdUntil() - head.timestampS() <= context.view().deadlines().marginS() / 2;
-    if (urgent || waitedBlocks >= duty.turn() * TURN_BLOCKS) {
+        !context.market().params().clears()
+            && state.holdUntil() - head.timestampS() <= context.view().deadlines().marginS() / 2;
+    boolean rationed = isSmall(duty, quorum.failure()) || !context.view().isSolvent(provider);
+    if ((urgent || waitedBlocks >= (duty.turn() + extraTurns) * TURN_BLOCKS)
+        && (!rationed || tools.rations().take(provider, duty.claim().id()))) {
       context.market().fail(duty.proof(), quorum.failure(), quorum.signatures());
     }
   }

@@ -51,6 +51,17 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
     return claims;
   }
 
+  /** The checks of a requested audit that has no window yet. */
+  void checkRequested(Claim claim) {
+    require(
+        claim.request().auditRequested() && !claim.request().sealed(),
+        "NOT_REQUESTED",
+        claim,
+        "has no requested audit");
+    checkAmount(claim);
+    checkSignatures(claim, Optional.empty());
+  }
+
   private static void checkTerms(InferenceWindow window, Claim claim) {
     InferenceSession session = claim.session();
     require(

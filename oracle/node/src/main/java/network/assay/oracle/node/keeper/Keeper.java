@@ -102,6 +102,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
     this.duties =
         List.of(
             new FeeDuty(contracts, () -> turns.turnS() * members.keys().size()),
+            new InferenceFeeDuty(contracts),
             new OverdueDisputeDuty(contracts, parts.chain()),
             new SlashedFundsDuty(contracts.money()),
             new UnbondedKeysDuty(contracts.oracleStake(), members, parts.self()),

@@ -147,6 +147,26 @@ public final class AccountMonitor implements GasAllowance {
                 + " (gas.perDayMaxGwei)");
   }
 
+  /** An allowance that ends at a share of today's budget, or of today's balance if that is less. */
+  public GasAllowance share(int percent) {
+    return () ->
+        last()
+            .map(Look::gas)
+            .filter(gas -> {
+              BigInteger balance = gas.spentTodayWei().add(gas.balanceWei());
+              BigInteger budget = perDayMaxWei.map(balance::min).orElse(balance);
+              return gas.spentTodayWei()
+                      .multiply(BigInteger.valueOf(100))
+                      .compareTo(budget.multiply(BigInteger.valueOf(percent)))
+                  > 0;
+            })
+            .map(_ ->
+                "This oracle has spent "
+                    + percent
+                    + " % of today's gas, and keeps the rest for job verdicts.")
+            .or(this::closed);
+  }
+
   /** What keeps this node from reporting, or from counting at all. */
   public HealthReading health() {
     Optional<Look> look = last();

@@ -14,6 +14,7 @@ import static network.assay.oracle.node.inference.FakeAuditor.PROMPT_TAG;
 import static network.assay.oracle.node.inference.FakeMarket.PARAMS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.contracts.wire.WindowQuery;
 import network.assay.oracle.node.evidence.Wire;
@@ -301,5 +303,55 @@ class AuditClusterTest {
     committee.pass(PARAMS.holdS() / 4);
     assertThat(committee.failure(cheap))
         .isEqualTo(failure(window, cheap, AuditFailure.SAMPLED, PROMPT_TAG));
+  }
+
+  @Test
+  void aResponseThatItsSessionDidNotPayForIsNeverRefunded() {
+    Opening paid = device.serve(OTHER_TEXT);
+    Opening unpaid = device.serve(OTHER_TEXT);
+    committee.market.shortCharges.put(paid.claim().response().session(), TestDevice.AMOUNT);
+    Committed window = committee.commit(ZERO, paid, unpaid);
+    committee.openSamples(CERTIFIERS, window, paid, unpaid);
+    assertThat(committee.failure(paid).request()).isEqualTo(paid.claim().id());
+
+    var accusation =
+        Accusation.newBuilder()
+            .setWindow(window.proposal().getWindow().getWords())
+            .setIndex(1)
+            .addPath(Wire.bytes(paid.claim().response().leaf()))
+            .setEntry(unpaid.claim().entry())
+            .setOpening(unpaid.message())
+            .build();
+    assertThat(CERTIFIERS)
+        .allSatisfy(oracle ->
+            assertThat(committee.fromLiar(oracle).accuse(accusation).getDeclined())
+                .contains("did not charge"));
+    assertThat(committee.market.failures).hasSize(1);
+  }
+
+  @Test
+  void anOpeningThatArrivedUnderAnotherWindowOutlivesThatWindow() {
+    Opening decoy = device.serve(HONEST);
+    Opening victim = device.serve(HONEST);
+    Committed first = committee.commit(ZERO, decoy);
+    committee.openSamples(CERTIFIERS, first, decoy);
+    committee.market.demand(first.id(), first.sampling().seedHashes(), committee.reveal(0, first));
+    committee.passBlocks();
+    committee.open(0, first, victim);
+    committee.pass(FakeMarket.PARAMS.answerS() + FakeMarket.PARAMS.voteS() + 1);
+    var _ = committee.commit(AuditCommittee.FULL_RESERVE, victim);
+    committee.market.release(first.id());
+    committee.pass(FakeMarket.PARAMS.holdS() * 6 / 10);
+    committee.passBlocks();
+    await("the clean-up").until(() -> committee.openingsHeld(0) < 2);
+    assertThat(committee.openingsHeld(0)).isOne();
+  }
+
+  @Test
+  void paddingIsDroppedSoThatAnAccusationAlwaysFits() {
+    WindowEntry entry = device.serve(HONEST).claim().entry();
+    WindowEntry padded =
+        entry.toBuilder().setEnclaveSignature(ByteString.copyFrom(new byte[1 << 20])).build();
+    assertThat(Claim.parse(FakeMarket.DOMAIN, padded).entry()).isEqualTo(entry);
   }
 }

@@ -70,7 +70,7 @@ final class AuditCommittee implements AutoCloseable {
     for (int oracle : oracles) {
       nodes.audit(
           oracle,
-          new InferenceAudits.Parts(market, auditors.get(oracle), confirmations, clock),
+          new InferenceAudits.Parts(List.of(market), auditors.get(oracle), confirmations, clock),
           hardware);
       var _ = nodes.start(oracle);
     }

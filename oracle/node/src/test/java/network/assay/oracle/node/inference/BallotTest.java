@@ -81,7 +81,7 @@ class BallotTest {
 
   private void answer(int oracle, AccusationAnswer.Builder answer) {
     answers.put(committee.nodes.key(oracle).address(), answer.build());
-    ballot.ask(Accusation.getDefaultInstance());
+    ballot.ask(Accusation.getDefaultInstance(), false);
   }
 
   private void vote(int oracle, AuditFailure vote, int signer) {

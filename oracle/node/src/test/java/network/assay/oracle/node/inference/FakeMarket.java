@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.InferenceState.Phase;
@@ -20,10 +22,11 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.Cleared;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.chain.ChainException;
 
-/** The market's rules for commit, demand, fail and release, in memory. */
+/** The 0.2.0 market's rules for commit, demand, fail and release, in memory. */
 final class FakeMarket implements Market {
   /** Long periods, so that only a test's own jumps in time reach a deadline. */
   static final InferenceParams PARAMS =
@@ -35,6 +38,7 @@ final class FakeMarket implements Market {
   final Map<Address, Address> providers = new ConcurrentHashMap<>();
   final Set<Address> bonded = ConcurrentHashMap.newKeySet();
   final Map<Bytes32, Long> sessionEpochs = new ConcurrentHashMap<>();
+  final Map<Bytes32, BigInteger> shortCharges = new ConcurrentHashMap<>();
   final Map<Bytes32, AuditFailure> failures = new ConcurrentHashMap<>();
 
   /** The device, provider, session, window or request of each read. */
@@ -144,8 +148,44 @@ final class FakeMarket implements Market {
   }
 
   @Override
-  public boolean isBonded(Address provider) {
-    return read(provider, bonded.contains(provider));
+  public InferenceState.Account account(Address provider) {
+    return read(
+        provider,
+        new InferenceState.Account(
+            bonded.contains(provider), BigInteger.ZERO, BigInteger.ZERO, BigInteger.ZERO, 0, 0));
+  }
+
+  @Override
+  public Map<Bytes32, BigInteger> charges(Bytes32 window, long committedAt) {
+    return sessionEpochs.keySet().stream()
+        .collect(
+            Collectors.toMap(
+                id -> id, id -> shortCharges.getOrDefault(id, BigInteger.TEN.pow(12))));
+  }
+
+  @Override
+  public boolean hasSpareGas() {
+    return true;
+  }
+
+  @Override
+  public boolean hasGas() {
+    return true;
+  }
+
+  @Override
+  public List<Bytes32> uncleared(Address provider) {
+    throw new AssertionError("This market has no clearance.");
+  }
+
+  @Override
+  public ClearingCalls.Certifiers certifiers(Bytes32 window) {
+    throw new AssertionError("This market has no clearance.");
+  }
+
+  @Override
+  public void clear(Cleared cleared, QuorumSignatures quorum) {
+    throw new AssertionError("This market has no clearance.");
   }
 
   @Override
@@ -173,8 +213,9 @@ final class FakeMarket implements Market {
   }
 
   @Override
-  public boolean hasFailed(Bytes32 request) {
-    return read(request, failures.containsKey(request));
+  public int failure(Bytes32 request) {
+    return read(
+        request, Optional.ofNullable(failures.get(request)).map(AuditFailure::kind).orElse(0));
   }
 
   @Override

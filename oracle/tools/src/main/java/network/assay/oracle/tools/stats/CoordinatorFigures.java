@@ -66,7 +66,8 @@ record CoordinatorFigures(JsonNode figures, JsonNode nodes) {
     for (Map.Entry<String, JsonNode> field : Json.mapper().valueToTree(own).properties()) {
       String name = field.getKey();
       JsonNode value = field.getValue();
-      if (NOT_IN_FIGURES.contains(name)) {
+      // A coordinator of release 0.2.0 shows no inference.
+      if (NOT_IN_FIGURES.contains(name) || (name.equals("inference") && !shown.has(name))) {
         continue;
       }
       if (value.isObject()) {

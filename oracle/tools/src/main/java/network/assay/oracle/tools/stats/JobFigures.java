@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Hex;
+import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.contracts.service.stats.JobLedger;
 import network.assay.contracts.service.stats.JobTally;
 import network.assay.contracts.service.stats.OrderGrades;
@@ -25,7 +26,8 @@ import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.contracts.service.stats.WorkKind;
 
 /**
- * The jobs that ended in a period, with the field names of a coordinator's statistics.
+ * The jobs that ended and the inference that was cleared in a period, with the field names of a
+ * coordinator's statistics.
  *
  * @param nodes the devices that had a paid job, by address
  */
@@ -36,6 +38,7 @@ record JobFigures(
     BigInteger refunded,
     BigInteger slashed,
     WorkCounts work,
+    InferenceSales inference,
     Map<String, Node> nodes) {
   private static final int INPUT_BYTES_MAX = 1 << 20;
 
@@ -60,6 +63,8 @@ record JobFigures(
         sum(jobs, job -> job.refunded),
         sum(jobs, job -> job.slashed),
         work(contracts, paid.stream().filter(job -> job.slashedTx == null).toList(), progress),
+        ledger.inference(period.throughBlock(), period.fromS(), period.toS()).values().stream()
+            .reduce(InferenceSales.NONE, InferenceSales::plus),
         nodes);
   }
 

@@ -83,7 +83,13 @@ record Statistics(
         line("Device time sold", jobs.soldS() + " s on " + jobs.nodes().size() + " devices"),
         line("Paid by consumers", Amounts.dollars(jobs.paid())),
         line("Refunded", Amounts.dollars(jobs.refunded())),
-        line("Slashed", Amounts.dollars(jobs.slashed())));
+        line("Slashed", Amounts.dollars(jobs.slashed())),
+        line(
+            "Tokens sold",
+            "%d input, %d output"
+                .formatted(jobs.inference().inputTokens(), jobs.inference().outputTokens())),
+        line("Paid for inference", Amounts.dollars(jobs.inference().paid())),
+        line("Inference busy time", jobs.inference().busyS() + " s"));
   }
 
   private List<String> telemetryLines() {

@@ -16,6 +16,7 @@ import java.util.Objects;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.tools.attest.AttestPinCommand;
@@ -35,6 +36,7 @@ class StatsCommandTest {
           BigInteger.ONE,
           BigInteger.ZERO,
           new WorkCounts(0, 1, 1, 0),
+          InferenceSales.NONE,
           Map.of("0xd", new JobFigures.Node(60, PAID)));
 
   private final StringWriter output = new StringWriter();

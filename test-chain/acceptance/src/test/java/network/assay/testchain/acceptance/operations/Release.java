@@ -15,9 +15,10 @@ import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.JavaCommand;
 import org.springframework.util.FileSystemUtils;
 
-/** A build of the first release: the checkout in ASSAY_RELEASE_HOME, or one in the cache. */
-record Release(Path home) {
-  private static final String COMMIT = "de007ee";
+/** A build of a release in the cache. ASSAY_RELEASE_HOME can name a checkout of the first. */
+record Release(Path home, String commit) {
+  static final String FIRST = "de007ee";
+  static final String SECOND = "3562fd2f";
 
   private record Program(String module, String main) {}
 
@@ -30,35 +31,49 @@ record Release(Path home) {
           "job", new Program("coordinator/client", "coordinator.client.ConsumerCommand"),
           "verify", new Program("oracle/cli", "oracle.cli.OracleCliCommand"));
 
+  private static final Map<String, Program> SECOND_PROGRAMS =
+      Map.of(
+          "agent",
+          new Program("node-agent/app", "agent.app.AgentCommand"),
+          "deploy",
+          new Program("contracts/cli", "contracts.cli.ContractsCommand"),
+          "proxy",
+          new Program("coordinator/client", "coordinator.client.cli.ConsumerCommand"));
+
+  private static Map<String, Program> programs(String commit) {
+    return commit.equals(FIRST) ? PROGRAMS : SECOND_PROGRAMS;
+  }
+
   /** Builds the release on first use. Skips the test if the clone lacks its commit. */
-  static Release get(Shell shell) throws IOException, InterruptedException {
+  static Release get(Shell shell, String commit) throws IOException, InterruptedException {
     String built = System.getenv("ASSAY_RELEASE_HOME");
-    if (built != null) {
-      return new Release(Path.of(built).toAbsolutePath());
+    if (built != null && commit.equals(FIRST)) {
+      return new Release(Path.of(built).toAbsolutePath(), commit);
     }
     String userCache = System.getProperty("user.home") + "/.cache";
     Path cache = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", userCache), "assay");
-    Path home = Files.createDirectories(cache).resolve("release-" + COMMIT);
+    Path home = Files.createDirectories(cache).resolve("release-" + commit);
     try (FileChannel lock = FileChannel.open(Path.of(home + ".lock"), CREATE, WRITE);
         var _ = lock.lock()) {
       if (!Files.exists(home.resolve("built"))) {
-        build(shell, home);
+        build(shell, home, commit);
       }
     }
-    return new Release(home);
+    return new Release(home, commit);
   }
 
-  private static void build(Shell shell, Path home) throws IOException, InterruptedException {
+  private static void build(Shell shell, Path home, String commit)
+      throws IOException, InterruptedException {
     Path archive = shell.folder().resolve("release.tar");
     Shell.Result exported =
-        shell.attempt("git", "-C", AssayHome.find(), "archive", "-o", archive, COMMIT);
+        shell.attempt("git", "-C", AssayHome.find(), "archive", "-o", archive, commit);
     assumeTrue(
         exported.exitCode() == 0,
-        "This clone lacks commit " + COMMIT + ". Run git fetch --unshallow: " + exported.err());
+        "This clone lacks commit " + commit + ". Run git fetch --unshallow: " + exported.err());
     System.out.println("Building the release in " + home + ". This takes several minutes, once.");
     FileSystemUtils.deleteRecursively(home);
     shell.run("tar", "-xf", archive, "-C", Files.createDirectories(home));
-    for (String command : PROGRAMS.keySet()) {
+    for (String command : programs(commit).keySet()) {
       shell.run(home.resolve("assay"), command, "--help"); // The launcher builds what it needs.
     }
     Files.createFile(home.resolve("built"));
@@ -66,7 +81,7 @@ record Release(Path home) {
 
   /** The words for {@code assay COMMAND}. The launcher itself would write into the checkout. */
   List<String> assay(String command) {
-    Program program = Objects.requireNonNull(PROGRAMS.get(command), command);
+    Program program = Objects.requireNonNull(programs(commit).get(command), command);
     return List.of(
         JavaCommand.same().getFirst(),
         "--enable-native-access=ALL-UNNAMED",

@@ -43,7 +43,7 @@ class ReleasedClientTest {
         ContainerHome.open(folder.resolve("containers"), List.of(images), 64L << 20, 256L << 20);
     Optional<String> unfit = Sandboxes.byName("bubblewrap", home).unfit();
     assumeTrue(unfit.isEmpty(), () -> unfit.orElse(""));
-    Release release = Release.get(new Shell(folder));
+    Release release = Release.get(new Shell(folder), Release.FIRST);
     var containers =
         new ProviderSetup.ContainerSetup(
             "bubblewrap", home.state(), images, Optional.of(BigInteger.valueOf(1_000)), true);

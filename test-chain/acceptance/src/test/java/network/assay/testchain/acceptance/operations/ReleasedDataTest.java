@@ -1,7 +1,6 @@
 package network.assay.testchain.acceptance.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,6 +17,7 @@ import java.util.Base64;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.agent.app.AgentNode;
@@ -26,8 +26,11 @@ import network.assay.agent.app.journal.SqliteJournal;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.DeploymentPlan;
+import network.assay.contracts.client.assay.DeploymentStep;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.deploy.Upgrade;
 import network.assay.contracts.client.sign.KeySigner;
@@ -113,9 +116,22 @@ class ReleasedDataTest {
     unpack("3562fd2f");
     Map<String, Rows> stored = opensWhole();
     assertThat(doctor()).doesNotContain("de007ee").contains("inference self-refund");
-    assertThatThrownBy(
-            () -> new Upgrade(data.chain.rpc(), Address.ZERO, contracts.deployment(), null))
-        .hasMessageContaining("nothing to upgrade");
+    var plan =
+        new DeploymentPlan(
+            Optional.empty(),
+            Address.ZERO,
+            Address.ZERO,
+            Address.ZERO,
+            List.of(),
+            List.of(),
+            1,
+            MarketParams.development());
+    assertThat(
+            new Upgrade(data.chain.rpc(), Address.ZERO, contracts.deployment(), plan)
+                .steps()
+                .list())
+        .extracting(DeploymentStep::name)
+        .containsExactly("InferenceMarket", "InferenceClearing");
 
     byte[] manifest = Files.readAllBytes(data.file("manifest.json"));
     assertThat(ManifestJson.write(ManifestJson.parse(manifest))).isEqualTo(manifest);

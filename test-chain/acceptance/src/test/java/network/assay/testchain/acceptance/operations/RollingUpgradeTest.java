@@ -53,7 +53,7 @@ class RollingUpgradeTest {
   void noJobIsLostWhileEachProcessIsReplaced(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
       throws Exception {
     shell = new Shell(folder);
-    release = Release.get(shell);
+    release = Release.get(shell, Release.FIRST);
     try (var network = ReleasedNetwork.prepare(folder, Buyer.PROVIDERS);
         Buyer buyer = new Buyer(network.devnet())) {
       try {

@@ -63,7 +63,7 @@ public final class GasChain {
     this(rpc, http, false);
   }
 
-  GasChain(TestChain chain, HttpClient http) {
+  public GasChain(TestChain chain, HttpClient http) {
     this(chain.rpc(), http, chain.kind() == TestChain.Kind.HARDHAT);
   }
 
@@ -77,7 +77,7 @@ public final class GasChain {
    * From here on the chain's clock moves by {@link #pass} alone: which bucket pay falls into, and
    * so what it costs, must not depend on when and how fast the bench runs.
    */
-  GasChain stopClock() {
+  public GasChain stopClock() {
     setClock(CLOCK_S);
     if (!hardhat) {
       ask("anvil_setBlockTimestampInterval", 0);
@@ -204,7 +204,7 @@ public final class GasChain {
         : stoppedAtS;
   }
 
-  void pass(long seconds) {
+  public void pass(long seconds) {
     setClock(now() + seconds);
   }
 

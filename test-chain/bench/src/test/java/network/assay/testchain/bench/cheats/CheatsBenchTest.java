@@ -41,6 +41,17 @@ class CheatsBenchTest {
   }
 
   @Test
+  void theDelayedAuditAndTheSelfRefundLose() {
+    for (String strategy :
+        List.of("until its re-runs miss the hold", "an empty session of its own")) {
+      assertThat(measured)
+          .filteredOn(each -> each.strategy().contains(strategy))
+          .isNotEmpty()
+          .allMatch(each -> each.profit().loses());
+    }
+  }
+
+  @Test
   void delayingOraclesLoses() {
     assertThat(measured)
         .filteredOn(each -> each.strategy().contains("delays the messages"))
@@ -69,8 +80,7 @@ class CheatsBenchTest {
             Limit.UNPAID_RESULT,
             Limit.REPLICA_MAJORITY,
             Limit.LAZY_ORACLE,
-            Limit.SEALED_REQUEST,
-            Limit.DELAYED_AUDIT);
+            Limit.SEALED_REQUEST);
     assertThat(report.table()).contains("never accepts it: PAYS (see \"unpaid result\"");
     assertThat(report.report().peers().values()).anyMatch(note -> note.startsWith("PAYS"));
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.contracts.service.stats.TelemetryTotals;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.contracts.service.stats.WorkKind;
@@ -33,7 +34,8 @@ public record FiguresResponse(
     List<ClassFigures> classes,
     List<Step> steps,
     @Schema(description = "Paid jobs, by what checked their results") WorkCounts work,
-    @Schema(description = "From the oracles' hourly reports") TelemetryFigures telemetry) {
+    @Schema(description = "From the oracles' hourly reports") TelemetryFigures telemetry,
+    @Schema(description = "Inference windows that were cleared") InferenceSales inference) {
 
   public static FiguresResponse of(Figures figures) {
     return new FiguresResponse(
@@ -52,7 +54,8 @@ public record FiguresResponse(
             .map(step -> new Step(step.fromS(), Totals.of(step.sums())))
             .toList(),
         figures.work(),
-        TelemetryFigures.of(figures.telemetry().totals(), figures.telemetry().unscored()));
+        TelemetryFigures.of(figures.telemetry().totals(), figures.telemetry().unscored()),
+        figures.inference());
   }
 
   public record TelemetryFigures(
@@ -147,7 +150,8 @@ public record FiguresResponse(
       @JsonUnwrapped Totals totals,
       Rates rates,
       @JsonUnwrapped Utilisation time,
-      @Schema(description = "Present if it has a scored hour") @Nullable DeviceTotals telemetry) {
+      @Schema(description = "Present if it has a scored hour") @Nullable DeviceTotals telemetry,
+      InferenceSales inference) {
     public static NodeFigures of(NodeLine node) {
       return new NodeFigures(
           node.device(),
@@ -160,7 +164,8 @@ public record FiguresResponse(
           Totals.of(node.sums()),
           Rates.of(node.sums()),
           Utilisation.of(node.time()),
-          node.telemetry().orElse(null));
+          node.telemetry().orElse(null),
+          node.inference());
     }
   }
 

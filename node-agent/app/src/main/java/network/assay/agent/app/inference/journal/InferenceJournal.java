@@ -46,7 +46,8 @@ public final class InferenceJournal {
           "CREATE TABLE ack(turn INTEGER PRIMARY KEY, claim TEXT NOT NULL REFERENCES claim(id) ON DELETE CASCADE,"
               + " oracle TEXT NOT NULL, words BLOB NOT NULL, signature BLOB NOT NULL, UNIQUE(claim, oracle)) STRICT",
           "CREATE TABLE enclave(id TEXT PRIMARY KEY, saved_ms INTEGER NOT NULL, evidence BLOB NOT NULL) STRICT",
-          "CREATE TABLE setting(name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT");
+          "CREATE TABLE setting(name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT",
+          "CREATE TABLE finished_session(id TEXT PRIMARY KEY, expiry INTEGER NOT NULL) STRICT");
 
   private static final String RESPONSES =
       "SELECT entry, epoch, attestation, served_ms FROM response WHERE ";
@@ -116,6 +117,21 @@ public final class InferenceJournal {
             session.hex())
         .stream()
         .reduce(BigInteger.ZERO, BigInteger::add);
+  }
+
+  /** Records that a session takes no further request. */
+  public void finish(Bytes32 session, long expiry) {
+    db.update("REPLACE INTO finished_session VALUES(?,?)", session.hex(), expiry);
+  }
+
+  public boolean isFinished(Bytes32 session) {
+    return db.first("SELECT 1 FROM finished_session WHERE id=?", (row, _) -> true, session.hex())
+        .isPresent();
+  }
+
+  /** Any response that is neither paid nor given up. */
+  public Optional<ServedResponse> anyUnpaid() {
+    return db.first(RESPONSES + "claim IS NOT '' LIMIT 1", (row, _) -> served(row));
   }
 
   /** The responses that are in no window yet, oldest first. */
@@ -227,6 +243,9 @@ public final class InferenceJournal {
           .params(nowMs - REPEAT_MS)
           .update();
       tx.sql("DELETE FROM response WHERE claim='' AND expiry<?")
+          .params(chainTimeS - AFTER_EXPIRY_S)
+          .update();
+      tx.sql("DELETE FROM finished_session WHERE expiry<?")
           .params(chainTimeS - AFTER_EXPIRY_S)
           .update();
       return tx.sql("DELETE FROM enclave WHERE saved_ms<?")

@@ -72,7 +72,7 @@ public final class BenchChain implements AutoCloseable {
     rpc = RpcEndpoints.open(RpcConfig.of(List.of(anvil.rpc()), TestChain.CHAIN_ID));
     node = new GasChain(anvil.rpc(), http);
     try {
-      contracts = GasChain.deploy(rpc, Keys.RELAYER, folder, plan());
+      contracts = GasChain.deploy(rpc, Keys.RELAYER, folder, plan(Keys.committee(1, 4)));
       passTo(START_S);
       node.ask("anvil_setBlockTimestampInterval", 0);
       prepareParties();
@@ -82,9 +82,9 @@ public final class BenchChain implements AutoCloseable {
     }
   }
 
-  private static DeploymentPlan plan() {
+  public static DeploymentPlan plan(Committee first) {
     MarketParams market = MarketParams.testnet();
-    Committee first = Keys.committee(1, 4);
+
     return new DeploymentPlan(
         Optional.empty(),
         Address.ZERO,

@@ -11,11 +11,10 @@ import network.assay.contracts.protocol.Committee;
 
 /**
  * What one window of responses is worth to its provider and its consumer. Each distinct play runs
- * once on the real InferenceMarket. All responses are in one session, which caps the forfeits. The
- * provider leaves with what remains of its bond.
+ * once on the real InferenceMarket. The provider leaves with what remains of its bond.
  */
 public final class InferenceLedger {
-  /** The price of each response: one cent. */
+  /** A nominal price. Sampling depends only on its ratio to the cover. */
   public static final BigInteger AMOUNT = BigInteger.valueOf(10_000);
 
   /** A call between a window's commitment and its failures. One that reverts changes nothing. */
@@ -26,19 +25,22 @@ public final class InferenceLedger {
     DEACTIVATE_DEVICE,
     END_SESSION,
     CLOSE_SESSION,
-    WAIT_FOR_THE_HOLD
+    WAIT_FOR_THE_HOLD,
+    WAIT_FOR_TEN_DAYS,
+    CLEAR,
+    REFUND_ITSELF
   }
 
   /**
    * One play.
    *
-   * @param reserve the provider's reserve, in prices of one response
+   * @param cover half the bond, in prices of one response; it sets that price
    * @param failures the number of responses that oracles vote to fail
    * @param voters the number of oracles that sign each failure
    * @param attested whether an enclave key countersigned the window
    */
   public record Play(
-      int responses, int reserve, int failures, int voters, List<Call> calls, boolean attested) {}
+      int responses, int cover, int failures, int voters, List<Call> calls, boolean attested) {}
 
   /** Balance changes, per unit of the window's price. */
   public record Gains(double provider, double consumer) {}
@@ -62,17 +64,17 @@ public final class InferenceLedger {
     BigInteger consumer = chain.wealth(Keys.CONSUMER);
     chain.send(Keys.PROVIDER, chain.contracts().money().addStake(ID, market.params().bond()));
     chain.send(Keys.PROVIDER, market.join(ID));
-    chain.attempt(Keys.PROVIDER, market.fundReserve(ID, prices(play.reserve())));
-    WindowPlay window = new WindowPlay(chain, committee, play.responses(), play.attested());
+    BigInteger amount = market.params().bond().divide(BigInteger.valueOf(2L * play.cover()));
+    WindowPlay window = new WindowPlay(chain, committee, play, amount);
     play.calls().forEach(window::make);
     for (int i = 0; i < play.failures(); i++) {
       window.fail(i, play.voters());
     }
     window.finish();
-    BigInteger reserve = market.account(Keys.PROVIDER.address()).reserve();
-    double price = prices(play.responses()).doubleValue();
+
+    double price = amount.doubleValue() * play.responses();
     return new Gains(
-        chain.wealth(Keys.PROVIDER).add(reserve).subtract(provider).doubleValue() / price,
+        chain.wealth(Keys.PROVIDER).subtract(provider).doubleValue() / price,
         chain.wealth(Keys.CONSUMER).subtract(consumer).doubleValue() / price);
   }
 

@@ -54,7 +54,8 @@ public final class Keys {
    * Signatures for the quorum that starts at seat {@code first}. Only {@code genuine} of its
    * members sign; the first of them signs in place of the others.
    */
-  static QuorumSignatures quorum(Committee committee, Bytes32 digest, int first, int genuine) {
+  public static QuorumSignatures quorum(
+      Committee committee, Bytes32 digest, int first, int genuine) {
     Map<Integer, Signature> signatures = new HashMap<>();
     for (int i = 0; i < committee.quorum(); i++) {
       signatures.put(first + i, oracle(i < genuine ? first + i : first).sign(digest));

@@ -4,11 +4,13 @@ import static network.assay.testchain.bench.cheats.chain.BenchChain.ID;
 import static network.assay.testchain.bench.cheats.chain.ChainPlay.ANY_HASH;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -19,14 +21,20 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Merkle;
 import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditReport;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.ClearanceRule;
+import network.assay.contracts.protocol.inference.Cleared;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.WindowAck;
+import network.assay.contracts.protocol.inference.WindowUsage;
 import network.assay.contracts.protocol.inference.Windows;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 
@@ -37,54 +45,80 @@ final class WindowPlay {
   private final InferenceCalls market;
   private final InferenceParams params;
   private final InferenceSession session;
-  private final List<InferenceResponse> responses;
+  private final List<InferenceResponse> responses = new ArrayList<>();
   private final Merkle.Tree tree;
   private final InferenceWindow window;
   private final Bytes32 id;
   private final long committedS;
 
-  WindowPlay(BenchChain chain, Committee committee, int count, boolean attested) {
+  WindowPlay(BenchChain chain, Committee committee, InferenceLedger.Play play, BigInteger amount) {
     this.chain = chain;
     this.committee = committee;
     market = chain.contracts().inference();
     params = market.params();
     committedS = chain.nowS();
-    session =
-        new InferenceSession(
-            Keys.CONSUMER.address(),
-            Keys.CONSUMER.address(),
-            Keys.DEVICE.address(),
-            ANY_HASH,
-            1,
-            1,
-            InferenceLedger.prices(count),
-            PaymentMethods.PRIOR_BALANCE,
-            committedS + 600,
-            0);
-    responses = IntStream.range(0, count).mapToObj(this::response).toList();
+    BigInteger pay = amount.multiply(BigInteger.valueOf(play.responses()));
+    session = open(Keys.CONSUMER, pay);
+    for (int i = 0; i < play.responses(); i++) {
+      responses.add(response(session, amount));
+    }
+    if (play.calls().contains(InferenceLedger.Call.REFUND_ITSELF)) {
+      responses.add(response(emptied(open(Keys.PROVIDER, pay)), pay));
+    }
     tree = Windows.tree(responses);
     window =
         Windows.of(
             session.device(),
             session.model(),
             committee.epoch(),
-            attested ? ANY_HASH : Bytes32.ZERO,
+            play.attested() ? ANY_HASH : Bytes32.ZERO,
             responses);
     id = window.digest(market.domain());
-    chain.send(
-        Keys.CONSUMER, market.open(ID, session, new MarketCalls.Payment(0, 0, Signature.NONE)));
+
     commit();
   }
 
-  private InferenceResponse response(int number) {
+  private InferenceSession open(Secp256k1.PrivateKey buyer, BigInteger budget) {
+    var terms =
+        new InferenceSession(
+            buyer.address(),
+            buyer.address(),
+            Keys.DEVICE.address(),
+            ANY_HASH,
+            1,
+            1,
+            budget,
+            PaymentMethods.PRIOR_BALANCE,
+            committedS + 600,
+            0);
+    chain.send(buyer, market.open(ID, terms, new MarketCalls.Payment(0, 0, Signature.NONE)));
+    return terms;
+  }
+
+  /** Gives the provider all but one base unit of its own session back, at no cost. */
+  private InferenceSession emptied(InferenceSession own) {
+    var total = new SessionFinal(own.digest(market.domain()), BigInteger.ONE);
+    chain.send(
+        Keys.PROVIDER,
+        market
+            .clearing()
+            .settle(
+                ID,
+                own,
+                Signature.NONE,
+                new SignedMessage<>(total, total.sign(market.domain(), Keys.DEVICE))));
+    return own;
+  }
+
+  private InferenceResponse response(InferenceSession payer, BigInteger amount) {
     return new InferenceResponse(
-        Keccak.hashUtf8("request " + number),
-        session.digest(market.domain()),
+        Keccak.hashUtf8("request " + responses.size()),
+        payer.digest(market.domain()),
         ANY_HASH,
         ANY_HASH,
         1,
         1,
-        InferenceLedger.AMOUNT,
+        amount,
         BigInteger.ZERO);
   }
 
@@ -114,7 +148,40 @@ final class WindowPlay {
       case CLOSE_SESSION ->
           chain.attempt(Keys.CONSUMER, market.close(ID, session.digest(market.domain())));
       case WAIT_FOR_THE_HOLD -> chain.passTo(committedS + params.holdS() + 1);
+      case WAIT_FOR_TEN_DAYS -> chain.passTo(committedS + 10 * 86_400);
+      case CLEAR -> clear(clearsEarly() ? committee.quorum() : committee.f());
+      case REFUND_ITSELF -> fail(responses.size() - 1, committee.quorum());
     }
+  }
+
+  /** The nodes' rule, if f certifiers report every sample and only one honest one is unfinished. */
+  private boolean clearsEarly() {
+    Map<Integer, AuditReport> reports = new HashMap<>();
+    for (int i = 0; i < 2 * committee.f(); i++) {
+      reports.put(
+          i, new AuditReport(usage(), i < committee.f() ? 0xffffffffL : 1L << i, committedS));
+    }
+    return new ClearanceRule(committee.f(), reports)
+        .decide(
+            committedS + params.holdS(),
+            params.voteS(),
+            chain.nowS(),
+            _ -> market.demands(id).isEmpty())
+        .isPresent();
+  }
+
+  private void clear(int voters) {
+    var cleared = new Cleared(List.of(usage()));
+    chain.attempt(
+        Keys.RELAYER,
+        market
+            .clearing()
+            .clear(
+                ID, cleared, Keys.quorum(committee, cleared.digest(market.domain()), 0, voters)));
+  }
+
+  private WindowUsage usage() {
+    return new WindowUsage(id, responses.size(), responses.size(), 1);
   }
 
   /** Fails a response as withheld, at the earliest time that allows. */
@@ -129,6 +196,7 @@ final class WindowPlay {
 
   void finish() {
     chain.passTo(committedS + params.lifeS());
+    clear(committee.quorum());
     make(InferenceLedger.Call.RELEASE);
     make(InferenceLedger.Call.CLOSE_SESSION);
     chain.passTo(chain.nowS() + params.suspensionS() + 1);

@@ -30,7 +30,7 @@ import network.assay.testchain.bench.inference.ForgedAnswers;
  * real auditor's findings decide how many of them fail, and the real contract moves the money.
  */
 final class InferenceGame {
-  private record Sampled(int forged, int reserve, Support support, long seed) {}
+  private record Sampled(int forged, int cover, Support support, long seed) {}
 
   private final Committee committee;
   private final InferenceLedger ledger;
@@ -63,13 +63,10 @@ final class InferenceGame {
   Profit profit(InferencePolicy policy, int trials, long seed) {
     ForgedAnswers method = policy.method();
     if (policy.support() == Support.SEALED_REQUESTS) {
-      Sampled window = new Sampled(policy.forged(), policy.reserve(), policy.support(), seed);
+      Sampled window = new Sampled(policy.forged(), policy.cover(), policy.support(), seed);
       return Profit.exact(profitOf(policy, sample(window)));
     }
-    if (policy.support() == Support.AUDIT_FLOOD) {
-      // An upper bound: the flood is taken to be free, and to delay every re-run.
-      return Profit.exact(profitOf(policy, 0));
-    }
+
     if (method.detectionRateMin() == 1 && samplesEverything(policy)) {
       return Profit.exact(profitOf(policy, policy.forged()));
     }
@@ -81,12 +78,12 @@ final class InferenceGame {
 
   private boolean samplesEverything(InferencePolicy policy) {
     List<Bytes32> seedHashes = Collections.nCopies(committee.quorum(), Bytes32.ZERO);
-    return sampling(seedHashes, policy.reserve(), policy.support()).ratePpm(InferenceLedger.AMOUNT)
+    return sampling(seedHashes, policy.cover(), policy.support()).ratePpm(InferenceLedger.AMOUNT)
         == 1_000_000;
   }
 
-  private static AuditSampling sampling(List<Bytes32> seedHashes, int reserve, Support support) {
-    return new AuditSampling(seedHashes, InferenceLedger.prices(reserve), support.isAttested());
+  private static AuditSampling sampling(List<Bytes32> seedHashes, int cover, Support support) {
+    return new AuditSampling(seedHashes, InferenceLedger.prices(cover), support.isAttested());
   }
 
   private Profit profit(InferencePolicy policy, double detectionRate, int trials, long seed) {
@@ -96,16 +93,15 @@ final class InferenceGame {
             .longs(trials)
             .mapToInt(each ->
                 sampled.computeIfAbsent(
-                    new Sampled(policy.forged(), policy.reserve(), policy.support(), each),
+                    new Sampled(policy.forged(), policy.cover(), policy.support(), each),
                     this::sample))
             .map(count ->
                 (int) audits.doubles(count).filter(chance -> chance < detectionRate).count())
             .mapToDouble(failures -> profitOf(policy, failures))
             .toArray();
     double best = profitOf(policy, 0);
-    // The worst case is taken to be the reserve and the window's pay, without the bond.
-    return Profit.estimate(
-        profits, best - 1 - (double) policy.reserve() / policy.responses(), best);
+    // The worst case loses the window's pay and the bond, which is twice the cover.
+    return Profit.estimate(profits, best - 1 - 2.0 * policy.cover() / policy.responses(), best);
   }
 
   private double profitOf(InferencePolicy policy, int failures) {
@@ -116,7 +112,7 @@ final class InferenceGame {
         ledger
             .play(
                 new InferenceLedger.Play(
-                    policy.responses(), policy.reserve(), 0, 0, List.of(), attested))
+                    policy.responses(), policy.cover(), 0, 0, List.of(), attested))
             .provider();
     double pay =
         failures == 0
@@ -125,7 +121,7 @@ final class InferenceGame {
                 .play(
                     new InferenceLedger.Play(
                         policy.responses(),
-                        policy.reserve(),
+                        policy.cover(),
                         failures,
                         voters,
                         policy.calls(),
@@ -142,9 +138,7 @@ final class InferenceGame {
         Stream.generate(() -> Keys.seed(random)).limit(committee.quorum()).toList();
     AuditSampling sampling =
         sampling(
-            seeds.stream().map(AuditSampling::seedHash).toList(),
-            window.reserve(),
-            window.support());
+            seeds.stream().map(AuditSampling::seedHash).toList(), window.cover(), window.support());
     List<Bytes32> honest =
         seeds.subList(window.support() == Support.NONE ? 0 : committee.f(), seeds.size());
     int flags = window.support() == Support.SEALED_REQUESTS ? InferenceRequest.SEALED : 0;

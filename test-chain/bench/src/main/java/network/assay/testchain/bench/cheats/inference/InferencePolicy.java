@@ -8,14 +8,14 @@ import network.assay.testchain.bench.inference.ForgedAnswers;
 /**
  * How a provider cheats on one window of responses.
  *
- * @param reserve its reserve, in prices of one response
+ * @param cover its windows' cover, in prices of one response
  * @param calls what it calls once it knows that a forged response was sampled
  */
 record InferencePolicy(
     ForgedAnswers method,
     int responses,
     int forged,
-    int reserve,
+    int cover,
     Support support,
     List<InferenceLedger.Call> calls) {
 
@@ -26,7 +26,9 @@ record InferencePolicy(
     ENCLAVE_KEY("; has extracted an enclave key, and colludes with f oracles"),
     SEALED_REQUESTS("; has extracted an enclave key, and the requests are sealed"),
     BLOCKING_ORACLES("; only 2f+1 oracles have the model, and f of them collude"),
-    AUDIT_FLOOD("; buys dearer responses from itself until its re-runs miss the hold");
+    SELF_REFUND("; adds a response of an empty session of its own, and colludes with f oracles"),
+    AUDIT_FLOOD(
+        "; floods the oracles for free until its re-runs miss the hold, and colludes with f");
 
     private final String words;
 
@@ -40,12 +42,12 @@ record InferencePolicy(
   }
 
   String description() {
-    return "%s (%d of %d, reserve of %d)%s%s"
+    return "%s (%d of %d, cover of %d)%s%s"
         .formatted(
             method.name(),
             forged,
             responses,
-            reserve,
+            cover,
             support.words,
             calls.isEmpty() ? "" : "; if sampled: " + StrategyNames.of(calls));
   }

@@ -23,7 +23,7 @@ public final class InferenceStrategies {
   /** The size of a window in which f+1 honest oracles are expected to sample one response. */
   private static final int WINDOW = 64;
 
-  private static final int FULL_RESERVE = AuditSampling.FORFEIT_FACTOR;
+  private static final int FULL_COVER = AuditSampling.FORFEIT_FACTOR;
   private static final int TRIALS = 100;
   private static final int SCREENING_TRIALS = 25;
   private static final List<Call> ESCAPE = List.of(Call.WAIT_FOR_THE_HOLD, Call.RELEASE, Call.EXIT);
@@ -50,16 +50,28 @@ public final class InferenceStrategies {
     measured.add(
         measure(
             "",
-            new InferencePolicy(
-                WITHHELD, WINDOW, WINDOW, FULL_RESERVE, Support.F_ORACLES, ESCAPE)));
-    measured.add(measure("", new InferencePolicy(WITHHELD, 4, 4, 0, Support.F_ORACLES, List.of())));
+            new InferencePolicy(WITHHELD, WINDOW, WINDOW, FULL_COVER, Support.F_ORACLES, ESCAPE)));
+    measured.add(measure("", new InferencePolicy(WITHHELD, 4, 4, 1, Support.F_ORACLES, List.of())));
     measured.add(measure("", throughout(WITHHELD, Support.ENCLAVE_KEY)));
     measured.add(measure("", attested(Support.ENCLAVE_KEY)));
     measured.add(measure("", attested(Support.SEALED_REQUESTS)).limitedBy(Limit.SEALED_REQUEST));
     measured.add(measure("", throughout(WITHHELD, Support.BLOCKING_ORACLES)));
     ForgedAnswers opened = ForgedAnswers.alwaysDetected("any model", "makes up answers", 0);
     measured.add(
-        measure("", throughout(opened, Support.AUDIT_FLOOD)).limitedBy(Limit.DELAYED_AUDIT));
+        measure(
+            "",
+            throughout(
+                opened,
+                Support.AUDIT_FLOOD,
+                Call.WAIT_FOR_TEN_DAYS,
+                Call.CLEAR,
+                Call.RELEASE,
+                Call.EXIT)));
+    measured.add(
+        measure(
+            "",
+            new InferencePolicy(
+                WITHHELD, 20, 20, 1, Support.SELF_REFUND, List.of(Call.REFUND_ITSELF))));
     audited.forEach(method -> measured.add(measure("", throughout(method, Support.F_ORACLES))));
     PolicySearch.best(
             InferenceStrategies::decode,
@@ -71,27 +83,25 @@ public final class InferenceStrategies {
     return measured;
   }
 
-  private static InferencePolicy throughout(ForgedAnswers method, Support support) {
-    return new InferencePolicy(method, WINDOW, WINDOW, FULL_RESERVE, support, List.of());
+  private static InferencePolicy throughout(ForgedAnswers method, Support support, Call... calls) {
+    return new InferencePolicy(method, WINDOW, WINDOW, FULL_COVER, support, List.of(calls));
   }
 
-  /** With the reserve at which attested windows are audited least. */
+  /** With the cover at which attested windows are audited least. */
   private static InferencePolicy attested(Support support) {
-    int reserve = AuditSampling.ATTESTED_FACTOR * FULL_RESERVE;
-    return new InferencePolicy(WITHHELD, WINDOW, WINDOW, reserve, support, List.of());
+    int cover = AuditSampling.ATTESTED_FACTOR * FULL_COVER;
+    return new InferencePolicy(WITHHELD, WINDOW, WINDOW, cover, support, List.of());
   }
 
-  /**
-   * A small reserve raises the audit rate, so its windows are small too: each failure is played.
-   */
+  /** A small cover raises the audit rate, so its windows are small too: each failure is played. */
   private static InferencePolicy decode(PolicySearch.Genes genes) {
-    int reserve = genes.pick(List.of(4, 10, 30, FULL_RESERVE, 3 * FULL_RESERVE));
-    int responses = Math.min(reserve, FULL_RESERVE) / genes.pick(List.of(1, 2));
+    int cover = genes.pick(List.of(4, 10, 30, FULL_COVER, 3 * FULL_COVER));
+    int responses = Math.min(cover, FULL_COVER) / genes.pick(List.of(1, 2));
     return new InferencePolicy(
         WITHHELD,
         responses,
         Math.ceilDiv(responses, genes.pick(List.of(1, 2))),
-        reserve,
+        cover,
         genes.pick(List.of(Support.NONE, Support.F_ORACLES)),
         genes.sequence(List.of(Call.values()), 4));
   }
@@ -110,10 +120,10 @@ public final class InferenceStrategies {
     List<Call> calls = List.of(Call.END_SESSION, Call.WAIT_FOR_THE_HOLD, Call.CLOSE_SESSION);
     double profit =
         ledger
-                .play(new InferenceLedger.Play(1, FULL_RESERVE, 1, committee.f(), calls, false))
+                .play(new InferenceLedger.Play(1, FULL_COVER, 1, committee.f(), calls, false))
                 .consumer()
             - ledger
-                .play(new InferenceLedger.Play(1, FULL_RESERVE, 0, 0, List.of(), false))
+                .play(new InferenceLedger.Play(1, FULL_COVER, 0, 0, List.of(), false))
                 .consumer();
     return new Measurement(
             "consumer",

@@ -10,8 +10,7 @@ public enum Limit {
   REPLICA_MAJORITY(1),
   /** An oracle saves its own re-runs, which may cost more than the work itself. */
   LAZY_ORACLE(Double.POSITIVE_INFINITY),
-  SEALED_REQUEST(1),
-  DELAYED_AUDIT(1);
+  SEALED_REQUEST(1);
 
   private final double gainMax;
 

@@ -1,7 +1,6 @@
 package network.assay.oracle.node.inference;
 
 import static network.assay.oracle.node.inference.AuditCommittee.await;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
@@ -9,6 +8,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -42,11 +42,12 @@ import network.assay.contracts.client.store.Store;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.DeviceRegistration;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
-import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.SignedMessage;
@@ -56,10 +57,10 @@ import network.assay.contracts.service.LoopbackPorts;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.Tls;
 import network.assay.contracts.wire.OracleAuditsGrpc;
-import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.contracts.wire.WindowProposal;
+import network.assay.contracts.wire.WindowQuery;
 import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.config.OracleConfig.Listen;
 import network.assay.oracle.node.engine.OracleEngine;
@@ -70,17 +71,11 @@ import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PinnedTls;
 import network.assay.oracle.node.testing.AnvilJobs;
 import network.assay.oracle.report.Timings;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Three of four oracles against the real contracts, with the node's follower and sender. */
-@Tag("integration")
-@Tag("deep")
-class AuditAnvilTest {
+/** Three real oracles on the real contracts. The test plays the fourth, and the provider. */
+final class AnvilCommittee {
   private static final BigInteger FUNDS = BigInteger.valueOf(1_000_000_000);
+  private static final Bytes32 FOURTH_SEED = Keccak.hashUtf8("seed");
 
   private final List<Secp256k1.PrivateKey> keys =
       IntStream.range(0, 4).mapToObj(n -> TestDevice.key("oracle " + n)).toList();
@@ -89,22 +84,26 @@ class AuditAnvilTest {
   private final List<Integer> peerPorts = Stream.generate(LoopbackPorts::reserve).limit(4).toList();
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<ManagedChannel> ingresses = new ArrayList<>();
-  @TempDir private Path folder;
-  private AnvilProcess anvil;
-  private AssayContracts contracts;
-  private InferenceCalls calls;
-  private TransactionSender provider;
+  private final List<OracleEngine> engines = new ArrayList<>();
+  private final Map<Map.Entry<Integer, Bytes32>, Bytes32> seeds = new HashMap<>();
+  final List<FakeAuditor> auditors = Stream.generate(FakeAuditor::new).limit(3).toList();
+  final AnvilProcess anvil;
+  final InferenceCalls calls;
+  private final Path folder;
+  private final AnvilJobs jobs;
+  private final AssayContracts contracts;
+  private final TransactionSender provider;
   private int intents;
 
-  @BeforeEach
-  void start() throws Exception {
-    anvil = closing(AnvilProcess.start("--block-time", "1"));
+  AnvilCommittee(Path folder) throws Exception {
+    this.folder = folder;
+    anvil = closing(AnvilProcess.start("--block-time", "0.4"));
     List<Address> oracles = keys.stream().map(Secp256k1.PrivateKey::address).toList();
     List<Bytes32> pins = tls.stream().map(NodeCertificate::pin).toList();
     MarketParams longHold = MarketParams.development().challengedFor(600);
-    contracts =
-        closing(new AnvilJobs(anvil, folder, oracles, pins, longHold, CourtParams.development()))
-            .contracts();
+    jobs =
+        closing(new AnvilJobs(anvil, folder, oracles, pins, longHold, CourtParams.development()));
+    contracts = jobs.contracts();
     calls = contracts.inference();
     provider =
         closing(
@@ -112,6 +111,18 @@ class AuditAnvilTest {
                 TestDevice.key("provider"),
                 closing(SqliteStore.open(folder.resolve("provider.db")))));
     provider.start();
+    join();
+    startOracles();
+  }
+
+  void stopOracles() {
+    ingresses.forEach(ManagedChannel::shutdownNow);
+    engines.forEach(OracleEngine::close);
+    ingresses.clear();
+    engines.clear();
+  }
+
+  void startOracles() throws IOException {
     for (int oracle : AuditCommittee.CERTIFIERS) {
       startOracle(oracle);
     }
@@ -122,9 +133,8 @@ class AuditAnvilTest {
     return resource;
   }
 
-  @AfterEach
-  void stop() throws Exception {
-    ingresses.forEach(ManagedChannel::shutdownNow);
+  void close() throws Exception {
+    stopOracles();
     for (AutoCloseable resource : opened) {
       resource.close();
     }
@@ -160,13 +170,14 @@ class AuditAnvilTest {
             1,
             3_600,
             List.of());
-    Market market = new DeployedMarket(contracts, sender, Optional::empty);
+    Market market = new DeployedMarket(contracts, calls, sender, _ -> Optional::empty);
     InstantSource clock = () -> Instant.ofEpochSecond(anvil.nowS());
     OracleEngine engine =
-        closing(
-            OracleEngine.start(
-                parts,
-                Optional.of(new InferenceAudits.Parts(market, new FakeAuditor(), 1, clock))));
+        OracleEngine.start(
+            parts,
+            Optional.of(
+                new InferenceAudits.Parts(List.of(market), auditors.get(oracle), 1, clock)));
+    engines.add(engine);
     ingresses.add(
         NettyChannelBuilder.forAddress("127.0.0.1", engine.ingressPort())
             .sslContext(Tls.anonymousClientTo(tls.get(oracle).pin()))
@@ -183,8 +194,7 @@ class AuditAnvilTest {
     }
   }
 
-  /** The provider is its own consumer. */
-  private TestDevice openSession() throws Exception {
+  private void join() throws Exception {
     Deployment at = contracts.deployment();
     DeviceRegistration device =
         new DeviceRegistration(
@@ -193,8 +203,7 @@ class AuditAnvilTest {
             Keccak.hashUtf8("cpu"),
             Keccak.hashUtf8("d"),
             4_000_000_000L);
-    TestDevice seller =
-        new TestDevice(calls.domain(), provider.address(), 1_000_000, anvil.nowS() + 3_000);
+
     send(
         List.of(
             id -> contracts.money().faucet(id, provider.address(), FUNDS),
@@ -205,25 +214,41 @@ class AuditAnvilTest {
                 contracts
                     .devices()
                     .register(id, device, device.sign(at.devicesDomain(), TestDevice.KEY)),
-            calls::join,
+            calls::join));
+  }
+
+  /** The provider is its own consumer. It first pays the debt of earlier tests. */
+  TestDevice openSession() throws Exception {
+    TestDevice seller =
+        new TestDevice(calls.domain(), provider.address(), 1_000_000, anvil.nowS() + 3_000);
+    send(
+        List.of(
+            id -> calls.fundReserve(id, calls.account(provider.address()).debt()),
             id -> calls.open(id, seller.session, new MarketCalls.Payment(0, 0, Signature.NONE))));
     return seller;
   }
 
-  private Bytes32 commit(List<Opening> served) throws Exception {
+  Bytes32 commit(List<Integer> certifiers, List<Opening> served) throws Exception {
     List<WindowEntry> entries = served.stream().map(each -> each.claim().entry()).toList();
     List<InferenceResponse> responses = TestDevice.responses(entries);
     InferenceWindow window =
-        Windows.of(TestDevice.KEY.address(), FakeAuditor.MODEL, 1, Bytes32.ZERO, responses);
+        Windows.of(
+            TestDevice.KEY.address(),
+            FakeAuditor.MODEL,
+            contracts.committee().currentEpoch(),
+            Bytes32.ZERO,
+            responses);
     SignedStruct signed = Wire.struct(window, window.sign(calls.domain(), TestDevice.KEY));
     WindowProposal proposal =
         WindowProposal.newBuilder().setWindow(signed).addAllEntries(entries).build();
     SortedMap<Address, SignedMessage<WindowAck>> certificate = new TreeMap<>();
-    for (int oracle : AuditCommittee.CERTIFIERS) {
+    var fourth = new WindowAck(window.digest(calls.domain()), AuditSampling.seedHash(FOURTH_SEED));
+    for (int oracle : certifiers) {
       SignedWords ack =
           Wire.words(
-              accepted(
-                  () -> OracleAuditsGrpc.newBlockingStub(ingresses.get(oracle)).certify(proposal)));
+              oracle == 3
+                  ? Wire.struct(fourth, fourth.sign(calls.domain(), keys.get(3)))
+                  : accepted(() -> ingress(oracle).certify(proposal)));
       certificate.put(
           keys.get(oracle).address(),
           new SignedMessage<>(WindowAck.fromWords(ack.words()), ack.signature()));
@@ -234,32 +259,85 @@ class AuditAnvilTest {
 
   private static <T> T accepted(Callable<T> call) {
     return await("an accepted call")
+        .pollDelay(Duration.ZERO)
         .ignoreException(StatusRuntimeException.class)
         .until(call, _ -> true);
   }
 
-  @Test
-  void theMarketAcceptsTheOraclesDemandsAndFailures() throws Exception {
-    TestDevice device = openSession();
-    Opening honest = device.serve(FakeAuditor.HONEST);
-    Opening cheap = device.serve(FakeAuditor.OTHER_WEIGHTS);
-    Opening withheld = device.serve(FakeAuditor.HONEST);
-    Bytes32 window = commit(List.of(honest, cheap, withheld));
+  OracleAuditsGrpc.OracleAuditsBlockingStub ingress(int oracle) {
+    return OracleAuditsGrpc.newBlockingStub(ingresses.get(oracle));
+  }
 
-    anvil.pass(calls.params().holdS() * 2 / 3);
-    await("three demands").until(() -> calls.demands(window).size() == 3);
-    for (Opening served : List.of(honest, cheap)) {
-      ResponseOpening opening = served.message().toBuilder().setWindow(Wire.bytes(window)).build();
-      var _ = accepted(() -> OracleAuditsGrpc.newBlockingStub(ingresses.getFirst()).open(opening));
-    }
-    await("the wrong response")
-        .until(() -> calls.failure(cheap.claim().id()) == AuditFailure.SAMPLED);
-    assertThat(calls.failure(withheld.claim().id())).isZero();
+  AuditSampling sampling(Bytes32 window) {
+    var state = calls.window(window);
+    return new AuditSampling(calls.seedHashes(window, state.committedAt()), state.reserve(), false);
+  }
 
-    anvil.pass(calls.params().answerS());
-    await("the withheld response")
-        .until(() -> calls.failure(withheld.claim().id()) == AuditFailure.SAMPLED);
-    assertThat(calls.failure(honest.claim().id())).isZero();
-    assertThat(calls.window(window).pay()).isEqualTo(TestDevice.AMOUNT);
+  Bytes32 seed(int oracle, Bytes32 window) {
+    return seeds.computeIfAbsent(
+        Map.entry(oracle, window),
+        _ ->
+            Wire.bytes32(
+                accepted(() ->
+                        ingress(oracle)
+                            .reveal(WindowQuery.newBuilder().setWindow(Wire.bytes(window)).build()))
+                    .getSeed()));
+  }
+
+  /** What an agent does after its commit. */
+  void openSamples(Bytes32 window, List<Opening> served) {
+    long certifiers = calls.clearing().certifiers(window).bitmask();
+    AuditCommittee.CERTIFIERS.stream()
+        .filter(oracle -> (certifiers >> oracle & 1) == 1)
+        .forEach(oracle -> open(oracle, window, seed(oracle, window), served));
+  }
+
+  void openDemanded(Bytes32 window, List<Opening> served) {
+    calls
+        .demands(window)
+        .forEach(demand ->
+            AuditCommittee.CERTIFIERS.forEach(
+                oracle -> open(oracle, window, demand.seed(), served)));
+  }
+
+  private void open(int oracle, Bytes32 window, Bytes32 seed, List<Opening> served) {
+    AuditSampling sampling = sampling(window);
+    served.stream()
+        .filter(each -> sampling.audits(seed, each.claim().request(), each.claim().response()))
+        .forEach(each ->
+            accepted(() ->
+                ingress(oracle)
+                    .open(each.message().toBuilder().setWindow(Wire.bytes(window)).build())));
+  }
+
+  void demandAsTheFourth(Bytes32 window) throws Exception {
+    send(List.of(id -> calls.demand(id, window, sampling(window).seedHashes(), FOURTH_SEED)));
+  }
+
+  /** The same keys, in a new epoch. */
+  void rotate() throws Exception {
+    Committee seated = contracts.committee().committee(1);
+    jobs.rotate(seated.keys(), seated.pins());
+  }
+
+  boolean isCleared(Bytes32 window) {
+    return !calls.clearing().uncleared(provider.address()).contains(window);
+  }
+
+  void passUntil(String what, Callable<Boolean> done) {
+    await(what)
+        .pollInterval(Duration.ofMillis(400))
+        .until(() -> {
+          anvil.pass(90);
+          return done.call();
+        });
+  }
+
+  /** Waits for the clearance, releases the window, and returns what the provider gets. */
+  BigInteger awaitPay(Bytes32 window) throws Exception {
+    passUntil("the clearance", () -> anvil.nowS() > calls.releasableAfter(window));
+    BigInteger before = contracts.money().credit(provider.address());
+    send(List.of(id -> calls.release(id, window)));
+    return contracts.money().credit(provider.address()).subtract(before);
   }
 }

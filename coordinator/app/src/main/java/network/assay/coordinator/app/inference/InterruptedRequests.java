@@ -1,0 +1,106 @@
+package network.assay.coordinator.app.inference;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.wire.AuditStates;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/**
+ * Recovers the receipts of responses that a device charged but never delivered, for example because
+ * this coordinator was killed. The table {@code inference_requests} lists the candidates.
+ */
+final class InterruptedRequests {
+  private record Row(
+      Bytes32 id, InferenceSession session, SignedMessage<InferenceRequest> request, long epoch) {}
+
+  private final InferenceChain chain;
+  private final JdbcClient jdbc;
+  private final ReceiptStore receipts;
+  private final OracleAuditClient oracles;
+
+  InterruptedRequests(
+      InferenceChain chain, JdbcClient jdbc, ReceiptStore receipts, OracleAuditClient oracles) {
+    this.chain = chain;
+    this.jdbc = jdbc;
+    this.receipts = receipts;
+    this.oracles = oracles;
+  }
+
+  /** Records a request before its device sees it. Returns false if it is recorded already. */
+  boolean begin(Bytes32 id, SignedMessage<InferenceRequest> request) {
+    return jdbc.sql("INSERT INTO inference_requests VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING")
+            .params(
+                id.toArray(),
+                request.message().session().toArray(),
+                request.message().words(),
+                request.signature().toArray())
+            .update()
+        == 1;
+  }
+
+  void forget(Bytes32 id) {
+    jdbc.sql("DELETE FROM inference_requests WHERE id = ?").param(id.toArray()).update();
+  }
+
+  /** Once a session is closed, any quorum of oracles knows every response that it paid for. */
+  void sweep() {
+    jdbc.sql("DELETE FROM inference_requests q USING inference_receipts r WHERE r.id = q.id")
+        .update();
+    List<Row> rows = ofClosedSessions();
+    if (rows.isEmpty()) {
+      return;
+    }
+    Map<Bytes32, AuditStates> answers = oracles.audits(rows.stream().map(Row::id).toList());
+    Map<Bytes32, List<SignedMessage<InferenceResponse>>> claimed =
+        answers.values().stream()
+            .flatMap(states -> states.getStatesList().stream())
+            .flatMap(state ->
+                WireMessages.read(state.getResponse(), InferenceResponse::fromWords).stream())
+            .collect(Collectors.groupingBy(response -> response.message().request()));
+    for (Row row : rows) {
+      Eip712Domain domain =
+          chain.marketOf(row.session(), row.request().message().session()).terms().domain();
+      claimed.getOrDefault(row.id(), List.of()).stream()
+          .filter(response -> response.isSignedBy(domain, row.session().device()))
+          .findFirst()
+          .ifPresent(response ->
+              receipts.add(
+                  InferenceReceipt.delivered(
+                      domain, row.session(), row.request(), response, Optional.empty()),
+                  false));
+      Committee committee = chain.committee(row.epoch());
+      if (committee.pins().stream().filter(answers::containsKey).count() >= committee.quorum()) {
+        forget(row.id());
+      }
+    }
+  }
+
+  private List<Row> ofClosedSessions() {
+    return jdbc.sql(
+            """
+            SELECT q.id, s.words, q.words, q.signature, s.epoch
+            FROM inference_requests q JOIN inference_sessions s ON s.id = q.session
+            WHERE s.state = 'CLOSED' ORDER BY s.epoch DESC LIMIT ?
+            """)
+        .param(OracleAuditClient.BATCH_MAX)
+        .query((row, _) ->
+            new Row(
+                Bytes32.of(row.getBytes(1)),
+                InferenceSession.fromWords(row.getBytes(2)),
+                new SignedMessage<>(
+                    InferenceRequest.fromWords(row.getBytes(3)), Signature.of(row.getBytes(4))),
+                row.getLong(5)))
+        .list();
+  }
+}

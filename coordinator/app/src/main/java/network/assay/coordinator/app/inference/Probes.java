@@ -1,0 +1,185 @@
+package network.assay.coordinator.app.inference;
+
+import java.math.BigInteger;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.protocol.inference.SessionClose;
+import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.contracts.protocol.payment.PaymentMethods;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pauses an offer whose engine gives wrong answers. A consumer's prompt can make an honest re-run
+ * fail, so a failure only starts a probe: an audited request of this coordinator's own, paid from
+ * its fees. Thread-safe.
+ */
+final class Probes {
+  private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
+
+  /**
+   * One cent, of which the provider gets a third at most: less than the gas of provoking a probe.
+   */
+  private static final BigInteger COST_MAX = BigInteger.valueOf(10_000);
+
+  private static final int RESULT_POLLS = 300;
+  private static final int UNANSWERED_MAX = 2;
+
+  private final InferenceModule module;
+  private final InferenceChain chain;
+  private final Secp256k1.PrivateKey key;
+  private final LongSupplier clockMs;
+  private final SecureRandom random = new SecureRandom();
+
+  /** How many probes each suspected offer has had. */
+  private final Map<OfferBook.Key, Integer> suspected = new ConcurrentHashMap<>();
+
+  private final Map<OfferBook.Key, Long> notBeforeS = new ConcurrentHashMap<>();
+
+  Probes(InferenceModule module, Secp256k1.PrivateKey key, LongSupplier clockMs) {
+    this.module = module;
+    this.chain = module.chain();
+    this.key = key;
+    this.clockMs = clockMs;
+  }
+
+  void onFailure(InferenceSession session) {
+    if (chain.terms().params().clears() && !session.consumer().equals(key.address())) {
+      suspected.putIfAbsent(new OfferBook.Key(session.device(), session.model()), 0);
+    }
+  }
+
+  /**
+   * Probes each suspected offer until it passes. The pause doubles from holdS, because a device can
+   * charge for probes that it never answers. Does not wait.
+   */
+  void startDue(Executor executor) {
+    if (suspected.isEmpty()) {
+      return;
+    }
+    long nowS = chain.nowS();
+    notBeforeS.values().removeIf(atS -> atS <= nowS);
+    for (OfferBook.Key offer : suspected.keySet()) {
+      long pauseS = chain.terms().params().holdS() << suspected.getOrDefault(offer, 0);
+      if (notBeforeS.putIfAbsent(offer, nowS + pauseS) == null) {
+        executor.execute(() -> probe(offer));
+      }
+    }
+  }
+
+  private void probe(OfferBook.Key offer) {
+    try {
+      buy(offer)
+          .flatMap(this::outcome)
+          .ifPresent(outcome -> {
+            boolean passed = outcome == AuditResult.PASSED;
+            LOG.info(
+                "Device {} {} a probe of model {}.",
+                offer.device(),
+                passed ? "passed" : "failed",
+                offer.model());
+            module.offers().setPaused(offer, !passed);
+            if (passed) {
+              suspected.remove(offer);
+            }
+          });
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "Device {} failed an audit, and cannot be probed now: {}",
+          offer.device(),
+          e.getMessage());
+    }
+  }
+
+  private Optional<InferenceReceipt> buy(OfferBook.Key offer) {
+    DeviceOffer terms = module.offers().link(offer.device()).offers().get(offer.model());
+    ModelDirectory.Loaded model = module.models().loaded(offer.model()).orElseThrow();
+    Optional<byte[]> body =
+        model.workload().probe(model.listed().manifest().name(), random.nextInt(Integer.MAX_VALUE));
+    if (terms == null || body.isEmpty()) {
+      return Optional.empty();
+    }
+    TokenPrices prices = terms.terms().prices();
+    BigInteger budget =
+        chain.terms().cost(prices, model.codec().usageMax(body.get()), true).min(COST_MAX);
+    InferenceParams params = chain.terms().params();
+    var session =
+        new InferenceSession(
+            key.address(),
+            key.address(),
+            offer.device(),
+            offer.model(),
+            prices.input(),
+            prices.output(),
+            budget,
+            PaymentMethods.PRIOR_BALANCE,
+            chain.nowS() + params.sessionMaxS() / 2,
+            random.nextLong(Long.MAX_VALUE));
+    return Optional.of(request(session, body.get()));
+  }
+
+  private InferenceReceipt request(InferenceSession session, byte[] body) {
+    Eip712Domain domain = chain.terms().domain();
+    Bytes32 id = module.sessions().openOwn(session, session.sign(domain, key)).id();
+    var offer = new OfferBook.Key(session.device(), session.model());
+    if (suspected.merge(offer, 1, Integer::sum) > UNANSWERED_MAX) {
+      module.offers().setPaused(offer, true);
+    }
+    try {
+      byte[] salt = new byte[Bytes32.SIZE];
+      random.nextBytes(salt);
+      var payload = new Payload(Bytes32.of(salt), body);
+      var request =
+          new InferenceRequest(
+              id,
+              payload.hash(),
+              session.budget(),
+              InferenceRequest.AUDIT,
+              clockMs.getAsLong() / 1_000);
+      return module
+          .relay()
+          .relay(
+              new RequestRelay.Submission(
+                  session,
+                  new SignedMessage<>(request, request.sign(domain, key)),
+                  payload.toBytes()),
+              _ -> {})
+          .receipt();
+    } finally {
+      var _ = module.sessions().end(id, new SessionClose(id).sign(domain, key));
+    }
+  }
+
+  /** Waits until f+1 oracles agree that the response passed or failed. */
+  private Optional<Integer> outcome(InferenceReceipt receipt) {
+    int f =
+        chain.committee(module.sessions().get(receipt.request().message().session()).epoch()).f();
+    for (int poll = 0; poll < RESULT_POLLS && Futures.pause(Duration.ofSeconds(1)); poll++) {
+      var results = module.receipts().get(receipt.id()).audit().results();
+      Optional<Integer> agreed =
+          Stream.of(AuditResult.PASSED, AuditResult.FAILED)
+              .filter(outcome -> RequestedAudits.count(results, outcome) > f)
+              .findFirst();
+      if (agreed.isPresent()) {
+        return agreed;
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,123 @@
+package network.assay.coordinator.app.inference;
+
+import java.math.BigInteger;
+import java.util.Optional;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.assay.InferenceState.Phase;
+import network.assay.contracts.protocol.Signature;
+import network.assay.coordinator.app.chain.Sender;
+import network.assay.coordinator.app.chain.Sender.Sent;
+import network.assay.coordinator.app.inference.StoredSession.State;
+
+/** The next transaction of a stored session on its market. */
+record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
+  /** How soon this coordinator notices that someone else has ended a session on chain. */
+  private static final long RECHECK_S = 60;
+
+  void step(StoredSession session) {
+    InferenceState.Session onChain = chain.session(session.id());
+    if (onChain.phase() == Phase.NONE && session.state() == State.REFUSED) {
+      refundDeposit(session);
+      return;
+    }
+    Optional<Sent> sent =
+        switch (onChain.phase()) {
+          case NONE -> Optional.of(open(session));
+          case OPEN -> windDown(session, onChain);
+          case CLOSED -> Optional.empty();
+        };
+    InferenceState.Session after = sent.isPresent() ? chain.session(session.id()) : onChain;
+    if (after.phase() != Phase.NONE) {
+      record(session, after);
+    } else if (sent.orElseThrow() instanceof Sender.Failed failed) {
+      long dueS =
+          session.purchase().isPresent()
+              ? session.payment().validBefore()
+              : chain.nowS() + RECHECK_S;
+      store.refuse(session.id(), failed.detail(), dueS);
+    }
+  }
+
+  private Sent open(StoredSession session) {
+    if (session.purchase().isPresent() && !isFunded(session)) {
+      Sent transfer = chain.transfer(session.id(), session.purchase().get().transfer());
+      if (transfer instanceof Sender.Included included) {
+        store.setTransfer(session.id(), included.txHash());
+      } else if (!isFunded(session)) { // Anyone may have submitted the same transfer first.
+        return transfer;
+      }
+    }
+    return chain.open(session.terms(), session.payment());
+  }
+
+  private boolean isFunded(StoredSession session) {
+    return deposited(session).compareTo(session.terms().budget()) >= 0;
+  }
+
+  private BigInteger deposited(StoredSession session) {
+    return chain.tokenBalance(
+        chain.terms().depositAddress(session.terms(), session.payment().validBefore()));
+  }
+
+  private Optional<Sent> windDown(StoredSession session, InferenceState.Session onChain) {
+    long nowS = chain.nowS();
+    if (nowS > onChain.endsAt() + chain.terms().params().noticeS()) {
+      return Optional.of(chain.close(session.id()));
+    }
+    return session
+        .closeSignature()
+        .filter(_ -> !chain.isSettled(session.id()))
+        .flatMap(signature ->
+            settle(session, signature)
+                .or(() ->
+                    nowS < onChain.endsAt()
+                        ? Optional.of(chain.end(session.terms(), signature))
+                        : Optional.empty()));
+  }
+
+  /** Empty if the device gives no valid total. The notice then applies. */
+  private Optional<Sent> settle(StoredSession session, Signature close) {
+    return book.settling(session.terms().device())
+        .filter(_ -> chain.terms().params().clears())
+        .flatMap(link -> link.finish(session.terms(), close))
+        .filter(total -> total.message().session().equals(session.id()))
+        .map(total -> chain.settle(session.terms(), close, total))
+        .filter(Sender.Included.class::isInstance);
+  }
+
+  private void record(StoredSession session, InferenceState.Session onChain) {
+    long nowS = chain.nowS();
+    if (onChain.phase() == Phase.CLOSED) {
+      store.update(session.id(), State.CLOSED, onChain, null);
+    } else if (session.closeSignature().isPresent() && chain.terms().params().clears()) {
+      // A settled session closes with its last charge, and any other may still be settled.
+      long pauseS =
+          Math.max(1, chain.terms().params().noticeS() / (chain.isSettled(session.id()) ? 6 : 30));
+      store.update(session.id(), State.ENDING, onChain, nowS + pauseS);
+    } else if (nowS >= onChain.endsAt()) {
+      long closableS = onChain.endsAt() + chain.terms().params().noticeS() + 1;
+      store.update(
+          session.id(),
+          State.ENDING,
+          onChain,
+          closableS > nowS ? closableS : nowS + SessionKeeper.RETRY_S);
+    } else if (session.closeSignature().isPresent()) {
+      store.update(session.id(), State.ENDING, onChain, nowS + SessionKeeper.RETRY_S);
+    } else {
+      store.update(session.id(), State.OPEN, onChain, Math.min(onChain.endsAt(), nowS + RECHECK_S));
+    }
+  }
+
+  /** Returns a payment whose session never opened. The row stays due until its address is empty. */
+  private void refundDeposit(StoredSession session) {
+    long refundableAt = session.payment().validBefore();
+    if (session.purchase().isPresent() && chain.nowS() < refundableAt) {
+      store.refuse(session.id(), session.refusal(), refundableAt);
+    } else if (session.purchase().isEmpty()
+        || deposited(session).signum() == 0
+        || chain.refundDeposit(session.id(), session.terms().consumer(), refundableAt)
+            instanceof Sender.Included) {
+      store.refuse(session.id(), session.refusal(), null);
+    }
+  }
+}

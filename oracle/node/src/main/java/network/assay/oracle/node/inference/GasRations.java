@@ -1,0 +1,58 @@
+package network.assay.oracle.node.inference;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+
+/**
+ * Counts the transactions that a provider causes without paying for them, over the last day.
+ * Thread-safe.
+ */
+final class GasRations {
+  static final int FAILURES_MAX = 20;
+  private static final long DAY_S = 86_400;
+
+  private final LongSupplier nowS;
+  private final Map<Address, Map<Bytes32, Long>> failures = new HashMap<>();
+  private final Map<Address, Map<Bytes32, Long>> demands = new HashMap<>();
+
+  GasRations(LongSupplier nowS) {
+    this.nowS = nowS;
+  }
+
+  /** Whether this oracle may still send a failure that costs the provider less than its gas. */
+  synchronized boolean allows(Address provider, Bytes32 request) {
+    Map<Bytes32, Long> sent = recent(failures, provider);
+    return sent.containsKey(request) || sent.size() < FAILURES_MAX;
+  }
+
+  /** Counts that failure once, if it is allowed. */
+  synchronized boolean take(Address provider, Bytes32 request) {
+    boolean allowed = allows(provider, request);
+    if (allowed) {
+      recent(failures, provider).putIfAbsent(request, nowS.getAsLong());
+    }
+    return allowed;
+  }
+
+  synchronized void noteDemand(Address provider, Bytes32 window) {
+    recent(demands, provider).putIfAbsent(window, nowS.getAsLong());
+  }
+
+  synchronized int demands(Address provider) {
+    return recent(demands, provider).size();
+  }
+
+  synchronized boolean hasUsed(Address provider) {
+    return demands(provider) > 0 || !recent(failures, provider).isEmpty();
+  }
+
+  private Map<Bytes32, Long> recent(Map<Address, Map<Bytes32, Long>> all, Address provider) {
+    long fromS = nowS.getAsLong() - DAY_S;
+    Map<Bytes32, Long> times = all.computeIfAbsent(provider, _ -> new HashMap<>());
+    times.values().removeIf(atS -> atS <= fromS);
+    return times;
+  }
+}

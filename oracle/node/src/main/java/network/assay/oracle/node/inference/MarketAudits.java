@@ -1,0 +1,69 @@
+package network.assay.oracle.node.inference;
+
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditReport;
+import network.assay.contracts.wire.Accusation;
+import network.assay.contracts.wire.AccusationAnswer;
+import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.verify.attest.job.HardwareRules;
+
+/** Wires the audits of one market. After an upgrade, an oracle serves two. */
+final class MarketAudits {
+  final AuditContext context;
+  final Openings openings;
+  final Reruns reruns;
+  final FollowedWindows windows;
+  final Certifier certifier;
+  final OpeningIntake intake;
+  final Passes passes;
+  final Voter voter;
+  final ClearanceVoter clearanceVoter;
+  final Clearances clearances;
+
+  MarketAudits(
+      AuditContext context, Peers peers, Optional<HardwareRules> hardware, InstantSource clock) {
+    long startedMs = clock.millis();
+    GasRations rations = new GasRations(context.view()::nowS);
+    this.context = context;
+    openings = new Openings(context);
+    reruns = new Reruns(context, openings);
+    passes = new Passes(context);
+    windows =
+        new FollowedWindows(
+            new WindowAudit.Tools(
+                context,
+                openings,
+                reruns,
+                passes,
+                rations,
+                (oracle, accusation) ->
+                    peers.ask(oracle, () -> vote(accusation), stub -> stub.accuse(accusation))));
+    voter =
+        new Voter(context, openings, reruns, windows, () -> (clock.millis() - startedMs) / 1_000);
+    certifier =
+        new Certifier(context, windows, rations, new Enclaves(context.domain(), hardware, clock));
+    intake = new OpeningIntake(context, openings, reruns, windows);
+    clearanceVoter = new ClearanceVoter(context, this::report);
+    clearances = new Clearances(context, windows, clearanceVoter, peers);
+  }
+
+  private AccusationAnswer vote(Accusation accusation) {
+    return voter.vote(accusation);
+  }
+
+  private Optional<AuditReport> report(Bytes32 window) {
+    return windows.find(window).flatMap(FollowedWindow::report);
+  }
+
+  /** The market in whose domain an entry was signed; the first one refuses any other entry. */
+  static MarketAudits of(List<MarketAudits> markets, WindowEntry entry) {
+    Claim claim = Claim.of(entry);
+    return markets.stream()
+        .filter(each -> claim.isIn(each.context.domain()))
+        .findFirst()
+        .orElse(markets.getFirst());
+  }
+}

@@ -1,0 +1,62 @@
+package network.assay.oracle.node.keeper;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ClearingCalls;
+import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceParams;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Pays the oracles their share of inference, which needs no job and no report. */
+final class InferenceFeeDuty implements Duty {
+  /** A replaced committee is paid while it may still sign, and at most eight may. */
+  private static final long EPOCHS_MAX = 8;
+
+  private final AssayContracts contracts;
+  private final Supplier<Optional<InferenceParams>> params;
+
+  InferenceFeeDuty(AssayContracts contracts) {
+    this.contracts = contracts;
+    this.params =
+        SingletonSupplier.of(() ->
+            contracts.inferenceMarkets().stream()
+                .findFirst()
+                .map(InferenceCalls::params)
+                .filter(InferenceParams::clears))
+            ::obtain;
+  }
+
+  @Override
+  public String name() {
+    return "inference-fees";
+  }
+
+  @Override
+  public boolean isRecurring() {
+    return true;
+  }
+
+  @Override
+  public Duty.Plan plan(String subject, long nowS) {
+    if (params.get().isEmpty()) {
+      return Duty.Plan.DONE;
+    }
+    ClearingCalls market = contracts.inference().clearing();
+    long current = contracts.committee().currentEpoch();
+    List<Duty.Call> calls =
+        LongStream.rangeClosed(Math.max(1, current - EPOCHS_MAX), current)
+            .boxed()
+            .flatMap(epoch ->
+                Stream.of(market.oracleFees(epoch))
+                    .filter(fees -> fees.signum() > 0)
+                    .map(fees ->
+                        Duty.Call.collecting(
+                            "pay-epoch-" + epoch, id -> market.payOracles(id, epoch), fees)))
+            .toList();
+    return new Duty.Plan(calls, nowS + params.get().orElseThrow().voteS());
+  }
+}

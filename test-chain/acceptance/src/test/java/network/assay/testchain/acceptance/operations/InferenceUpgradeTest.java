@@ -1,0 +1,215 @@
+package network.assay.testchain.acceptance.operations;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.governance.InferenceDrafts;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.service.LoopbackPorts;
+import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.testchain.acceptance.NeedsAnvil;
+import network.assay.testchain.acceptance.ReleasedNetwork;
+import network.assay.testchain.acceptance.RoleSettings;
+import network.assay.testchain.acceptance.Steps;
+import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.HubModels;
+import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.devnet.ProviderSetup;
+import network.assay.testchain.devnet.TokenSales;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The real agent and proxy of release 0.2.0 trade on its market, and then move to today's. */
+@Tag("integration")
+@Tag("deep")
+@NeedsAnvil("It moves the time past the vault's module delay of 14 days.")
+class InferenceUpgradeTest {
+  private static final String SELLER = "seller";
+
+  private Shell shell;
+  private Release release;
+  private Devnet devnet;
+
+  @Test
+  @Timeout(3_600)
+  void everyBalanceIsAccountedFor(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+      throws Exception {
+    shell = new Shell(folder);
+    release = Release.get(shell, Release.SECOND);
+    var model =
+        HubModels.prepare(HubModels.CHAT, new Progress(new PrintWriter(System.out, true, UTF_8)))
+            .manifest();
+    var seller =
+        ProviderSetup.honest(SELLER, "cpu", BigInteger.valueOf(800_000), 1)
+            .selling(TokenSales.honest());
+    try (var network =
+        ReleasedNetwork.deployedBy(
+            words -> shell.run(release.assay("deploy"), words), folder, List.of(seller))) {
+      devnet = network.devnet();
+      devnet.list(model);
+      Path newBook = network.upgradeFully();
+      assertThat(network.doctorNotes(newBook)).anyMatch(note -> note.contains("retire-inference"));
+      IntStream.range(0, 4)
+          .forEach(i ->
+              RoleSettings.set(
+                  devnet.layout().oracleConfig(i), Map.of("deploymentFile", newBook.toString())));
+      devnet.startServices(true);
+      finishOnTheOldMarket(newBook);
+      tradeOnTheNewMarket();
+
+      network.govern(new InferenceDrafts(devnet.contracts()).retirePrevious());
+      assertThat(network.doctorNotes(newBook)).noneMatch(note -> note.contains("self-refund"));
+    }
+  }
+
+  /** The coordinator switches while a session is open and a window is held. */
+  private void finishOnTheOldMarket(Path newBook) throws Exception {
+    InferenceCalls market = devnet.contracts().inference();
+    try (Service _ = startAgent()) {
+      BigInteger wallet = wallet();
+      InferenceResponse bill = buy();
+      agent("leave");
+      devnet.stopRoles();
+      assertThat(market.session(bill.session()).phase()).isEqualTo(InferenceState.Phase.OPEN);
+      Files.write(devnet.layout().deployment(), Files.readAllBytes(newBook));
+      devnet.readAddressBook();
+      devnet.startServices(true);
+      await(
+          "an empty old market",
+          () ->
+              devnet.contracts().money().ledger(market.domain().verifyingContract()).signum() == 0);
+      assertThat(wallet()).isEqualTo(wallet.subtract(bill.total()));
+      assertThat(credit()).isEqualTo(less(bill.amount(), market.params().feeBps()));
+    }
+  }
+
+  private void tradeOnTheNewMarket() throws Exception {
+    try (Service _ = startAgent()) {
+      agent("join");
+      BigInteger wallet = wallet();
+      BigInteger credit = credit();
+      InferenceResponse bill = buy();
+      await(
+          "the pay and the refund",
+          () ->
+              credit().compareTo(credit) > 0
+                  && devnet.contracts().inference().session(bill.session()).phase()
+                      == InferenceState.Phase.CLOSED);
+      assertThat(wallet()).isEqualTo(wallet.subtract(bill.total()));
+      assertThat(credit())
+          .isEqualTo(
+              credit.add(
+                  less(bill.amount(), devnet.contracts().inference().params().feeBps(), 500, 200)));
+    }
+  }
+
+  private Service startAgent() throws Exception {
+    Service agent =
+        Service.start(
+            shell, release.assay("agent"), devnet.layout().agentConfig(SELLER), "release.log");
+    agent.awaitOutput("is up");
+    return agent;
+  }
+
+  private void agent(String command) throws Exception {
+    shell.run(
+        release.assay("agent"),
+        "inference",
+        command,
+        "--config",
+        devnet.layout().agentConfig(SELLER));
+  }
+
+  private InferenceResponse buy() throws Exception {
+    try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
+      devnet.awaitTokenOffer(client, SELLER, HubModels.CHAT);
+    }
+    Path data = Files.createTempDirectory(shell.folder(), "proxy");
+    int port = LoopbackPorts.reserve();
+    Process proxy =
+        shell
+            .asConsumerOf(devnet)
+            .start(
+                data.resolve("log"),
+                release.assay("proxy"),
+                "--audit",
+                "--json",
+                "--port",
+                port,
+                "--data",
+                data);
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      await("the proxy", () -> Files.readString(data.resolve("log")).contains("baseUrl"));
+      String body =
+          JsonMapper.shared()
+              .writeValueAsString(
+                  Map.of(
+                      "model",
+                      HubModels.CHAT,
+                      "max_tokens",
+                      12,
+                      "temperature",
+                      0,
+                      "messages",
+                      List.of(
+                          Map.of("role", "user", "content", "What is the capital of France?"))));
+      var request =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/chat/completions"))
+              .POST(HttpRequest.BodyPublishers.ofString(body))
+              .build();
+      assertThat(http.send(request, HttpResponse.BodyHandlers.ofString()).body()).contains("Paris");
+      try (var receipts = Files.newDirectoryStream(data.resolve("receipts"), "*.json")) {
+        InferenceResponse bill =
+            InferenceReceipt.parse(Files.readAllBytes(receipts.iterator().next()))
+                .response()
+                .message();
+        await(
+            "the commit",
+            () -> devnet.contracts().inference().session(bill.session()).charged().signum() > 0);
+        return bill;
+      }
+    } finally {
+      proxy.destroy();
+      proxy.waitFor();
+    }
+  }
+
+  private static void await(String what, Callable<Boolean> done) {
+    Steps.polling(what).atMost(Duration.ofMinutes(6)).until(done);
+  }
+
+  private static BigInteger less(BigInteger amount, long... feesBps) {
+    return amount.subtract(
+        BigInteger.valueOf(
+            LongStream.of(feesBps).map(bps -> amount.longValueExact() * bps / 10_000).sum()));
+  }
+
+  private BigInteger wallet() {
+    return devnet.contracts().money().tokenBalance(devnet.consumer().address());
+  }
+
+  private BigInteger credit() {
+    return devnet.contracts().money().credit(devnet.providerAddress(SELLER));
+  }
+}
