@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.PrintWriter;
 import network.assay.testchain.bench.attest.AttestBenchCommand;
 import network.assay.testchain.bench.cheats.CheatsBenchCommand;
+import network.assay.testchain.bench.economics.EconomicsBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
 import network.assay.testchain.bench.inference.InferenceBenchCommand;
@@ -29,6 +30,7 @@ public final class BenchCommand {
       description = "Run a benchmark and compare it with the project's goals.",
       subcommands = {
         GasCommand.class,
+        EconomicsBenchCommand.class,
         FootprintBenchCommand.class,
         AttestBenchCommand.class,
         CheatsBenchCommand.class,

@@ -1,0 +1,116 @@
+package network.assay.testchain.bench.economics;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Committee;
+import network.assay.testchain.bench.report.BenchReport;
+import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.PartResults;
+import network.assay.testchain.devnet.DevnetLogging;
+import network.assay.testchain.devnet.HardhatChain;
+import network.assay.testchain.devnet.TestChain;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code assay bench economics}. */
+@Command(
+    name = "economics",
+    showDefaultValues = true,
+    description = "Measure the gas of inference, and derive each role's daily income and cost.")
+public final class EconomicsBenchCommand extends BenchmarkCommand {
+  private static final int GOAL_GPUS = 100;
+
+  @Mixin private Prices prices = new Prices();
+
+  @Option(
+      names = "--oracles",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "4,13",
+      description = "Committee sizes. The goals apply to the first.")
+  private List<Integer> sizes = List.of();
+
+  private final PartResults results = new PartResults();
+  private final Map<String, String> notes = new LinkedHashMap<>();
+
+  @Override
+  protected BenchReport measure(Path folder) {
+    if (!prices.isValid()
+        || sizes.stream().anyMatch(n -> n < 4 || n > Committee.SIZE_MAX || n % 3 != 1)) {
+      throw usage(
+          "Use no negative price, a revenue above 0, 1 to 128 sessions, at least 2 windows, and committees of 3f+1 from 4 to 31.");
+    }
+    DevnetLogging.to(folder.resolve("assay.log"));
+    Optional<String> noHardhat = TestChain.Kind.HARDHAT.unavailable();
+    noHardhat.ifPresent(reason -> notes.put("amsterdam", "not measured: " + reason));
+    for (int oracles : new LinkedHashSet<>(sizes)) {
+      DailyAccounts osaka = add("osaka", TestChain::startUnsaved, folder, oracles);
+      if (results.goals().isEmpty()) {
+        addGoals(osaka);
+      }
+      if (noHardhat.isEmpty()) {
+        var _ = add("amsterdam", HardhatChain::startInstant, folder, oracles);
+      }
+    }
+    notes.put(
+        "method",
+        "Gas is measured. All other figures are derived from it and the options. A break-even of 0 means never.");
+    return new BenchReport(
+        "economics",
+        BenchReport.machine(Map.of()),
+        Map.of("java", Runtime.version().toString()),
+        results.figures(),
+        notes,
+        results.goals());
+  }
+
+  private DailyAccounts add(
+      String rules, BiFunction<Path, Address, TestChain> start, Path folder, int oracles) {
+    String prefix = rules + "_n" + oracles + "_";
+    progress().say("Measuring " + rules + " rules with " + oracles + " oracles.");
+    var day =
+        new DailyAccounts(
+            prices,
+            InferenceGas.measure(start, folder.resolve(prefix), oracles, prices.sessions),
+            oracles);
+    day.gas().forEach((name, gas) -> results.figure(prefix + name + "_gas", gas));
+    results.figure(prefix + "gas_of_revenue_ppm", Math.round(1e6 * day.gasShare(GOAL_GPUS)));
+    for (DailyAccounts.Role role : DailyAccounts.Role.values()) {
+      String name = prefix + role.name().toLowerCase(Locale.ROOT);
+      for (int gpus : List.of(1, GOAL_GPUS, 1_000)) {
+        results.figure(name + "_" + gpus + "_gpus_income_cents", cents(day.income(role, gpus)));
+        results.figure(name + "_" + gpus + "_gpus_cost_cents", cents(day.cost(role, gpus)));
+      }
+      results.figure(name + "_break_even_gpus", day.breakEven(role));
+    }
+    return day;
+  }
+
+  private void addGoals(DailyAccounts day) {
+    results.goal(
+        BenchReport.Goal.atMost(
+            "gas as a share of revenue", Math.round(1e6 * day.gasShare(GOAL_GPUS)), 20_000, "ppm"));
+    for (DailyAccounts.Role role : DailyAccounts.Role.values()) {
+      results.goal(
+          BenchReport.Goal.atLeast(
+              "income of the "
+                  + role.name().toLowerCase(Locale.ROOT)
+                  + " at 100 GPUs covers the cost",
+              cents(day.income(role, GOAL_GPUS)),
+              cents(day.cost(role, GOAL_GPUS)),
+              "cents a day"));
+    }
+  }
+
+  private static long cents(double dollars) {
+    return Math.round(100 * dollars);
+  }
+}
