@@ -13,22 +13,30 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import network.assay.agent.evidence.tee.simulator.TdxSimulator;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.Gpu;
+import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Tee;
 import network.assay.agent.gpu.FakeNvml;
 import network.assay.agent.gpu.NoGpu;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.EvidenceLeaf;
 import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.Check;
 import network.assay.oracle.verify.EvidenceVerifier;
 import network.assay.oracle.verify.attest.Anchor;
+import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.TrustAnchors;
 import network.assay.oracle.verify.attest.compose.Verifiers;
@@ -46,6 +54,7 @@ import network.assay.oracle.verify.fixture.ca.TestOcsp;
 import network.assay.oracle.verify.fixture.nvidia.TestGpu;
 import network.assay.oracle.verify.fixture.nvidia.TestRim;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
+import network.assay.oracle.verify.inference.EnclaveCheck;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,12 +106,10 @@ class GpuEvidenceTest {
     TestGpu any = gpu(0);
     Files.write(folder.resolve("driver.swidtag"), TestRim.of(DRIVER, any, 0, 20).xml());
     Files.write(folder.resolve("vbios.swidtag"), TestRim.of(VBIOS, any, 20, 64).xml());
-    Files.write(
-        folder.resolve("identity.ocsp"),
-        answer(TestOcsp.Spec.good(any.identity().cert(), any.root())));
-    Files.write(
-        folder.resolve("provisioner.ocsp"),
-        answer(TestOcsp.Spec.good(any.provisioner().cert(), any.identity())));
+    for (TestOcsp.Spec status : any.allStatuses()) {
+      Files.write(folder.resolve(status.subject().serial() + ".ocsp"), answer(status));
+    }
+    Files.write(folder.resolve("second.ocsp"), answer(gpu(1).statuses().getLast()));
   }
 
   private static byte[] answer(TestOcsp.Spec spec) {
@@ -131,7 +138,7 @@ class GpuEvidenceTest {
         """
         {"version":1,"name":"GPUs","gradeMin":"processor","families":{
           "tdx":{"tcbStatuses":["UpToDate"],"accept":[{"mrtd":"%s"}]},
-          "nvidia-gpu":{"accept":[{"driver":"%s","vbios":"%s","architecture":"HOPPER"}]}}}\
+          "nvidia-gpu":{"limits":{"devices.min":1},"accept":[{"driver":"%s","vbios":"%s","architecture":"HOPPER"}]}}}\
         """
             .formatted(TdxSimulator.MRTD, DRIVER, VBIOS);
     anchors.trust(Anchor.INTEL_SGX, Cert.parse(new TdxSimulator(SECRET).root()));
@@ -190,6 +197,82 @@ class GpuEvidenceTest {
     Assessment.Judged paid = (Assessment.Judged) found;
     assertThat(paid.verdict().code()).isEqualTo(VerdictCode.OK);
     assertThat(paid.leaf().attestationDigest()).isNotEqualTo(EvidenceLeaf.ATTESTATION_NONE);
+  }
+
+  /** Whether a job, an inference enclave and a telemetry hour are attested. */
+  private static List<Boolean> grades(Tee tee) throws Exception {
+    DocumentRules rules = rules(ownRoots());
+    Address device = Parties.DEVICE.address();
+    Eip712Domain domain = Parties.DOMAINS.market();
+    Enclave enclave = new Enclave(device, Keccak.hashUtf8("model"), device, Keccak.hashUtf8("key"));
+    Bytes32 binding = enclave.digest(domain);
+    byte[] evidence = tee.attest(binding, 0).evidence();
+    return List.of(
+        judged(tee, rules) instanceof Assessment.Judged,
+        EnclaveCheck.check(domain, enclave, evidence, rules, AT.getEpochSecond()).holds(),
+        rules.platform(EvidencePackage.parse(evidence), binding).isPresent());
+  }
+
+  /** A provider that edits its evidence before it sends it. */
+  private static Tee edited(Tee tee, UnaryOperator<EvidencePackage> edit) {
+    return new Tee() {
+      @Override
+      public Attestation attest(Bytes32 reportData, long notBeforeS) throws PortException {
+        Attestation honest = tee.attest(reportData, notBeforeS);
+        return new Attestation(
+            honest.family(), edit.apply(EvidencePackage.parse(honest.evidence())).encode());
+      }
+
+      @Override
+      public boolean attests() {
+        return true;
+      }
+
+      @Override
+      public String describe() {
+        return "edited";
+      }
+    };
+  }
+
+  @Test
+  void aGpuThatIsRevokedLaterLosesTheGradeWhateverItsOwnerSends() throws Exception {
+    ownCards();
+    Tee tee = tee(driver.open());
+    assertThat(grades(edited(tee, same -> same))).containsOnly(true);
+
+    TestOcsp.Spec chip = gpu(1).statuses().getLast();
+    Files.write(
+        folder.resolve("refreshed.ocsp"),
+        TestOcsp.response(
+            chip.status(TestOcsp.Status.REVOKED).updates(AT, AT.plusSeconds(86_400))));
+    assertThat(refusal(judged(tee, rules(ownRoots()))))
+        .contains("DEVICE_1_DEVICE_REVOCATION_REVOKED");
+    assertThat(grades(tee)).containsOnly(false);
+
+    Files.delete(folder.resolve("refreshed.ocsp"));
+    Files.delete(folder.resolve("second.ocsp"));
+    assertThat(grades(tee)).as("withholds the response").containsOnly(false);
+
+    Collateral.Item expired =
+        Collateral.Item.of(
+            Collateral.Kind.NVIDIA_OCSP,
+            chip.subject().serial().toString(16),
+            TestOcsp.response(chip.updates(AT.minusSeconds(86_400), AT.minusSeconds(1))));
+    UnaryOperator<EvidencePackage> replay =
+        sent ->
+            new EvidencePackage(
+                sent.madeAt(),
+                sent.evidence(),
+                Stream.concat(sent.collateral().stream(), Stream.of(expired)).toList());
+    assertThat(grades(edited(tee, replay)))
+        .as("replays the last good response")
+        .containsOnly(false);
+
+    UnaryOperator<EvidencePackage> hostOnly =
+        sent ->
+            new EvidencePackage(sent.madeAt(), sent.evidence().subList(0, 1), sent.collateral());
+    assertThat(grades(edited(tee, hostOnly))).as("leaves out the GPUs").containsOnly(false);
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.oracle.verify.attest.Anchor;
@@ -96,22 +97,19 @@ final class Appraiser {
       Submission submission,
       Collateral collateral) {
     Expectations expectations = new Expectations(request.nonce(), request.reportData());
-    Submission.Verification verification =
-        evidence ->
+    BiFunction<Evidence, Collateral, Appraisal> verifier =
+        (evidence, items) ->
             own.attestation()
                 .appraise(
-                    evidence,
-                    collateral,
-                    own.anchors(),
-                    expectations,
-                    policy.toPolicy(),
-                    request.at());
-    Appraisal appraisal = verification.of(submission.evidence());
-    List<String> notRead = submission.notRead(appraisal, verification);
+                    evidence, items, own.anchors(), expectations, policy.toPolicy(), request.at());
+    CollateralUse use = new CollateralUse(submission.evidence(), collateral, verifier);
+    Appraisal appraisal = use.appraisal();
+    List<String> notRead =
+        submission.notRead(appraisal, evidence -> verifier.apply(evidence, collateral));
     Appraisal shown =
         withCaveats(
             PolicyJudge.judge(appraisal, policy, expectations, request.at()), own.count(), notRead);
-    Result result = Result.of(shown, notRead);
+    Result result = Result.of(shown, notRead).withUnused(use.unused(submission.collateralFiles()));
     return request.ear().isEmpty() ? result : result.signed(ear(request, policy, shown));
   }
 

@@ -155,6 +155,10 @@ public final class AttestPinCommand implements Callable<Integer> {
     } else {
       pinned.forEach((family, values) ->
           values.forEach((fact, value) -> out.println(family + " " + fact + " " + value)));
+      if (pinned.containsKey(Family.NVIDIA_GPU.label())) {
+        out.println(
+            "While the policy's limit devices.min is 1, a host without a GPU report is refused.");
+      }
       result.notRead().forEach(what -> out.println("NOT READ: " + what));
       out.println(
           changed

@@ -42,11 +42,12 @@ public final class EvidenceFileVerifier {
   /**
    * The evidence in a file, however it is wrapped, with what lies beside it in the wrapping.
    *
+   * @param chains files with certificates to attach
    * @throws AttestException UNREADABLE, TOO_LONG or UNKNOWN_EVIDENCE
    */
-  public Evidence evidence(Path file) {
+  public Evidence evidence(Path file, List<Path> chains) {
     EvidenceFile found = EvidenceFile.find(Appraiser.read(file), attestation);
-    List<byte[]> beside = found.beside().stream().limit(Evidence.ATTACHMENTS_MAX).toList();
+    List<byte[]> beside = pile(chains, Instant.EPOCH).attachments(found.beside());
     return new Evidence(found.family(), found.trimmed(), beside);
   }
 

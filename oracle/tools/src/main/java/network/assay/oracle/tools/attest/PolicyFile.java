@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import network.assay.contracts.service.NewFiles;
 import network.assay.oracle.verify.attest.Family;
+import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import tools.jackson.core.util.DefaultIndenter;
@@ -63,7 +64,7 @@ final class PolicyFile {
     return PolicyParser.parse(WRITER.writeValueAsBytes(copy));
   }
 
-  /** Adds a reference, and returns whether it is new. */
+  /** Adds a reference, and returns whether it is new. The first GPU makes a GPU report required. */
   boolean pin(Family family, String name, Map<String, String> facts) {
     ObjectNode rules = root.withObjectProperty("families").withObjectProperty(family.label());
     ArrayNode accept =
@@ -73,6 +74,9 @@ final class PolicyFile {
         .valueStream()
         .anyMatch(known -> ((ObjectNode) known).deepCopy().without("name").equals(values))) {
       return false;
+    }
+    if (family == Family.NVIDIA_GPU && accept.isEmpty() && !rules.has("limits")) {
+      rules.putObject("limits").put(FamilyRules.DEVICES_MIN, 1);
     }
     accept.addObject().put("name", name).setAll(values);
     return true;

@@ -22,6 +22,7 @@ record Result(
     String detail,
     Optional<Appraisal> appraisal,
     List<String> notRead,
+    List<String> unused,
     int code,
     Optional<String> ear) {
   static final int ACCEPTED = 0;
@@ -60,6 +61,7 @@ record Result(
         detail,
         Optional.of(appraisal),
         notRead,
+        List.of(),
         code,
         Optional.empty());
   }
@@ -73,13 +75,20 @@ record Result(
         "got " + refusal.got() + ", expected " + refusal.want(),
         Optional.empty(),
         List.of(),
+        List.of(),
         UNUSABLE,
         Optional.empty());
   }
 
   /** The same with its EAR, a JWT. */
   Result signed(String jwt) {
-    return new Result(family, verdict, reason, detail, appraisal, notRead, code, Optional.of(jwt));
+    return new Result(
+        family, verdict, reason, detail, appraisal, notRead, unused, code, Optional.of(jwt));
+  }
+
+  /** The same with the collateral files that no check used. */
+  Result withUnused(List<String> files) {
+    return new Result(family, verdict, reason, detail, appraisal, notRead, files, code, ear);
   }
 
   private Optional<String> tcbStatus() {
@@ -106,6 +115,9 @@ record Result(
     out.put("claims", claims().stream().map(Result::toJson).toList());
     if (!notRead.isEmpty()) {
       out.put("notRead", notRead);
+    }
+    if (!unused.isEmpty()) {
+      out.put("unused", unused);
     }
     ear.ifPresent(jwt -> out.put("ear", jwt));
     return out;
@@ -134,6 +146,7 @@ record Result(
     }
     ear.ifPresent(jwt -> out.println("ear " + jwt));
     notRead.forEach(what -> out.println("NOT READ: " + what));
+    unused.forEach(file -> out.println("NOT USED: " + file));
     tcbStatus().ifPresent(status -> out.println("TCB status " + status + " " + advisories()));
     out.println(
         verdict.toUpperCase(Locale.ROOT) + (code == ACCEPTED ? "" : " " + reason + ": " + detail));

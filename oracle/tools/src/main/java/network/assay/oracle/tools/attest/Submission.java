@@ -3,7 +3,9 @@ package network.assay.oracle.tools.attest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -23,6 +25,7 @@ final class Submission {
 
   private final EvidenceFile found;
   private final List<byte[]> attachments;
+  private final Map<String, Set<String>> collateralFiles;
 
   /** Pieces that the verifier gets as attachments. */
   private final List<EvidencePart> beside = new ArrayList<>();
@@ -46,7 +49,12 @@ final class Submission {
             Arrays.equals(content, found.raw())
                 ? List.of()
                 : EvidencePart.in(content, name, attestation));
-    pile.loose().forEach(loose -> all.addAll(pieces(loose, attestation)));
+    collateralFiles = new LinkedHashMap<>(pile.files());
+    for (SuppliedFiles.Loose loose : pile.loose()) {
+      if (all.addAll(pieces(loose, attestation))) {
+        collateralFiles.remove(loose.name());
+      }
+    }
     Set<String> seen = new HashSet<>(own.stream().map(Submission::key).toList());
     all.stream().filter(piece -> seen.add(key(piece))).forEach(beside::add);
     // Logs come first, so that the limit on attachments never drops one.
@@ -75,6 +83,11 @@ final class Submission {
                 SuppliedFiles.json(file.content()),
                 file.name() + ", which is no evidence or collateral of a known format and size"))
         : found;
+  }
+
+  /** The files that hold only collateral, with the hashes of their items. */
+  Map<String, Set<String>> collateralFiles() {
+    return collateralFiles;
   }
 
   Evidence evidence() {

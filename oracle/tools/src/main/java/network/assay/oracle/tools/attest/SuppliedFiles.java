@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.oracle.collateral.CollateralException;
@@ -31,11 +33,14 @@ import network.assay.oracle.verify.attest.x509.Cert;
  *
  * @param items recognised ones
  * @param others files that are no collateral of a known kind, and files of certificates
- * @param files how many files there were
+ * @param files the hashes of the collateral in each file that has some, by file name
  * @param loose the files that are not plain collateral
  */
 record SuppliedFiles(
-    List<CollateralItem> items, List<byte[]> others, int files, List<Loose> loose) {
+    List<CollateralItem> items,
+    List<byte[]> others,
+    Map<String, Set<String>> files,
+    List<Loose> loose) {
   /**
    * A file that may hold evidence.
    *
@@ -52,7 +57,7 @@ record SuppliedFiles(
 
   /** Nothing. */
   static SuppliedFiles none() {
-    return new SuppliedFiles(List.of(), List.of(), 0, List.of());
+    return new SuppliedFiles(List.of(), List.of(), Map.of(), List.of());
   }
 
   /**
@@ -80,15 +85,19 @@ record SuppliedFiles(
     List<CollateralItem> items = new ArrayList<>();
     List<byte[]> others = new ArrayList<>();
     List<Loose> loose = new ArrayList<>();
+    Map<String, Set<String>> hashes = new LinkedHashMap<>();
     long total = 0;
     for (Path file : files) {
+      int known = items.size();
       total += sort(file, now, items, others, loose);
+      for (CollateralItem item : items.subList(known, items.size())) {
+        hashes.computeIfAbsent(file.toString(), _ -> new LinkedHashSet<>()).add(item.sha256());
+      }
       if (total > BYTES_MAX) {
         throw new AttestException("TOO_LONG", "more", BYTES_MAX + " bytes of collateral");
       }
     }
-    return new SuppliedFiles(
-        List.copyOf(items), List.copyOf(others), files.size(), List.copyOf(loose));
+    return new SuppliedFiles(List.copyOf(items), List.copyOf(others), hashes, List.copyOf(loose));
   }
 
   private static long sort(

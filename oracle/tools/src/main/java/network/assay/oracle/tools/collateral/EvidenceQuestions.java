@@ -43,16 +43,26 @@ final class EvidenceQuestions {
    *
    * @throws CollateralException where it holds no evidence
    */
-  void of(Path file, List<Question> into) {
+  void of(Path file, List<Path> chains, List<Question> into) {
     List<Need> needs;
     try {
-      needs = CollateralNeeds.of(new EvidenceFileVerifier().evidence(file));
+      needs = CollateralNeeds.of(new EvidenceFileVerifier().evidence(file, chains));
     } catch (AttestException e) {
       throw new CollateralException(e.reason(), e.got() + " in " + file, e.want(), e);
     }
     if (needs.isEmpty()) {
       into.add(notes -> {
         notes.add(file.getFileName() + " needs no collateral");
+        return List.of();
+      });
+    }
+    if (needs.stream().anyMatch(Need.Manifest.class::isInstance)
+        && needs.stream().noneMatch(Need.Status.class::isInstance)) {
+      into.add(notes -> {
+        notes.add(
+            "not fetched: the device's revocation status, because "
+                + file.getFileName()
+                + " has no certificates; give --chain FILE");
         return List.of();
       });
     }

@@ -93,6 +93,12 @@ final class FetchCommand implements Callable<Integer> {
   private List<Path> evidence = List.of();
 
   @Option(
+      names = "--chain",
+      paramLabel = "FILE",
+      description = "Certificate chain of a GPU or switch whose --evidence is a bare report.")
+  private List<Path> chains = List.of();
+
+  @Option(
       names = "--intel-url",
       paramLabel = "URL",
       description = "URL of Intel's PCS or a cache of it.")
@@ -172,7 +178,7 @@ final class FetchCommand implements Callable<Integer> {
     }
     chips.forEach(chip -> questions.add(notes -> List.of(chip(kds, chip))));
     rims.forEach(id -> questions.add(notes -> List.of(nvidia.rim(id))));
-    evidence.forEach(file -> new EvidenceQuestions(pcs, kds, nvidia).of(file, questions));
+    evidence.forEach(file -> new EvidenceQuestions(pcs, kds, nvidia).of(file, chains, questions));
     return questions;
   }
 

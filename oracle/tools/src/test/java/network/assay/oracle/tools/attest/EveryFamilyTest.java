@@ -3,22 +3,28 @@ package network.assay.oracle.tools.attest;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Collateral.Kind;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.Hashes;
 import network.assay.oracle.verify.attest.nvidia.OpaqueData;
+import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.oracle.verify.fixture.attest.LogForge;
 import network.assay.oracle.verify.fixture.attest.NitroForge;
 import network.assay.oracle.verify.fixture.attest.SnpForge;
 import network.assay.oracle.verify.fixture.attest.TpmKit;
 import network.assay.oracle.verify.fixture.ca.CertSpec;
+import network.assay.oracle.verify.fixture.ca.DerWriter;
 import network.assay.oracle.verify.fixture.ca.TestAuthority;
 import network.assay.oracle.verify.fixture.ca.TestKey;
 import network.assay.oracle.verify.fixture.ca.TestOcsp;
@@ -29,7 +35,9 @@ import network.assay.oracle.verify.fixture.nvidia.TestGpu;
 import network.assay.oracle.verify.fixture.nvidia.TestRim;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -48,6 +56,12 @@ class EveryFamilyTest {
   private static final String JWK_D = ",\"d\":\"V8kgd2ZBRuh2dgyVINBUqpPDr7BOMGcF22CQMIUHtNM\"";
 
   @TempDir Path folder;
+
+  /** The certificates that the last sample's lists and responses cover. */
+  private final List<Cert> revocable = new ArrayList<>();
+
+  /** The position in that list which the next sample revokes. */
+  private int revoked = -1;
 
   /** Evidence, the same with one signed bit flipped, and what a verifier needs beside it. */
   @SuppressWarnings("ArrayRecordComponent") // Samples are never compared.
@@ -74,7 +88,106 @@ class EveryFamilyTest {
         .matches("(?s)[12] .*");
   }
 
+  /** Nitro documents and EARs have no collateral. */
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"NITRO", "EAR"})
+  void alteringAnyCollateralChangesTheVerdict(Family family) throws Exception {
+    Sample sample = sample(family);
+    assertThat(verdict(sample, sample.beside())).startsWith("0 ").doesNotContain("unused");
+    for (int i = 0; i < sample.beside().size(); i++) {
+      List<byte[]> beside = new ArrayList<>(sample.beside());
+      beside.set(i, altered(beside.get(i)));
+      assertThat(verdict(sample, beside)).as("piece %d", i).matches("(?s)[12] .*");
+    }
+  }
+
+  /** Changes signed content or a signature, so that the file still parses. */
+  private static byte[] altered(byte[] piece) {
+    String text = new String(piece, StandardCharsets.ISO_8859_1);
+    if (text.startsWith("-----BEGIN")) {
+      byte[] first = altered(Cert.parseAll(piece, 8).getFirst().der());
+      return DerWriter.concat(
+          TestAuthority.pem("CERTIFICATE", first),
+          text.substring(text.indexOf("-----BEGIN", 1)).getBytes(US_ASCII));
+    }
+    Matcher signedDigit =
+        Pattern.compile("DataNumber\":\\d|name=\"GH1|\\x18\\x0f\\d{14}").matcher(text);
+    if (signedDigit.find()) {
+      return flipped(piece, signedDigit.end() - (piece[0] == '{' ? 0 : 1));
+    }
+    boolean isQuote = piece[0] == 4 && piece.length > 1_000;
+    return flipped(piece, isQuote ? 200 : piece.length - 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SGX, 3",
+    "TDX, 3",
+    "EVENTLOG, 3",
+    "SNP, 2",
+    "TPM, 2",
+    "NVIDIA_GPU, 5",
+    "NVIDIA_SWITCH, 5"
+  })
+  void revokingAnyCertificateRejectsTheEvidence(Family family, int certificates) throws Exception {
+    for (revoked = 0; revoked < certificates; revoked++) {
+      Sample sample = sample(family);
+      assertThat(revocable).hasSize(certificates);
+      assertThat(verdict(sample, sample.beside()))
+          .as("%s", revocable.get(revoked))
+          .startsWith("1 ")
+          .contains("REVOKED");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void collateralOfAnotherMachineIsListedAsUnused(Family family) throws Exception {
+    Sample sample = sample(family);
+    TestAuthority other = TestAuthority.root("Another CA");
+    List<byte[]> foreign =
+        List.of(
+            other.crl(),
+            other.pem(),
+            TestRim.of("1.0").xml(),
+            TestOcsp.response(TestGpu.hopper("other").statuses().getLast()));
+    String output =
+        verdict(sample, Stream.concat(sample.beside().stream(), foreign.stream()).toList());
+
+    assertThat(output).startsWith("0 ");
+    List<byte[]> listed = new ArrayList<>();
+    for (JsonNode file : JsonMapper.shared().readTree(output.substring(2)).path("unused")) {
+      listed.add(Files.readAllBytes(Path.of(file.asString())));
+    }
+    assertThat(listed).containsExactlyElementsOf(foreign);
+  }
+
+  private String verdict(Sample sample, List<byte[]> beside) throws Exception {
+    return new FrontDoor(folder).verdict(sample.genuine(), beside, sample.roots());
+  }
+
+  private boolean isRevoked(Cert cert) {
+    revocable.add(cert);
+    return revocable.size() - 1 == revoked;
+  }
+
+  private List<BigInteger> revokedAmong(TestAuthority... subjects) {
+    return Stream.of(subjects)
+        .map(TestAuthority::cert)
+        .filter(this::isRevoked)
+        .map(Cert::serial)
+        .toList();
+  }
+
+  private byte[] crl(TestAuthority issuer, TestAuthority... subjects) {
+    return issuer.crl(
+        TestAuthority.EPOCH, TestAuthority.NOW.plusSeconds(60), revokedAmong(subjects));
+  }
+
   private Sample sample(Family family) throws Exception {
+    revocable.clear();
     return switch (family) {
       case SGX, TDX -> intel(family == Family.TDX);
       case SNP -> snp();
@@ -87,14 +200,17 @@ class EveryFamilyTest {
     };
   }
 
-  private static Sample intel(boolean tdx) {
+  private Sample intel(boolean tdx) {
     TestPlatform platform = new TestPlatform();
     TestQuote quote = tdx ? TestQuote.tdx(platform, 4) : TestQuote.sgx(platform, 3);
     return new Sample(quote.bytes(), 200, collateral(platform, tdx), platform.root().pem());
   }
 
-  private static List<byte[]> collateral(TestPlatform platform, boolean tdx) {
-    Collateral all = new TestCollateral(platform, tdx).build();
+  private List<byte[]> collateral(TestPlatform platform, boolean tdx) {
+    TestCollateral intel = new TestCollateral(platform, tdx);
+    intel.revokedPcks = revokedAmong(platform.pck());
+    intel.revokedByRoot = revokedAmong(platform.middle(), platform.signer());
+    Collateral all = intel.build();
     return Stream.of(
             all.find(
                 tdx ? Kind.INTEL_TCB_INFO_TDX : Kind.INTEL_TCB_INFO_SGX,
@@ -107,10 +223,13 @@ class EveryFamilyTest {
         .toList();
   }
 
-  private static Sample snp() {
+  private Sample snp() {
     SnpForge forge = SnpForge.of(SnpForge.Line.GENOA);
     List<byte[]> chain =
-        List.of(forge.leaf().der(), forge.intermediate().der(), forge.root().der());
+        List.of(
+            forge.leaf().der(),
+            forge.intermediate().der(),
+            crl(forge.root(), forge.intermediate(), forge.leaf()));
     return new Sample(forge.signed(), 0x90, chain, forge.root().pem());
   }
 
@@ -120,14 +239,14 @@ class EveryFamilyTest {
     return new Sample(document, document.length - 1, List.of(), forge.root().pem());
   }
 
-  private static Sample gpu() {
+  private Sample gpu() {
     TestGpu gpu = TestGpu.hopper("a");
     return nvidia(
         gpu, TestRim.of("535.86.09", gpu, 0, 20), TestRim.of("96.00.5E.00.01", gpu, 20, 64));
   }
 
   /** A switch reports no driver, and its BIOS version as text. */
-  private static Sample nvSwitch() {
+  private Sample nvSwitch() {
     TestGpu device =
         TestGpu.hopper("switch")
             .field(OpaqueData.DRIVER_VERSION, new byte[0])
@@ -135,27 +254,31 @@ class EveryFamilyTest {
     return nvidia(device, TestRim.of("96.10.55.00.01", device, 0, 64));
   }
 
-  private static Sample nvidia(TestGpu device, TestRim... manifests) {
+  private Sample nvidia(TestGpu device, TestRim... manifests) {
     List<byte[]> beside = new ArrayList<>(Stream.of(manifests).map(TestRim::xml).toList());
-    beside.add(TestOcsp.response(TestOcsp.Spec.good(device.identity().cert(), device.root())));
-    beside.add(
-        TestOcsp.response(TestOcsp.Spec.good(device.provisioner().cert(), device.identity())));
+    for (TestOcsp.Spec good : device.allStatuses()) {
+      beside.add(
+          TestOcsp.response(
+              isRevoked(good.subject()) ? good.status(TestOcsp.Status.REVOKED) : good));
+    }
     beside.add(device.chain());
     return new Sample(device.report(), 10, beside, device.root().pem(), manifests[0].root().pem());
   }
 
-  private static Sample tpm() {
+  private Sample tpm() {
     TestAuthority root = TestAuthority.root(CertSpec.ca("Test vTPM Root"), TestKey.p384("vtpm"));
     TestKey key = TestKey.p256("tpm ak");
     TpmKit kit = TpmKit.of(256, TpmKit.SHA256);
+    TestAuthority ca = root.issue(CertSpec.ca("Test vTPM CA"));
+    TestAuthority ak = ca.issue(CertSpec.leaf("Test AK"), key);
     byte[] quote = kit.message();
     List<byte[]> beside =
-        List.of(key.sign(quote), kit.values(), root.issue(CertSpec.leaf("Test AK"), key).der());
+        List.of(key.sign(quote), kit.values(), ak.der(), ca.der(), crl(ca, ak), crl(root, ca));
     return new Sample(quote, quote.length - 1, beside, root.pem());
   }
 
   /** A boot log beside the TDX quote whose register it explains. */
-  private static Sample eventLog() {
+  private Sample eventLog() {
     TestPlatform platform = new TestPlatform();
     TestQuote quote = TestQuote.tdx(platform, 4);
     quote.rtmrs = new byte[4][48];

@@ -110,7 +110,7 @@ class LayoutFuzzTest {
               raw -> {
                 EvidenceFile file = EvidenceFile.find(raw, attestation);
                 SuppliedFiles pile = SuppliedFiles.none().with(file.beside(), NOW);
-                return pile.files() == 0 && file.raw().length > 0;
+                return pile.files().isEmpty() && file.raw().length > 0;
               });
       found += hit ? 1 : 0;
     }

@@ -7,24 +7,34 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import network.assay.oracle.verify.attest.Claim;
+import network.assay.oracle.verify.attest.Family;
+import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real evidence on which the verifier was once wrong, from shared/inputs/attestation. */
+/** Real evidence on which the verifier was once wrong, from shared/inputs. */
 class ReportedInputsTest {
 
   private static Path folder() {
-    Optional<Path> folder = Vectors.inputs("attestation");
-    assumeTrue(folder.isPresent(), "shared/inputs/attestation is absent");
+    return folder("attestation");
+  }
+
+  private static Path folder(String name) {
+    Optional<Path> folder = Vectors.inputs(name);
+    assumeTrue(folder.isPresent(), "shared/inputs/" + name + " is absent");
     return folder.orElseThrow();
   }
 
   private static Request row(int number) throws IOException {
-    Path folder = folder();
+    return row(folder(), number);
+  }
+
+  private static Request row(Path folder, int number) throws IOException {
     Request line =
         Request.ofLine(
             Files.readAllLines(folder.resolve("batch.jsonl")).get(number - 1), Instant.EPOCH);
@@ -77,5 +87,41 @@ class ReportedInputsTest {
           assertThat(claim.outcome()).isEqualTo(Claim.Outcome.HOLDS);
           assertThat(claim.want()).endsWith("snp 4 ucode 81");
         });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, accepted, OK",
+    "2, accepted, OK",
+    "3, inconclusive, MISSING",
+    "4, rejected, DEVICE_REVOCATION_STALE",
+    "5, rejected, REPORT_SIGNATURE",
+    "6, rejected, RIM_DRIVER_SIGNATURE",
+    "7, rejected, DEVICE_REVOCATION_UNTRUSTED",
+    "8, rejected, DEVICE_REVOCATION_UNTRUSTED"
+  })
+  void eachRowOfARealH100HasItsRightResult(int number, String verdict, String reason)
+      throws IOException {
+    Result result = new Appraiser().appraise(row(folder("gpu-evidence"), number));
+    assertThat(result.verdict() + " " + result.reason())
+        .as(result.detail())
+        .isEqualTo(verdict + " " + reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, device.revocation", "2, rim.driver.revocation", "2, rim.vbios.revocation"})
+  void everyResponseOfARealH100IsUsed(int number, String claim) throws IOException {
+    Result result = new Appraiser().appraise(row(folder("gpu-evidence"), number));
+    assertThat(result.appraisal().flatMap(found -> found.claim(claim)).orElseThrow().got())
+        .isEqualTo("3 certificates good");
+    assertThat(result.unused()).isEmpty();
+  }
+
+  @Test
+  void theFirstPinnedGpuMakesAGpuReportRequired() {
+    PolicyFile file = PolicyFile.defaults();
+    assertThat(file.pin(Family.NVIDIA_GPU, "H100", Map.of("driver", "550.90.07"))).isTrue();
+    assertThat(file.withoutMeasurements().toPolicy().rules(Family.NVIDIA_GPU).limits())
+        .containsEntry(FamilyRules.DEVICES_MIN, 1L);
   }
 }

@@ -540,12 +540,10 @@ class ShapesTest {
   Stream<DynamicTest> devicesInEveryLayout() {
     TestGpu gpu = TestGpu.hopper("a");
     TestGpu second = TestGpu.hopper("b");
-    List<byte[]> beside =
-        List.of(
-            TestRim.of("535.86.09", gpu, 0, 20).xml(),
-            TestRim.of("96.00.5E.00.01", gpu, 20, 64).xml(),
-            TestOcsp.response(TestOcsp.Spec.good(gpu.identity().cert(), gpu.root())),
-            TestOcsp.response(TestOcsp.Spec.good(gpu.provisioner().cert(), gpu.identity())));
+    List<byte[]> beside = new ArrayList<>(gpu.responses());
+    beside.add(TestOcsp.response(second.statuses().getLast()));
+    beside.add(TestRim.of("535.86.09", gpu, 0, 20).xml());
+    beside.add(TestRim.of("96.00.5E.00.01", gpu, 20, 64).xml());
     byte[] rims =
         TestAuthority.root(CertSpec.ca("Test CoRIM signing Root CA"), TestKey.p384("rim root"))
             .pem();

@@ -23,6 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.verify.attest.Collateral;
 import network.assay.oracle.verify.attest.Collateral.Item;
@@ -120,25 +121,27 @@ class FetchForEvidenceTest {
     return new Run(code, out.toString());
   }
 
-  private Run fetch(Path evidence) {
-    return run(
-        "attest",
-        "collateral",
-        "fetch",
-        "--evidence",
-        evidence.toString(),
-        "--intel-url",
-        url,
-        "--intel-root-crl-url",
-        url + "/root.crl",
-        "--amd-url",
-        url,
-        "--rim-url",
-        url,
-        "--ocsp-url",
-        url + "/ocsp",
-        "--cache",
-        at("here"));
+  private Run fetch(Path evidence, String... more) {
+    Stream<String> args =
+        Stream.of(
+            "attest",
+            "collateral",
+            "fetch",
+            "--evidence",
+            evidence.toString(),
+            "--intel-url",
+            url,
+            "--intel-root-crl-url",
+            url + "/root.crl",
+            "--amd-url",
+            url,
+            "--rim-url",
+            url,
+            "--ocsp-url",
+            url + "/ocsp",
+            "--cache",
+            at("here"));
+    return run(Stream.concat(args, Stream.of(more)).toArray(String[]::new));
   }
 
   /** Elsewhere: what was exported here is all there is. */
@@ -288,14 +291,11 @@ class FetchForEvidenceTest {
     on("/v1/rim/" + id, ("{\"id\":\"" + id + "\",\"rim\":\"" + base64 + "\"}").getBytes(UTF_8));
   }
 
-  /** A responder for the two certificates that name one. */
+  /** A responder that gives the chip this status, and all other certificates a good one. */
   private void responder(boolean echoes, TestOcsp.Status status) {
     Map<BigInteger, TestOcsp.Spec> known = new HashMap<>();
-    known.put(
-        gpu.identity().cert().serial(), TestOcsp.Spec.good(gpu.identity().cert(), gpu.root()));
-    known.put(
-        gpu.provisioner().cert().serial(),
-        TestOcsp.Spec.good(gpu.provisioner().cert(), gpu.identity()));
+    gpu.allStatuses().forEach(spec -> known.put(spec.subject().serial(), spec));
+    BigInteger chip = gpu.statuses().getLast().subject().serial();
     Instant now = Instant.now();
     answers.put(
         "/ocsp",
@@ -315,7 +315,8 @@ class FetchForEvidenceTest {
             return Answer.of(new byte[0]);
           }
           TestOcsp.Spec timed =
-              spec.status(status).updates(now.minusSeconds(3_600), now.plusSeconds(86_400));
+              spec.status(spec.subject().serial().equals(chip) ? status : TestOcsp.Status.GOOD)
+                  .updates(now.minusSeconds(3_600), now.plusSeconds(86_400));
           return Answer.of(TestOcsp.response(echoes ? timed.nonce(nonce) : timed));
         });
   }
@@ -336,17 +337,33 @@ class FetchForEvidenceTest {
     Path evidence = gpuEvidence();
     Run fetched = fetch(evidence);
     assertThat(fetched.code()).as(fetched.out()).isZero();
-    assertThat(asked.stream().filter(path -> path.equals("/ocsp"))).hasSize(2);
+    assertThat(asked.stream().filter(path -> path.equals("/ocsp"))).hasSize(5);
     assertThat(gpuVerified(evidence).out()).contains("\"verdict\":\"accepted\"");
   }
 
   @Test
   void aRevocationIsFetchedLikeAnyAnswerAndRejectsOffline() throws Exception {
     manifests();
-    responder(true, TestOcsp.Status.REVOKED);
     Path evidence = gpuEvidence();
+    responder(true, TestOcsp.Status.GOOD);
+    assertThat(fetch(evidence).code()).isZero();
+    responder(true, TestOcsp.Status.REVOKED);
     assertThat(fetch(evidence).code()).isZero();
     assertThat(gpuVerified(evidence).out()).contains("\"verdict\":\"rejected\"", "REVOKED");
+  }
+
+  @Test
+  void aBareReportNeedsItsChain() throws Exception {
+    manifests();
+    responder(true, TestOcsp.Status.GOOD);
+    Path report = Files.write(folder.resolve("report.bin"), gpu.report());
+    Path chain = Files.write(folder.resolve("chain.pem"), gpu.chain());
+
+    Run alone = fetch(report);
+    assertThat(alone.code()).isEqualTo(2);
+    assertThat(alone.out()).contains("give --chain FILE");
+    assertThat(fetch(report, "--chain", chain.toString()).code()).isZero();
+    assertThat(gpuVerified(gpuEvidence()).code()).isZero();
   }
 
   @Test

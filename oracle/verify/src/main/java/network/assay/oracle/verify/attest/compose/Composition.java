@@ -17,6 +17,7 @@ import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Expectations;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.TrustAnchors;
+import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.attest.policy.PlatformGrade;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyJudge;
@@ -125,7 +126,18 @@ public final class Composition {
       summary(name, device, claims);
       distinct(name, device, certificates, claims);
     }
+    requireGpus(devices, claims);
     return new Composed(claims.finding(), claims.list(), host, devices);
+  }
+
+  /** Without a minimum, the owner of a revoked GPU could leave its report out. */
+  private void requireGpus(List<Appraisal> devices, Claims claims) {
+    FamilyRules rules = policy.families().get(Family.NVIDIA_GPU);
+    long required = rules == null ? 0 : rules.limits().getOrDefault(FamilyRules.DEVICES_MIN, 0L);
+    long gpus = devices.stream().filter(device -> device.family() == Family.NVIDIA_GPU).count();
+    if (gpus < required) {
+      claims.fails("compose.gpus", gpus + " GPU reports", "at least " + required);
+    }
   }
 
   /**

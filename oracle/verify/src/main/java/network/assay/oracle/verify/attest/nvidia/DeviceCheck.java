@@ -122,7 +122,9 @@ final class DeviceCheck {
         facts.signedBy(good.root().sha256());
         facts.valid(good.from(), good.until());
         facts.identity("gpu-certificate", good.leaf().sha256());
-        Revocation.check("device.revocation", good.path(), materials, at, claims, facts);
+        // The device derives its leaf from its firmware, so NVIDIA has no status for the leaf.
+        List<Cert> revocable = good.path().subList(1, good.path().size());
+        Revocation.check("device.revocation", revocable, materials, at, claims, facts);
         return Optional.of(signer);
       }
     }
@@ -244,6 +246,15 @@ final class DeviceCheck {
     opaque
         .field(OpaqueData.FEATURE_FLAG)
         .ifPresent(bytes -> facts.identity("mode", Hashes.hex(bytes)));
+    if (family == Family.NVIDIA_GPU) {
+      opaque
+          .missingGpuFields()
+          .forEach(type ->
+              claims.fails(
+                  "report.fields",
+                  "no readable field " + type,
+                  "the driver version, the board and, from data version 1, the mode"));
+    }
     said("evidence.driver", device.driver(), driver, claims);
     said("evidence.vbios", device.vbios(), vbios, claims);
   }
@@ -286,7 +297,7 @@ final class DeviceCheck {
               .flatMap(version ->
                   rims.find(
                       "rim.driver",
-                      RimIds.driver(chip, version),
+                      RimIds.driver(chip, opaque, version),
                       version,
                       report,
                       materials,

@@ -27,7 +27,7 @@ import network.assay.oracle.verify.attest.x509.OcspResponse;
 record Materials(
     List<Cert> certificates,
     List<Item> rims,
-    List<OcspResponse> answers,
+    List<Item> answers,
     Collateral collateral,
     List<Cert> deviceRoots,
     List<Cert> rimRoots) {
@@ -46,12 +46,12 @@ record Materials(
       LruCache<String, List<Cert>> chains) {
     List<Cert> certificates = new ArrayList<>();
     List<Item> rims = new ArrayList<>();
-    List<OcspResponse> answers = new ArrayList<>();
+    List<Item> answers = new ArrayList<>();
     for (byte[] bytes : attachments) {
       if (Rim.looksLike(bytes)) {
         rims.add(Item.of(Kind.NVIDIA_RIM, Rim.BY_VERSION, bytes));
       } else if (OcspResponse.looksLike(bytes)) {
-        parsed(bytes).ifPresent(answers::add);
+        serials(bytes).forEach(serial -> answers.add(Item.of(Kind.NVIDIA_OCSP, serial, bytes)));
       } else {
         addCertificates(bytes, certificates, chains);
       }
@@ -79,26 +79,26 @@ record Materials(
     }
   }
 
-  private static Optional<OcspResponse> parsed(byte[] bytes) {
+  private static List<String> serials(byte[] response) {
     try {
-      return Optional.of(OcspResponse.parse(bytes));
+      return OcspResponse.parse(response).serials().stream().distinct().toList();
     } catch (AttestException e) {
-      return Optional.empty();
+      return List.of();
     }
   }
 
   /** Answers for a certificate: those that came along, then the store's. */
-  List<OcspResponse> answers(Cert cert) {
-    List<OcspResponse> found = new ArrayList<>();
+  List<byte[]> answers(Cert cert) {
+    List<byte[]> found = new ArrayList<>();
     String serial = serial(cert.serial());
-    for (OcspResponse answer : answers) {
-      if (answer.serials().contains(serial)) {
-        found.add(answer);
+    for (Item answer : answers) {
+      if (answer.key().equals(serial)) {
+        found.add(answer.raw());
       }
     }
     for (Item item : collateral.find(Kind.NVIDIA_OCSP, serial)) {
       if (found.size() < Collateral.CANDIDATES_MAX) {
-        parsed(item.raw()).ifPresent(found::add);
+        found.add(item.raw());
       }
     }
     return found;

@@ -33,7 +33,7 @@ public final class NvidiaNeeds {
       SpdmReport report = SpdmReport.parse(device.report());
       List<Cert> chain = device.chain().map(NvidiaNeeds::certs).orElse(beside);
       manifests(report, chain).forEach(ids -> needs.add(new Need.Manifest(ids)));
-      needs.addAll(statuses(chain, Anchor.NVIDIA_DEVICE));
+      needs.addAll(statuses(chain.stream().filter(Cert::isCa).toList(), Anchor.NVIDIA_DEVICE));
     }
     return List.copyOf(needs);
   }
@@ -49,7 +49,7 @@ public final class NvidiaNeeds {
     if (gpu) {
       opaque
           .text(OpaqueData.DRIVER_VERSION)
-          .ifPresent(version -> all.add(RimIds.driver(chip, version)));
+          .ifPresent(version -> all.add(RimIds.driver(chip, opaque, version)));
     }
     Optional<String> vbios =
         gpu ? opaque.packedVbiosVersion() : opaque.text(OpaqueData.VBIOS_VERSION);
@@ -70,17 +70,18 @@ public final class NvidiaNeeds {
     return List.copyOf(statuses(chain, Anchor.NVIDIA_RIM));
   }
 
-  /** Every certificate that names a responder, with the one that issued it. */
+  /** Every certificate except the root, with its issuer. */
   private static Set<Need> statuses(List<Cert> chain, Anchor anchor) {
     List<Cert> issuers = new ArrayList<>(chain);
     issuers.addAll(TrustAnchors.production().of(anchor));
     Set<Need> needs = new LinkedHashSet<>();
     for (Cert cert : chain) {
-      if (cert.selfIssued() || !Revocation.namesResponder(cert)) {
+      if (cert.selfIssued()) {
         continue;
       }
       issuers.stream()
           .filter(issuer -> Arrays.equals(issuer.subject(), cert.issuer()))
+          .filter(issuer -> cert.signedBy(issuer.key()))
           .findFirst()
           .ifPresent(issuer -> needs.add(new Need.Status(cert, issuer)));
     }

@@ -2,9 +2,11 @@ package network.assay.oracle.verify.attest.nvidia;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,6 +50,9 @@ public final class OpaqueData {
 
   /** Version of the bare list; absent in older reports. */
   public static final int DATA_VERSION = 34;
+
+  /** The chip family in the id of a Blackwell driver's manifest, ASCII. */
+  public static final int CHIP_INFO = 35;
 
   /** Which mode the device is in; from data version 1 on. */
   public static final int FEATURE_FLAG = 36;
@@ -124,6 +129,18 @@ public final class OpaqueData {
 
   private static AttestException malformed(String got, String want) {
     return new AttestException("MALFORMED_OPAQUE_DATA", got, want);
+  }
+
+  /** The types of the fields that NVIDIA's SDK requires of a GPU, and that this report lacks. */
+  List<Integer> missingGpuFields() {
+    List<Integer> missing =
+        new ArrayList<>(List.of(DRIVER_VERSION, CHIP_SKU, PROJECT, PROJECT_SKU));
+    missing.removeIf(type -> text(type).isPresent());
+    boolean reportsMode = field(DATA_VERSION).filter(version -> version[0] > 0).isPresent();
+    if (reportsMode && field(FEATURE_FLAG).isEmpty()) {
+      missing.add(FEATURE_FLAG);
+    }
+    return missing;
   }
 
   /** A field's bytes. */

@@ -3,6 +3,7 @@ package network.assay.oracle.verify.attest.nvidia;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import network.assay.oracle.verify.attest.AttestException;
 import network.assay.oracle.verify.attest.Claims;
 import network.assay.oracle.verify.attest.Facts;
 import network.assay.oracle.verify.attest.x509.Cert;
@@ -12,22 +13,17 @@ import network.assay.oracle.verify.attest.x509.OcspResponse.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether certificates of a chain are revoked, by OCSP. Asked of every certificate that names a
- * responder, but for the root; a device's own two certificates name none. A good answer must be
- * fresh, signed for the issuer, and carry our nonce where we asked with one.
+ * Checks certificates by OCSP, whether or not they name a responder: the BROM certificate, which
+ * identifies one GPU, names none. A good response is fresh, is signed for the issuer, and carries
+ * the request's nonce if that is known.
  */
 final class Revocation {
-  private static final String AUTHORITY_INFORMATION = "1.3.6.1.5.5.7.1.1";
-
-  /** OID 1.3.6.1.5.5.7.48.1 as it stands in an AuthorityInfoAccess. */
-  private static final byte[] OCSP = {0x06, 0x08, 0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x30, 0x01};
-
   private Revocation() {}
 
   /**
    * Makes one claim for a whole path.
    *
-   * @param path leaf first, root last
+   * @param path the certificates to check, each followed by its issuer, and then the root
    */
   static void check(
       String claim,
@@ -40,9 +36,7 @@ final class Revocation {
     @Nullable String missing = null;
     for (int i = 0; i + 1 < path.size(); i++) {
       Cert cert = path.get(i);
-      if (!namesResponder(cert)) {
-        continue;
-      }
+
       Optional<Answer> answer = best(cert, path.get(i + 1), materials, at);
       if (answer.isEmpty()) {
         missing = missing == null ? cert.toString() : missing + ", " + cert;
@@ -60,7 +54,7 @@ final class Revocation {
     if (missing != null) {
       claims.missing(claim, "OCSP responses for " + missing);
     } else {
-      claims.holds(claim, good + " certificates good", "every one that names a responder good");
+      claims.holds(claim, good + " certificates good", "a good OCSP status for each");
     }
   }
 
@@ -72,8 +66,8 @@ final class Revocation {
   private static Optional<Answer> best(Cert cert, Cert issuer, Materials materials, Instant at) {
     Optional<byte[]> asked = materials.askedWith(cert);
     @Nullable Answer best = null;
-    for (OcspResponse response : materials.answers(cert)) {
-      Answer answer = response.judge(cert, issuer, asked, at);
+    for (byte[] response : materials.answers(cert)) {
+      Answer answer = judge(response, cert, issuer, asked, at);
       if (answer.status() == Status.REVOKED) {
         return Optional.of(answer);
       }
@@ -84,13 +78,12 @@ final class Revocation {
     return Optional.ofNullable(best);
   }
 
-  static boolean namesResponder(Cert cert) {
-    byte[] access = cert.extension(AUTHORITY_INFORMATION).orElse(new byte[0]);
-    for (int i = 0; i + OCSP.length <= access.length; i++) {
-      if (java.util.Arrays.equals(access, i, i + OCSP.length, OCSP, 0, OCSP.length)) {
-        return true;
-      }
+  private static Answer judge(
+      byte[] response, Cert cert, Cert issuer, Optional<byte[]> nonce, Instant at) {
+    try {
+      return OcspResponse.parse(response).judge(cert, issuer, nonce, at);
+    } catch (AttestException malformed) {
+      return new Answer(Status.UNTRUSTED, malformed.got(), malformed.want(), at);
     }
-    return false;
   }
 }

@@ -2,6 +2,7 @@ package network.assay.oracle.verify.attest.nvidia;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import network.assay.oracle.verify.attest.Family;
 
 /** Ids under which NVIDIA's service has the manifests of a report. */
@@ -13,7 +14,7 @@ public final class RimIds {
     OpaqueData opaque = report.opaque();
     java.util.ArrayList<String> ids = new java.util.ArrayList<>();
     Family family = DeviceCheck.family(report);
-    opaque.text(OpaqueData.DRIVER_VERSION).ifPresent(v -> ids.addAll(driver(chip, v)));
+    opaque.text(OpaqueData.DRIVER_VERSION).ifPresent(v -> ids.addAll(driver(chip, opaque, v)));
     (family == Family.NVIDIA_GPU
             ? opaque.packedVbiosVersion()
             : opaque.text(OpaqueData.VBIOS_VERSION))
@@ -21,7 +22,14 @@ public final class RimIds {
     return List.copyOf(ids);
   }
 
-  static List<String> driver(String chip, String version) {
+  /**
+   * A Blackwell report names its chip family. For older reports, the certificate's chip decides.
+   */
+  static List<String> driver(String chip, OpaqueData opaque, String version) {
+    Optional<String> reported = opaque.text(OpaqueData.CHIP_INFO);
+    if (reported.isPresent() && (chip.isEmpty() ? reported.get() : chip).startsWith("GB")) {
+      return List.of("NV_GPU_CC_DRIVER_" + reported.get() + "_" + version);
+    }
     if (chip.startsWith("GB2")) {
       return List.of("NV_GPU_CC_DRIVER_GB20X_" + version, "NV_GPU_CC_DRIVER_GB100_" + version);
     }

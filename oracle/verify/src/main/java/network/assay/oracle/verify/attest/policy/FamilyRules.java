@@ -17,9 +17,9 @@ import java.util.Set;
  * @param ageMaxS longest time since the evidence says it was made; empty: not asked
  * @param nonceRequired whether evidence without a nonce of ours is denied
  * @param reportDataRequired whether evidence without report data of ours is denied
- * @param expiredRimSigners whether a manifest's signer may have expired since (NVIDIA's verifiers
- *     report it and go on; denied unless a policy says so)
- * @param revocationRequired whether OCSP answers must be there for a chain that names a responder
+ * @param expiredRimSigners whether a manifest's signer may have expired since; NVIDIA's SDK refuses
+ *     that
+ * @param revocationRequired whether NVIDIA's certificates need OCSP responses
  * @param debugAllowed only with the whole sentence of {@link PolicyDocument#DEBUG_SENTENCE}
  * @param limits numbers that the family's verifier compares; absent ones have its strict default
  */
@@ -39,6 +39,9 @@ public record FamilyRules(
 
   /** Statuses that need no judgement of a particular enclave or machine. */
   public static final Set<String> STATUSES = Set.of("UpToDate", "SWHardeningNeeded");
+
+  /** The limit for the number of GPU reports that must accompany a host. */
+  public static final String DEVICES_MIN = "devices.min";
 
   /** Copies. */
   public FamilyRules {

@@ -17,6 +17,7 @@ final class KnownFacts {
     return switch (family) {
       case SNP -> SnpLimits.names();
       case NITRO -> Set.of("age.seconds.max");
+      case NVIDIA_GPU -> Set.of(FamilyRules.DEVICES_MIN);
       default -> Set.of();
     };
   }

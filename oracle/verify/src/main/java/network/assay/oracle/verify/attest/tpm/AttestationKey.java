@@ -114,12 +114,14 @@ final class AttestationKey {
 
   /**
    * A certificate of a key that the processor vouches for: nothing hangs on it, but one that is
-   * expired, altered or of other use contradicts the rest.
+   * expired, altered, revoked or of other use contradicts the rest.
    */
   static void beside(
       Claims claims,
+      Facts.Builder facts,
       TpmEvidence evidence,
       List<Cert> certs,
+      Collateral collateral,
       TrustAnchors anchors,
       LinkCache links,
       Instant at) {
@@ -137,8 +139,10 @@ final class AttestationKey {
               "not required: the CPU attests the key");
       case Chains.Invalid bad ->
           claims.fails("ak.chain", bad.reason() + ": " + bad.got(), bad.want());
-      case Chains.Valid good ->
-          claims.holds("ak.chain", good.path().size() + " certificates", "to a trusted root");
+      case Chains.Valid good -> {
+        claims.holds("ak.chain", good.path().size() + " certificates", "to a trusted root");
+        revocation(claims, facts, good, collateral, links, at);
+      }
     }
   }
 

@@ -87,7 +87,7 @@ public final class TpmVerifier implements FamilyVerifier {
       below =
           new HclChecks(read.hcl().get(), List.copyOf(beside), hardware)
               .into(claims, facts, evidence, collateral, anchors, expectations, policy, at);
-      AttestationKey.beside(claims, read, certs, anchors, links, at);
+      AttestationKey.beside(claims, facts, read, certs, collateral, anchors, links, at);
     } else {
       AttestationKey.into(claims, facts, read, certs, collateral, anchors, rules, links, at);
       reportData(claims, read, expectations);

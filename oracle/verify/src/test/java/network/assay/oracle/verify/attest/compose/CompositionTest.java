@@ -26,7 +26,6 @@ import network.assay.oracle.verify.attest.nvidia.NvidiaVerifier;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.fixture.ca.TestAuthority;
-import network.assay.oracle.verify.fixture.ca.TestOcsp;
 import network.assay.oracle.verify.fixture.nvidia.TestGpu;
 import network.assay.oracle.verify.fixture.nvidia.TestRim;
 import org.junit.jupiter.api.Test;
@@ -102,8 +101,7 @@ class CompositionTest {
     beside.add(gpu.chain());
     beside.add(TestRim.of("535.86.09", gpu, 0, 20).xml());
     beside.add(TestRim.of("96.00.5E.00.01", gpu, 20, 64).xml());
-    beside.add(TestOcsp.response(TestOcsp.Spec.good(gpu.identity().cert(), gpu.root())));
-    beside.add(TestOcsp.response(TestOcsp.Spec.good(gpu.provisioner().cert(), gpu.identity())));
+    beside.addAll(gpu.responses());
     return new Evidence(Family.NVIDIA_GPU, gpu.report(), beside);
   }
 

@@ -54,8 +54,7 @@ class ForgedNvidiaEvidenceTest {
   private PolicyDocument policy = PolicyDocument.commandLineDefault();
 
   ForgedNvidiaEvidenceTest() {
-    answers.add(TestOcsp.response(Spec.good(gpu.identity().cert(), gpu.root())));
-    answers.add(TestOcsp.response(Spec.good(gpu.provisioner().cert(), gpu.identity())));
+    answers.addAll(gpu.responses());
   }
 
   private Appraisal appraise(byte[] raw, byte[]... more) {
@@ -320,7 +319,63 @@ class ForgedNvidiaEvidenceTest {
     assertReason("OK");
   }
 
+  @Test
+  void anotherChipsGoodResponseDoesNotCount() {
+    answers.set(2, TestOcsp.response(TestGpu.hopper("b").statuses().getLast()));
+    assertReason("MISSING");
+    assertThat(appraise().finding().toString()).contains("GSP BROM a");
+  }
+
+  @Test
+  void aRevocationWinsOverAGoodResponseThatIsStillValid() {
+    answers.add(TestOcsp.response(gpu.statuses().getLast().status(Status.REVOKED)));
+    assertReason("DEVICE_REVOCATION_REVOKED");
+  }
+
+  @Test
+  void aStoredResponseThatDoesNotParseIsRejected() {
+    String serial = gpu.statuses().getLast().subject().serial().toString(16);
+    stored.add(Item.of(Kind.NVIDIA_OCSP, serial, Arrays.copyOf(answers.remove(2), 100)));
+    assertReason("DEVICE_REVOCATION_UNTRUSTED");
+  }
+
   // --- The device ---
+
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        OpaqueData.DRIVER_VERSION,
+        OpaqueData.CHIP_SKU,
+        OpaqueData.PROJECT,
+        OpaqueData.PROJECT_SKU
+      })
+  void aFieldThatSelectsAManifestMustBeText(int type) {
+    gpu.field(type, new byte[] {1});
+    assertReason("REPORT_FIELDS");
+  }
+
+  @Test
+  void dataVersionOneMustReportTheMode() {
+    gpu.field(OpaqueData.DATA_VERSION, new byte[] {1, 0});
+    assertReason("REPORT_FIELDS");
+    gpu.field(OpaqueData.FEATURE_FLAG, new byte[] {1});
+    assertReason("OK");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GB110, GB110, NV_GPU_CC_DRIVER_GB110_",
+    "GB202, GB20X, NV_GPU_CC_DRIVER_GB20X_",
+    "GB102, '', NV_GPU_CC_DRIVER_GB100_",
+    "'', GB110, NV_GPU_CC_DRIVER_GB110_",
+    "GH100, GH100, NV_GPU_DRIVER_GH100_"
+  })
+  void aBlackwellReportNamesItsDriverManifest(String certified, String reported, String prefix) {
+    gpu.field(OpaqueData.CHIP_INFO, reported.getBytes(US_ASCII));
+    assertThat(RimIds.of(SpdmReport.parse(gpu.report()), certified))
+        .first()
+        .isEqualTo(prefix + DRIVER);
+  }
 
   @Test
   void anotherFirmwareIdThanTheCertificatesIsRejected() {
@@ -331,6 +386,7 @@ class ForgedNvidiaEvidenceTest {
   @Test
   void aFirmwareIdOfTheNewFormIsReadAndAMissingOneRejected() {
     TestGpu newer = TestGpu.with(TestGpu.leaf("n", TestGpu.tcbInfo(TestGpu.fwid())), "n");
+    answers.addAll(newer.responses());
     assertThat(appraise(json(newer)).reason()).isEqualTo("OK");
     TestGpu none = TestGpu.with(CertSpec.leaf("GH100 A01 GSP FMC LF z"), "z");
     assertThat(appraise(json(none)).reason()).isEqualTo("FWID");

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import network.assay.oracle.verify.attest.Anchor;
 import network.assay.oracle.verify.attest.Appraisal;
 import network.assay.oracle.verify.attest.AttestException;
@@ -52,12 +53,7 @@ class NvidiaFuzzTest {
           .build();
   private final NvidiaVerifier verifier = new NvidiaVerifier(new LinkCache(256));
   private final List<byte[]> beside =
-      List.of(
-          gpu.chain(),
-          driver,
-          vbios,
-          TestOcsp.response(TestOcsp.Spec.good(gpu.identity().cert(), gpu.root())),
-          answer);
+      Stream.concat(Stream.of(gpu.chain(), driver, vbios), gpu.responses().stream()).toList();
 
   private boolean accepts(byte[] raw) {
     return appraise(raw, beside).accepted();
