@@ -83,6 +83,9 @@
       <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-replay</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>network.assay</groupId><artifactId>assay-audit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>network.assay</groupId><artifactId>assay-engines</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-collateral</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-report</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-node</artifactId><version>${project.version}</version></dependency>

@@ -11,6 +11,7 @@
     <module>runtime</module>
     <module>evidence</module>
     <module>gpu</module>
+    <module>engines</module>
     <module>app</module>
   </modules>
   <build>

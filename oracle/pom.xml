@@ -11,6 +11,8 @@
     <module>collateral</module>
     <module>replay</module>
     <module>inference</module>
+    <module>models</module>
+    <module>audit</module>
     <module>report</module>
     <module>node</module>
     <module>tools</module>

@@ -10,6 +10,9 @@
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId></dependency>
+    <!-- Only embedding models need it, so users of the SDK do not inherit it. -->
+    <dependency><groupId>com.microsoft.onnxruntime</groupId><artifactId>${onnxruntime.artifact}</artifactId><optional>true</optional></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>

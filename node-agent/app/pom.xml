@@ -14,6 +14,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-gpu</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-engines</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-wire</artifactId></dependency>

@@ -5,18 +5,13 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>network.assay</groupId><artifactId>assay-oracle</artifactId><version>0.3.0-SNAPSHOT</version></parent>
   <artifactId>assay-inference</artifactId>
-  <description>Open-weight models for every role: manifests, downloads, engines and audits</description>
-  <properties><launcher.phase>package</launcher.phase></properties>
+  <description>Inference formats for every role: manifests, requests, responses and transcripts</description>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>com.microsoft.onnxruntime</groupId><artifactId>${onnxruntime.artifact}</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
-    <dependency><groupId>ai.djl.huggingface</groupId><artifactId>tokenizers</artifactId></dependency>
-    <dependency><groupId>com.knuddels</groupId><artifactId>jtokkit</artifactId></dependency>
   </dependencies>
   <build>
     <plugins>

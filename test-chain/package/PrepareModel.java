@@ -1,8 +1,8 @@
 import java.util.Optional;
-import network.assay.oracle.inference.llama.LlamaInstallation;
 import network.assay.oracle.inference.manifest.ModelException;
-import network.assay.oracle.inference.store.ModelImport;
-import network.assay.oracle.inference.store.ModelStore;
+import network.assay.oracle.models.llama.LlamaInstallation;
+import network.assay.oracle.models.store.ModelImport;
+import network.assay.oracle.models.store.ModelStore;
 
 /**
  * Imports the development network's chat model while the launcher still builds the other modules.

@@ -69,7 +69,7 @@ is_running() { [ -n "$1" ] && kill -0 "$1" 2>/dev/null; }
 start_model_when_possible() {
   [ "$model_is_due" = yes ] && [ -s "$importer/runtime.classpath" ] && ! is_running "$download" || return 0
   model_is_due=no
-  (select_module oracle/inference && write_arguments)
+  (select_module oracle/models && write_arguments)
   "$JAVA_HOME/bin/java" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED "@$importer/runtime.args" \
     "$home/test-chain/package/PrepareModel.java" >&2 </dev/null &
   download=$!
@@ -79,7 +79,7 @@ start_model_when_possible() {
 build() {
   if wants_llama "$@"; then provide_conda_for_llama; fi
   take_build_lock
-  maven='' download='' model_is_due=no importer=$home/oracle/inference/target
+  maven='' download='' model_is_due=no importer=$home/oracle/models/target
   trap 'kill $maven $download 2>/dev/null; rm -rf "$lock"' EXIT
   trap 'exit 130' INT TERM HUP
   if wants_llama "$@"; then

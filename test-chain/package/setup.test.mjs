@@ -113,7 +113,7 @@ test("the model is prepared while Maven still runs", (t) => {
   const fresh = machine(t, { managers: ["brew"] });
   fresh.file("stock/jdk/bin/java", 'case "$*" in *PrepareModel*) : >"$MACHINE/model" ;; esac');
   const waitForModel = `case "$*" in *package)
-    mkdir -p oracle/inference/target && echo jars >oracle/inference/target/runtime.classpath
+    mkdir -p oracle/models/target && echo jars >oracle/models/target/runtime.classpath
     tries=0; until [ -f "$MACHINE/model" ]; do [ $((tries += 1)) -lt 600 ] || exit 1; sleep 0.1; done ;; esac`;
   fresh.file("stock/maven/bin/mvn", `${waitForModel}\n${MAVEN}`);
   assert.match(fresh.assay(["demo"]).output, /built in/);

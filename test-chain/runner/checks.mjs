@@ -49,6 +49,7 @@ export function scriptTests() {
   return [
     new Step("runner tests", [NODE, "--test", join(RUNNER, "runner.test.mjs"), join(RUNNER, "selection.test.mjs")]),
     new Step("launcher tests", [NODE, "--test", join(ROOT, "test-chain", "package", "setup.test.mjs")]),
+    new Step("installer tests", [NODE, "--test", join(ROOT, "test-chain", "package", "install-llama.test.mjs")]),
   ];
 }
 

@@ -21,6 +21,7 @@ export const SHARDS = {
   soak: { about: "a network under continual faults", classes: /\.SoakTest/ },
   guides: { about: "the manual's commands", classes: /\.acceptance\.guides\./ },
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
+  vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\./ },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };

@@ -8,6 +8,7 @@ export interface Offer {
   kind: string;
   precision: string;
   contextTokens: number;
+  tier?: string;
 }
 
 export interface Listing {

@@ -19,6 +19,8 @@ export interface Session {
   domain: Domain;
   model: string;
   contextTokens: number;
+  /** Whether requests name the full tier, which the device offered. */
+  full?: boolean;
   auditFactor: number;
   noticeS: number;
   /** The body that opens the session. Sending it again changes nothing. */
@@ -74,7 +76,8 @@ export async function signSession(wallet: Wallet, listing: Listing, offer: Offer
   const signature = await signTyped(wallet, consumer, PAYMENT.typedData(transfer, network.token), "Nothing was paid.");
   const payment = { session: INFERENCE_SESSION.words(terms), ...validity, signature };
   const { auditFactor, noticeS } = listing;
-  return { id, key, domain, model: offer.name, contextTokens: offer.contextTokens, auditFactor, noticeS, payment, state: "opening", spent: "0" };
+  const sold = { model: offer.name, contextTokens: offer.contextTokens, full: offer.tier === "full" };
+  return { id, key, domain, ...sold, auditFactor, noticeS, payment, state: "opening", spent: "0" };
 }
 
 export async function endSession(session: Session): Promise<SessionState> {

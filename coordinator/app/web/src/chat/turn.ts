@@ -1,6 +1,6 @@
 // One question and its answer: the signed request, and the checks of what the device signed.
 import { type Hex, hash, toBytes, toHex, utf8 } from "../protocol/bytes";
-import { AUDIT_FLAG, amountOf, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION } from "../protocol/inference";
+import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION } from "../protocol/inference";
 import { type Domain, signerOf } from "../protocol/structs";
 import type { Receipt, Result } from "./api";
 import { randomHex, type Session, signDigest, termsOf } from "./session";
@@ -54,7 +54,7 @@ export async function signTurn(session: Session, earlier: Turn[], question: stri
     session: session.id,
     payloadHash: hash(toHex(bytes)),
     amountMax: String(amountMax(session, audit)),
-    flags: audit ? AUDIT_FLAG : "0",
+    flags: String((audit ? AUDIT_FLAG : 0) | (session.full ? FULL_TIER_FLAGS : 0)),
     issuedAt: String(Math.floor(askedAtMs / 1000)),
   };
   const id = INFERENCE_REQUEST.digest(message, session.domain);
@@ -77,7 +77,7 @@ export async function checkReceipt(turn: Turn, receipt: Receipt): Promise<void> 
   const signer = await signerOf(INFERENCE_RESPONSE.digest(response, turn.domain), receipt.responseSignature);
   if (signer !== terms.device || response.request !== turn.id) throw new Error("The provider did not sign this answer.");
   const amount = amountOf(terms, BigInt(response.inputTokens), BigInt(response.outputTokens));
-  const unaskedFee = request.flags !== AUDIT_FLAG && response.auditFee !== "0";
+  const unaskedFee = (Number(request.flags) & AUDIT_FLAG) === 0 && response.auditFee !== "0";
   if (BigInt(response.amount) !== amount || unaskedFee || costOf(receipt) > BigInt(request.amountMax)) {
     throw new Error("The provider's charge is not the agreed price.");
   }

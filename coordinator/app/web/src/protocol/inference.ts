@@ -17,7 +17,9 @@ export const INFERENCE_RESPONSE = new Struct<"request" | "outputHash" | "inputTo
 );
 export const SESSION_CLOSE = new Struct("SessionClose(bytes32 session)");
 
-export const AUDIT_FLAG = "1";
+export const AUDIT_FLAG = 1;
+/** Rules version 1 and the tier `full`. */
+export const FULL_TIER_FLAGS = 0x14;
 
 /** In token base units per million tokens. */
 export interface Prices {

@@ -32,3 +32,6 @@ RETURNS TABLE (device bytea, seen_s bigint, busy_s bigint, sold_seen_s bigint) L
          LATERAL (SELECT coalesce(sum(w.busy_s), 0)::bigint AS busy_s FROM network_windows w
                    WHERE w.device = t.device AND w.cleared_s >= since AND w.cleared_s < until) i
 $$;
+
+-- The tier and rules version in the request of an x402 purchase.
+ALTER TABLE inference_sessions ADD COLUMN rule_flags smallint NOT NULL DEFAULT 0;

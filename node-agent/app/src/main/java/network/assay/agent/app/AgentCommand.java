@@ -84,6 +84,7 @@ public final class AgentCommand {
         ControlCommands.Offers.class,
         ControlCommands.Faults.class,
         InferenceCommands.class,
+        QualifyCommand.class,
         TryCommand.class,
         CalibrateCommand.class
       },

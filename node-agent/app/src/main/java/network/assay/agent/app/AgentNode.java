@@ -8,13 +8,13 @@ import java.util.function.UnaryOperator;
 import network.assay.agent.app.inference.EngineOpener;
 import network.assay.agent.app.inference.InferenceService;
 import network.assay.agent.app.link.Endpoint;
+import network.assay.agent.engines.Engines;
 import network.assay.agent.execute.Ports;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.spring.ServiceApplication;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
-import network.assay.oracle.inference.workload.Workloads;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
@@ -88,9 +88,9 @@ public final class AgentNode implements AutoCloseable {
     return new AgentNode(application.run());
   }
 
-  /** Opens the engine of the model's workload. */
+  /** Opens and qualifies the model's engine. */
   public static Engine openEngine(LocalModel model, EngineOptions options) {
-    return Workloads.of(model.manifest()).openEngine(model, options);
+    return Engines.qualified(model, options);
   }
 
   /** Where {@code /health} and {@code /status} are served, on loopback. */

@@ -175,13 +175,24 @@ class AgentCommandTest {
                 new EngineOptions(4, 0),
                 Optional.empty(),
                 BigInteger.ZERO));
+    assertThat(
+            load.apply(
+                    "{'models': [{'name': 'a/b', 'vllm': {'url': 'http://127.0.0.1:8000'}}, {'name': 'c', 'gpus': ['0'], 'tier': 'reduced'}], 'inputPrice': 1, 'outputPrice': 2}")
+                .models())
+        .extracting(model ->
+            model.chat().vllm().isPresent() + " " + model.chat().gpus() + " " + model.chat().tier())
+        .containsExactly("true [] FULL", "false [0] REDUCED");
     Map.of(
-            "{'models': ['a/b'], 'inputPrice': 1}", "The model a/b needs inference.outputPrice",
-            "{'models': []}", "inference.models is empty",
-            "{'models': ['*'], 'inputPrice': 0, 'outputPrice': 0}", "Both prices",
+            "{'models': ['a/b'], 'inputPrice': 1}",
+            "The model a/b needs inference.outputPrice",
+            "{'models': []}",
+            "inference.models is empty",
+            "{'models': ['*'], 'inputPrice': 0, 'outputPrice': 0}",
+            "Both prices",
             "{'models': ['*'], 'inputPrice': 1, 'outputPrice': 1, 'slots': 0}",
-                "inference.slots must be from 1",
-            "{'models': [{'name': 'a/b', 'price': 1}]}", "'inference.models[0].price' is unknown")
+            "inference.slots must be from 1",
+            "{'models': [{'name': 'a/b', 'price': 1}]}",
+            "'inference.models[0].price' is unknown")
         .forEach((json, message) ->
             assertThatThrownBy(() -> load.apply(json))
                 .isInstanceOf(ConfigProblem.class)

@@ -1,4 +1,4 @@
-/** Open-weight models, shared by provider, oracle, coordinator and consumer. */
+/** The formats of inference that every role shares. They need no native library. */
 @NullMarked
 package network.assay.oracle.inference;
 

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import network.assay.agent.app.AgentNode;
+import network.assay.agent.engines.Engines;
 import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -69,7 +69,7 @@ final class Cheats {
 
   /** Answers honestly, and bills one input token more than it read. */
   static Engine inflatingCounts(LocalModel model, EngineOptions options) {
-    return new Inflating(AgentNode.openEngine(model, options));
+    return new Inflating(Engines.open(model, options));
   }
 
   /** It is its own codec, so that the agent's check before signing lets the wrong count through. */

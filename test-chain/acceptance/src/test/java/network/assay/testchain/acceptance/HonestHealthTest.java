@@ -25,6 +25,7 @@ import network.assay.oracle.replay.ModelRegistry;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,8 +61,7 @@ class HonestHealthTest {
       until("all are well", RESTART_S, () -> all.stream().allMatch(this::isUp));
 
       progress.say("all are well; the coordinator's database dies");
-      killDatabase(devnet);
-      says(coordinator, "the database ");
+      until("health names the database", SOON_S, () -> seesOutage(devnet, coordinator));
       until("the coordinator is well again", RESTART_S, () -> isUp(coordinator));
 
       progress.say("the coordinator dies");
@@ -93,6 +93,20 @@ class HonestHealthTest {
           JobRequest.embeddings(
               "A passage.".getBytes(UTF_8), ModelRegistry.MINI_LM_FP32.modelHash(), PRICE);
       until("the offer", SOON_S, () -> consumer.quote(request).price().equals(PRICE));
+    }
+  }
+
+  /** The coordinator restarts its database, sometimes between two of its health checks. */
+  private boolean seesOutage(Devnet devnet, URI coordinator) throws IOException {
+    killDatabase(devnet);
+    try {
+      Steps.polling("the outage")
+          .atMost(Duration.ofSeconds(30))
+          .until(
+              () -> body(coordinator), health -> !isUp(health) && health.contains("the database "));
+      return true;
+    } catch (ConditionTimeoutException missed) {
+      return false;
     }
   }
 

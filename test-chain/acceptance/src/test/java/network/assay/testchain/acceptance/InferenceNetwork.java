@@ -130,8 +130,7 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
   private static List<ProviderSetup> providers(Path folder) {
     return List.of(
         provider(HONEST).selling(TokenSales.honest().established(2, 1_000_000)),
-        provider(FOUR_BIT)
-            .selling(TokenSales.dearer(InferenceCheats.fourBitWeights(folder.resolve("weights")))),
+        provider(FOUR_BIT).selling(TokenSales.dearer(InferenceCheats::fourBitWeights)),
         provider(INFLATING).selling(TokenSales.dearer(Cheats::inflatingCounts)),
         provider(ENCLAVE).withSimulatedTee().selling(TokenSales.dearer(AgentNode::openEngine)));
   }

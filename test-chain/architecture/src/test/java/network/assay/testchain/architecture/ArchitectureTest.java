@@ -67,7 +67,10 @@ class ArchitectureTest {
 
   @Test
   void inferenceIsApartFromTheBuiltInWorkloadsAndVouchers() {
-    var inference = resideInAPackage("..inference..").and(resideOutsideOfPackage("..testchain.."));
+    var inference =
+        resideInAnyPackage(
+                "..inference..", "..oracle.models..", "..oracle.audit..", "..agent.engines..")
+            .and(resideOutsideOfPackage("..testchain.."));
     var builtIn =
         resideInAnyPackage("..builtin..", "..vouchers..", "..oracle.replay..")
             .or(simpleNameStartingWith("BuiltIn").and(resideInAPackage("..agent.app.job")));

@@ -19,6 +19,9 @@ final class Direction {
   private static final String VERIFY = "oracle/verify";
   private static final String REPLAY = "oracle/replay";
   private static final String INFERENCE = "oracle/inference";
+  private static final String MODELS = "oracle/models";
+  private static final String AUDIT = "oracle/audit";
+  private static final String ENGINES = "node-agent/engines";
   private static final String REPORT = "oracle/report";
   private static final String MATCH = "coordinator/match";
   private static final String PAY = "coordinator/pay";
@@ -27,7 +30,7 @@ final class Direction {
 
   /** What every process may use, whichever group it belongs to. */
   private static final Set<String> SHARED =
-      Set.of(PROTOCOL, WIRE, BINDINGS, CLIENT, SERVICE, VERIFY, REPLAY, INFERENCE);
+      Set.of(PROTOCOL, WIRE, BINDINGS, CLIENT, SERVICE, VERIFY, REPLAY, INFERENCE, MODELS);
 
   private static final Set<String> AGENT_PARTS =
       Set.of(EXECUTE, "node-agent/runtime", "node-agent/evidence", "node-agent/gpu");
@@ -50,12 +53,15 @@ final class Direction {
           entry(EXECUTE, Set.of(PROTOCOL)),
           entry(REPLAY, Set.of(VERIFY, PROTOCOL)),
           entry(INFERENCE, Set.of(VERIFY, CLIENT, BINDINGS, PROTOCOL)),
+          entry(MODELS, Set.of(INFERENCE, VERIFY, PROTOCOL)),
+          entry(AUDIT, Set.of(MODELS, INFERENCE, VERIFY, PROTOCOL)),
+          entry(ENGINES, Set.of(AUDIT, MODELS, INFERENCE, VERIFY, PROTOCOL)),
           entry(COLLATERAL, Set.of(VERIFY, PROTOCOL)),
           entry("node-agent/runtime", Set.of(EXECUTE, PROTOCOL, WIRE, VERIFY, REPLAY)),
           entry("node-agent/evidence", Set.of(EXECUTE, PROTOCOL, WIRE, VERIFY, REPLAY)),
           entry("node-agent/gpu", Set.of(EXECUTE, PROTOCOL, WIRE, VERIFY, REPLAY)),
-          entry("node-agent/app", union(union(SHARED, AGENT_PARTS), Set.of(COLLATERAL))),
-          entry("oracle/node", union(SHARED, Set.of(REPORT, COLLATERAL))),
+          entry("node-agent/app", union(union(SHARED, AGENT_PARTS), Set.of(COLLATERAL, ENGINES))),
+          entry("oracle/node", union(SHARED, Set.of(REPORT, COLLATERAL, AUDIT))),
           entry("oracle/tools", union(SHARED, Set.of(REPORT, COLLATERAL))),
           entry("coordinator/app", union(SHARED, Set.of(MATCH, PAY))),
           entry("coordinator/client", union(SHARED, Set.of(PAY))));

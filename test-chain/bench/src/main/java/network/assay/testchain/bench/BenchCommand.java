@@ -8,6 +8,7 @@ import network.assay.testchain.bench.cheats.CheatsBenchCommand;
 import network.assay.testchain.bench.economics.EconomicsBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
+import network.assay.testchain.bench.inference.EnginesBenchCommand;
 import network.assay.testchain.bench.inference.InferenceBenchCommand;
 import network.assay.testchain.bench.jobs.JobsBenchCommand;
 import network.assay.testchain.bench.oracle.OracleBenchCommand;
@@ -35,6 +36,7 @@ public final class BenchCommand {
         AttestBenchCommand.class,
         CheatsBenchCommand.class,
         InferenceBenchCommand.class,
+        EnginesBenchCommand.class,
         JobsBenchCommand.class,
         OracleBenchCommand.class,
         PayBenchCommand.class,

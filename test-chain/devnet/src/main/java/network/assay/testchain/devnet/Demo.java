@@ -68,9 +68,7 @@ public final class Demo {
                     CHEAT_PRICE,
                     1,
                     EscapingCheat.of(new DevnetLayout(folder).agentConfig("cheat")))
-                .selling(
-                    TokenSales.dearer(
-                        InferenceCheats.fourBitWeights(folder.resolve("cheat-weights")))));
+                .selling(TokenSales.dearer(InferenceCheats::fourBitWeights)));
     CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
     try (Devnet devnet =
         Devnet.start(

@@ -2,11 +2,11 @@ package network.assay.testchain.devnet;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import network.assay.oracle.inference.llama.LlamaInstallation;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
-import network.assay.oracle.inference.store.ModelImport;
-import network.assay.oracle.inference.store.ModelStore;
+import network.assay.oracle.models.llama.LlamaInstallation;
+import network.assay.oracle.models.store.ModelImport;
+import network.assay.oracle.models.store.ModelStore;
 
 /** The open-weight models of development networks, tests and benchmarks. */
 public final class HubModels {

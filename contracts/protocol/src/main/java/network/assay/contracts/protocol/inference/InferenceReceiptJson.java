@@ -28,7 +28,7 @@ final class InferenceReceiptJson {
 
   /** Fields for people to read. They repeat what the signed messages say. */
   private static final List<String> SUMMARY =
-      List.of("/id", "/inputTokens", "/outputTokens", "/cost", "/audit/audited");
+      List.of("/id", "/inputTokens", "/outputTokens", "/cost", "/tier", "/audit/audited");
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
@@ -79,6 +79,10 @@ final class InferenceReceiptJson {
             .put("inputTokens", response.inputTokens())
             .put("outputTokens", response.outputTokens())
             .put("cost", receipt.cost().toString());
+    InferenceRules.ofFlags(receipt.request().message().flags())
+        .map(rules -> rules.tier().label())
+        .filter(tier -> !tier.isEmpty())
+        .ifPresent(tier -> out.put("tier", tier));
     writeAudit(receipt.audit(), out.putObject("audit"));
     receipt.countersignature().ifPresent(signed -> writeCountersignature(signed, out));
     receipt.content().ifPresent(content -> writeContent(content, out));

@@ -2,6 +2,7 @@ package network.assay.contracts.protocol.inference;
 
 import java.math.BigInteger;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
 
@@ -41,6 +42,25 @@ public record InferenceRequest(
 
   public boolean auditRequested() {
     return (flags & AUDIT) != 0;
+  }
+
+  /** Whether this build knows the request's rules, and it is not both audited and sealed. */
+  public boolean hasValidFlags() {
+    return InferenceRules.ofFlags(flags).isPresent() && !(sealed() && auditRequested());
+  }
+
+  /**
+   * The rules that the flags name.
+   *
+   * @throws ProtocolException if this build does not know them
+   */
+  public InferenceRules rules() {
+    return InferenceRules.ofFlags(flags)
+        .orElseThrow(() ->
+            new ProtocolException(
+                "UNKNOWN_RULES",
+                "a known tier, and rules up to version " + InferenceRules.VERSION,
+                "flags " + flags));
   }
 
   public boolean sealed() {

@@ -16,7 +16,7 @@ import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.coordinator.app.agents.AgentService;
 import network.assay.coordinator.app.problem.RefusedException;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.catalog.ListedModel;
 import org.jspecify.annotations.Nullable;
 
 /** Accepts the streams of devices that sell inference; see inference.proto. */

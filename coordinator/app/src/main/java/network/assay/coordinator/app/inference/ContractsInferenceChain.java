@@ -33,8 +33,8 @@ import network.assay.coordinator.app.chain.Sender;
 import network.assay.coordinator.app.chain.Sender.Sent;
 import network.assay.coordinator.app.orders.Deposits;
 import network.assay.coordinator.pay.ExactPayment;
-import network.assay.oracle.inference.store.ListedModel;
-import network.assay.oracle.inference.store.ModelCatalog;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
 import org.springframework.util.ConcurrentLruCache;
 
 /** The deployed InferenceMarket, written through the coordinator's transaction journal. */

@@ -6,6 +6,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.contracts.wire.InferenceOfferMessage;
@@ -20,10 +22,35 @@ import network.assay.coordinator.app.problem.RefusedException;
 public record DeviceOffer(
     SignedMessage<InferenceOffer> signed,
     String hardware,
+    Service service,
     Optional<Enclave> enclave,
     ByteString evidence) {
   private static final int HARDWARE_CHARS_MAX = 128;
   private static final int EVIDENCE_BYTES_MAX = 256 * 1024;
+
+  /**
+   * What the device says about its engine. Each request signs its own rules and tier.
+   *
+   * @param contextTokens 0 for the manifest's
+   */
+  public record Service(InferenceRules rules, int contextTokens, String sampler) {
+    static Service read(InferenceOfferMessage message) {
+      InferenceTier tier =
+          InferenceTier.ofLabel(message.getTier())
+              .orElseThrow(() -> invalid("An offer's tier must be full, reduced or empty."));
+      if (!message.getSampler().matches("[a-z0-9-]{0,32}")) {
+        throw invalid("An offer's sampler must be a short name.");
+      }
+      return new Service(
+          InferenceRules.agreed(message.getRules(), tier),
+          message.getContextTokens(),
+          message.getSampler());
+    }
+  }
+
+  public InferenceRules rules() {
+    return service.rules();
+  }
 
   public InferenceOffer terms() {
     return signed.message();
@@ -47,11 +74,16 @@ public record DeviceOffer(
           "The hardware must be one line of at most " + HARDWARE_CHARS_MAX + " characters.");
     }
     if (offer.attestation().isZero()) {
-      return new DeviceOffer(signed, hardware, Optional.empty(), ByteString.EMPTY);
+      return new DeviceOffer(
+          signed, hardware, Service.read(message), Optional.empty(), ByteString.EMPTY);
     }
     Enclave enclave = enclave(message.getEnclave(), offer, domain);
     return new DeviceOffer(
-        signed, hardware, Optional.of(enclave), message.getEnclave().getEvidence());
+        signed,
+        hardware,
+        Service.read(message),
+        Optional.of(enclave),
+        message.getEnclave().getEvidence());
   }
 
   private static Enclave enclave(

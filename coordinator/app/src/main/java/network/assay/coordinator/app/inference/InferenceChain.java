@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.coordinator.app.chain.PayerSignatures;
 import network.assay.coordinator.app.chain.Sender.Sent;
 import network.assay.coordinator.pay.ExactPayment;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.catalog.ListedModel;
 
 /**
  * What inference needs from the chain. Reads throw {@code ChainUnavailable} if no endpoint answers.

@@ -15,8 +15,10 @@ import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.catalog.ListedModel;
 
 /** The devices that are connected to this coordinator, and what they offer. */
 public final class OfferBook {
@@ -39,7 +41,15 @@ public final class OfferBook {
   record Key(Address device, Bytes32 model) {}
 
   /** An offer that can be bought now. */
-  public record Available(DeviceOffer offer, ModelDirectory.Loaded model, int freeSlots) {}
+  public record Available(DeviceOffer offer, ModelDirectory.Loaded model, int freeSlots) {
+    /** The context that this device serves. */
+    public int contextTokens() {
+      int listed = model.listed().manifest().contextTokens();
+      return offer.service().contextTokens() > 0
+          ? Math.min(listed, offer.service().contextTokens())
+          : listed;
+    }
+  }
 
   OfferBook(InferenceChain chain, ModelDirectory models, LongSupplier clockMs) {
     this.chain = chain;
@@ -108,8 +118,27 @@ public final class OfferBook {
     return unreliableUntilMs.getOrDefault(device, 0L) > clockMs.getAsLong();
   }
 
-  /** The offers that are valid at this chain time, cheapest first. */
+  /** The offers for a consumer who has not asked for the reduced tier. */
   public List<Available> available(long nowS) {
+    return ofEveryTier(nowS).stream()
+        .filter(each -> each.offer().rules().tier() != InferenceTier.REDUCED)
+        .toList();
+  }
+
+  /**
+   * The rules for a request that this coordinator signs for a consumer. They never name the reduced
+   * tier.
+   */
+  InferenceRules rules(InferenceSession session) {
+    return Optional.ofNullable(links.get(session.device()))
+        .map(link -> link.offers().get(session.model()))
+        .map(DeviceOffer::rules)
+        .filter(rules -> rules.tier() != InferenceTier.REDUCED)
+        .orElse(InferenceRules.UNVERSIONED);
+  }
+
+  /** The offers that are valid at this chain time, cheapest first. */
+  public List<Available> ofEveryTier(long nowS) {
     Set<Bytes32> listed = models.listed().stream().map(ListedModel::id).collect(Collectors.toSet());
     List<Available> all = new ArrayList<>();
     for (DeviceLink link : links.values()) {
@@ -137,7 +166,7 @@ public final class OfferBook {
   /** Refuses a session that no device would serve at its prices. */
   void requireOffer(InferenceSession session, long nowS) {
     InferenceOffer offer =
-        available(nowS).stream()
+        ofEveryTier(nowS).stream()
             .map(each -> each.offer().terms())
             .filter(each ->
                 each.device().equals(session.device()) && each.model().equals(session.model()))

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SessionClose;
@@ -131,10 +132,10 @@ final class Probes {
             PaymentMethods.PRIOR_BALANCE,
             chain.nowS() + params.sessionMaxS() / 2,
             random.nextLong(Long.MAX_VALUE));
-    return Optional.of(request(session, body.get()));
+    return Optional.of(request(session, body.get(), terms.rules()));
   }
 
-  private InferenceReceipt request(InferenceSession session, byte[] body) {
+  private InferenceReceipt request(InferenceSession session, byte[] body, InferenceRules rules) {
     Eip712Domain domain = chain.terms().domain();
     Bytes32 id = module.sessions().openOwn(session, session.sign(domain, key)).id();
     var offer = new OfferBook.Key(session.device(), session.model());
@@ -150,7 +151,7 @@ final class Probes {
               id,
               payload.hash(),
               session.budget(),
-              InferenceRequest.AUDIT,
+              InferenceRequest.AUDIT | rules.flags(),
               clockMs.getAsLong() / 1_000);
       return module
           .relay()

@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.pay.ExactPayment;
 import network.assay.coordinator.pay.Requirements;
+import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 
 /**
@@ -74,9 +75,14 @@ final class PurchaseQuotes {
           503, Refusals.DEVICE_UNAVAILABLE, "No device offers " + name + " at the moment.");
     }
     Usage usage = offers.getFirst().model().codec().usageMax(ask.body());
+    if (offers.stream().noneMatch(each -> fits(each, usage))) {
+      throw RequestRefused.tooLong(
+          offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
+          usage.inputTokens() + " tokens");
+    }
     InferenceOffer offer =
         offers.stream()
-            .filter(each -> each.freeSlots() > 0)
+            .filter(each -> each.freeSlots() > 0 && fits(each, usage))
             .map(each -> each.offer().terms())
             .min(
                 Comparator.comparing((InferenceOffer each) -> book.failedRecently(each.device()))
@@ -101,6 +107,12 @@ final class PurchaseQuotes {
             expiry,
             random.nextLong(Long.MAX_VALUE));
     return requirements(new Quote(session, nowS + REFUNDABLE_S), ask);
+  }
+
+  /** A device that states no context serves whatever the codec accepts. */
+  private static boolean fits(OfferBook.Available each, Usage usage) {
+    return each.offer().service().contextTokens() == 0
+        || usage.inputTokens() < each.contextTokens();
   }
 
   Requirements requirements(Quote quote, Purchases.Ask ask) {

@@ -23,7 +23,7 @@ import network.assay.coordinator.pay.ExactPayment;
 import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.Requirements;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
@@ -172,13 +172,15 @@ public final class Purchases {
   public Paid open(Ask ask, StoredSession accepted) {
     StoredSession session = sessions.awaitOpen(accepted);
     Payload payload = quotes.payload(session.id(), ask);
+    SessionStore.Issued issued =
+        store.issue(session.id(), clockMs.getAsLong() / 1_000, book.rules(session.terms()));
     InferenceRequest request =
         new InferenceRequest(
             session.id(),
             payload.hash(),
             session.terms().budget(),
-            ask.audit() ? InferenceRequest.AUDIT : 0,
-            store.issuedAt(session.id(), clockMs.getAsLong() / 1_000));
+            (ask.audit() ? InferenceRequest.AUDIT : 0) | issued.ruleFlags(),
+            issued.atS());
     return new Paid(
         session, new SignedMessage<>(request, request.sign(market.domain(), key)), payload);
   }

@@ -94,8 +94,10 @@ public final class RequestRelay {
     if (!signed.isSignedBy(domain, session.terms().signer())) {
       throw Refusals.wrongSignature("The request is not signed by the session's signer.");
     }
-    if (request.flags() > InferenceRequest.SEALED) {
-      throw RequestRefused.invalid("request", "The flags must be 0, 1 (audit) or 2 (sealed).");
+    if (!request.hasValidFlags()) {
+      throw RequestRefused.invalid(
+          "request",
+          "The flags must be 0, 1 (audit) or 2 (sealed), plus a known tier and rules version.");
     }
     if (!request.sealed() && !Payload.parse(payload).hash().equals(request.payloadHash())) {
       throw RequestRefused.invalid(

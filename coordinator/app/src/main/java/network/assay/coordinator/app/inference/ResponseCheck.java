@@ -110,7 +110,9 @@ final class ResponseCheck {
   Optional<String> content(Payload payload) {
     Answer answer =
         new Answer(result.getOutput().toByteArray(), result.getTranscript().toByteArray(), usage());
-    return switch (model.codec().check(new Call(payload.body(), receipt.id()), answer)) {
+    return switch (model
+        .codec()
+        .check(new Call(payload.body(), receipt.id(), request.rules()), answer)) {
       case Finding.Accepted _ -> Optional.empty();
       case Finding.Rejected rejected ->
           Optional.of(

@@ -9,6 +9,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.pay.ExactPayment;
@@ -107,12 +108,20 @@ final class SessionStore {
         .update();
   }
 
-  /** The time of a purchase's one request: the first that was proposed, so its id never changes. */
-  long issuedAt(Bytes32 id, long proposed) {
+  record Issued(long atS, int ruleFlags) {}
+
+  /**
+   * Fixes the time and the rules of a purchase's request, so that a repetition signs the same one.
+   */
+  Issued issue(Bytes32 id, long nowS, InferenceRules rules) {
     return jdbc.sql(
-            "UPDATE inference_sessions SET issued_at = COALESCE(issued_at, ?) WHERE id = ? RETURNING issued_at")
-        .params(proposed, id.toArray())
-        .query(Long.class)
+            """
+            UPDATE inference_sessions SET issued_at = COALESCE(issued_at, ?),
+              rule_flags = CASE WHEN issued_at IS NULL THEN ? ELSE rule_flags END
+            WHERE id = ? RETURNING issued_at, rule_flags
+            """)
+        .params(nowS, rules.flags(), id.toArray())
+        .query((row, _) -> new Issued(row.getLong(1), row.getInt(2)))
         .single();
   }
 

@@ -8,15 +8,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
-import network.assay.oracle.inference.store.ListedModel;
 import network.assay.oracle.inference.workload.Answer;
-import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
-import network.assay.oracle.inference.workload.Engine;
-import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -136,16 +133,6 @@ final class EchoWorkload implements Workload, RequestCodec {
   @Override
   public Importer importer() {
     throw new AssertionError("A coordinator imports no model.");
-  }
-
-  @Override
-  public Engine openEngine(LocalModel model, EngineOptions options) {
-    throw new AssertionError("A coordinator runs no engine.");
-  }
-
-  @Override
-  public Auditor openAuditor(LocalModel model, EngineOptions options) {
-    throw new AssertionError("A coordinator audits nothing.");
   }
 
   @Override

@@ -32,7 +32,7 @@ import network.assay.coordinator.app.chain.Sender.Sent;
 import network.assay.coordinator.app.flow.TestParties;
 import network.assay.coordinator.pay.DepositAddresses;
 import network.assay.coordinator.pay.ExactPayment;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.catalog.ListedModel;
 
 /** The inference market in memory: balances, sessions and windows, mined at once. */
 final class FakeMarket implements InferenceChain {

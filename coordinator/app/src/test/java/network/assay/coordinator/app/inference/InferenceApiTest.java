@@ -353,4 +353,25 @@ class InferenceApiTest extends RigTest {
         .until(() -> !buyer.view().path("spent").asString().equals("0"));
     assertThat(device.stored).hasSize(1);
   }
+
+  @Test
+  void reducedOffersAreListedOnlyOnRequest() {
+    FakeDevice device = rig.connect();
+    device.hello(
+        device.key,
+        device.offer(MODEL, device.key, false).toBuilder()
+            .setRules(1)
+            .setTier("reduced")
+            .setContextTokens(7)
+            .build());
+    JsonNode offer =
+        await("the offer")
+            .atMost(TIMEOUT)
+            .until(
+                () -> rig.get("/v1/inference/offers?tier=reduced").json().at("/offers/0"),
+                JsonNode::isObject);
+    assertThat(offer.path("tier").asString() + " " + offer.path("contextTokens"))
+        .isEqualTo("reduced 7");
+    assertThat(rig.get("/v1/inference/offers").json().path("offers")).isEmpty();
+  }
 }

@@ -15,13 +15,13 @@ import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.OwnTransaction;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
-import network.assay.oracle.inference.store.ListedModel;
-import network.assay.oracle.inference.store.ModelCatalog;
-import network.assay.oracle.inference.store.ModelImport;
-import network.assay.oracle.inference.store.ModelRegistration;
-import network.assay.oracle.inference.store.ModelStore;
+import network.assay.oracle.models.store.ModelImport;
+import network.assay.oracle.models.store.ModelStore;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,7 +58,8 @@ final class ModelAddCommand implements Callable<Integer> {
   @Option(
       names = "--quant",
       paramLabel = "TYPE",
-      description = "Quantization, such as Q4_K_M or F16. Default for chat models: Q8_0.")
+      description =
+          "List only this quantization, such as Q8_0. Default for chat models: the original weights, which any engine can serve.")
   private @Nullable String quant;
 
   @Option(

@@ -18,6 +18,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.inference.InferenceClient;
@@ -65,6 +66,13 @@ final class ProxyCommand implements Callable<Integer> {
 
   @Option(names = "--audit", description = "Request an audit of every response, and pay its fee.")
   private boolean audit;
+
+  @Option(
+      names = "--tier",
+      paramLabel = "TIER",
+      description =
+          "Lowest tier to buy: full, or reduced, which admits FP8 and some 5- and 6-bit weights. Default: full.")
+  private String tier = "full";
 
   @Option(
       names = "--sealed",
@@ -137,6 +145,11 @@ final class ProxyCommand implements Callable<Integer> {
         InferenceClient.builder(options.coordinator(), book, options.signer(), data)
             .budget(BigInteger.valueOf(baseUnits("--budget", budget)))
             .priceMax(priceMax == null ? Long.MAX_VALUE : baseUnits("--max-price", priceMax))
+            .tier(
+                InferenceTier.ofLabel(tier)
+                    .orElseThrow(() ->
+                        new CommandLine.ParameterException(
+                            spec.commandLine(), "--tier must be full or reduced.")))
             .warnings(spec.commandLine().getErr()::println);
     return sealed ? settings.sealed(attestation.rules().apply(book.chainId())) : settings;
   }

@@ -6,8 +6,8 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.oracle.inference.store.ListedModel;
-import network.assay.oracle.inference.store.ModelCatalog;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /** What the client reads from the chain itself instead of believing the coordinator. */

@@ -53,7 +53,8 @@ final class Exchange {
     this.payload = new Payload(Bytes32.of(salt), call.body());
     int flags =
         (call.audit() ? InferenceRequest.AUDIT : 0)
-            | (codec.isPresent() ? InferenceRequest.SEALED : 0);
+            | (codec.isPresent() ? InferenceRequest.SEALED : 0)
+            | session.offer.rules().flags();
     var message =
         new InferenceRequest(session.id, payload.hash(), reservation.amountMax(), flags, nowS);
     this.id = message.digest(domain);
@@ -123,7 +124,9 @@ final class Exchange {
       throw Errors.invalidResponse("The transcript is not the one that the device signed.");
     }
     Finding finding =
-        exact.check(new Call(payload.body(), id), new Answer(output, transcript, usage(receipt)));
+        exact.check(
+            new Call(payload.body(), id, request.message().rules()),
+            new Answer(output, transcript, usage(receipt)));
     if (!finding.holds()) {
       throw Errors.invalidResponse("It failed the exact checks: " + finding);
     }

@@ -24,11 +24,12 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.store.ModelStore;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -177,6 +178,7 @@ public final class InferenceClient implements AutoCloseable {
     final Path folder;
     BigInteger budget = BigInteger.valueOf(1_000_000);
     long priceMax = Long.MAX_VALUE;
+    InferenceTier tier = InferenceTier.FULL;
     Duration idleMax = Duration.ofMinutes(10);
     Duration maintenancePeriod = Duration.ofSeconds(2);
     Optional<ChainView> chain = Optional.empty();
@@ -203,6 +205,14 @@ public final class InferenceClient implements AutoCloseable {
     /** The highest price of a million input or output tokens, in token base units. */
     public Builder priceMax(long baseUnits) {
       priceMax = baseUnits;
+      return this;
+    }
+
+    /**
+     * The lowest tier to buy; {@code FULL} by default. Offers without a tier are always accepted.
+     */
+    public Builder tier(InferenceTier lowest) {
+      tier = lowest;
       return this;
     }
 

@@ -60,9 +60,10 @@ final class MarketApi {
     this.base = base;
   }
 
-  JsonNode offers(Optional<String> model) {
+  JsonNode offers(Optional<String> model, boolean reduced) {
     String query = model.map(name -> "?model=" + URLEncoder.encode(name, UTF_8)).orElse("");
-    return call("offers" + query, null, QUERY_TIMEOUT);
+    String tier = reduced ? (query.isEmpty() ? "?" : "&") + "tier=reduced" : "";
+    return call("offers" + query + tier, null, QUERY_TIMEOUT);
   }
 
   /** Returns once the session is open on chain. */

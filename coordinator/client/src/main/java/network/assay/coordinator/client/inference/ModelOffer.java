@@ -9,6 +9,8 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import tools.jackson.databind.JsonNode;
@@ -27,7 +29,29 @@ public record ModelOffer(
     int contextTokens,
     Optional<Enclave> enclave,
     byte[] evidence,
-    MarketTerms terms) {
+    MarketTerms terms,
+    InferenceRules rules) {
+  /** An offer without a tier, under the rules of release 0.2.0. */
+  public ModelOffer(
+      SignedMessage<InferenceOffer> signed,
+      String name,
+      String kind,
+      String precision,
+      int contextTokens,
+      Optional<Enclave> enclave,
+      byte[] evidence,
+      MarketTerms terms) {
+    this(
+        signed,
+        name,
+        kind,
+        precision,
+        contextTokens,
+        enclave,
+        evidence,
+        terms,
+        InferenceRules.UNVERSIONED);
+  }
 
   /**
    * The market's parameters at the time of the listing.
@@ -54,7 +78,10 @@ public record ModelOffer(
             listing.path("timeS").asLong(),
             Math.clamp(listing.path("auditFactor").asInt(), 0, 255),
             listing.path("sessionMaxS").asLong(),
-            new BigInteger(listing.path("depositMin").asString()).max(BigInteger.ONE)));
+            new BigInteger(listing.path("depositMin").asString()).max(BigInteger.ONE)),
+        InferenceRules.agreed(
+            offer.path("rules").asInt(0),
+            InferenceTier.ofLabel(offer.path("tier").asString("")).orElse(InferenceTier.REDUCED)));
   }
 
   private static byte[] words(JsonNode hex) {

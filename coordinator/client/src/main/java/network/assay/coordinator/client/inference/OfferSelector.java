@@ -16,7 +16,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.Enclave;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.job.HardwareRules;
@@ -101,7 +102,7 @@ final class OfferSelector {
   }
 
   private List<ModelOffer> listed(Optional<String> model) {
-    JsonNode listing = api.offers(model);
+    JsonNode listing = api.offers(model, settings.tier == InferenceTier.REDUCED);
     try {
       requireOurNetwork(listing);
       return listing
@@ -144,6 +145,9 @@ final class OfferSelector {
     }
     if (Math.max(offer.prices().input(), offer.prices().output()) > settings.priceMax) {
       return Optional.of("An offer costs more than --max-price.");
+    }
+    if (offer.rules().tier() == InferenceTier.REDUCED && settings.tier != InferenceTier.REDUCED) {
+      return Optional.of("An offer has the reduced tier, which needs --tier reduced.");
     }
     return settings.enclaveRules.flatMap(rules -> enclaveObjection(offer, rules));
   }

@@ -8,10 +8,7 @@ import java.util.Optional;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
-import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
-import network.assay.oracle.inference.workload.Engine;
-import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.ResponseFormat;
@@ -37,16 +34,6 @@ final class EchoWorkload implements Workload {
 
   @Override
   public Importer importer() {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Engine openEngine(LocalModel model, EngineOptions options) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public Auditor openAuditor(LocalModel model, EngineOptions options) {
     throw new UnsupportedOperationException();
   }
 

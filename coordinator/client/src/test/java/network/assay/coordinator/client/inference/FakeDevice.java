@@ -49,6 +49,7 @@ final class FakeDevice {
   final long price;
   volatile Fault fault = Fault.NONE;
   volatile boolean inTee;
+  volatile String tier = "";
 
   FakeDevice(String name, long price) {
     this.key = FakeCoordinator.key(name);
@@ -70,6 +71,9 @@ final class FakeDevice {
             .put("kind", "echo")
             .put("precision", "Q8_0")
             .put("contextTokens", 100);
+    if (!tier.isEmpty()) {
+      json.put("tier", tier).put("rules", 9);
+    }
     return inTee
         ? json.put("enclave", Hex.encode(enclave.words())).put("evidence", evidence())
         : json;

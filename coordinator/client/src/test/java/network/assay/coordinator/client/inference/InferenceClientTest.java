@@ -33,11 +33,13 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.Audit;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.coordinator.client.inference.FakeDevice.Fault;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.store.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.job.EvidencePackage;
@@ -358,6 +360,24 @@ class InferenceClientTest {
       assertRefused(() -> client.complete(WHOLE), "INVALID_RESPONSE", "another enclave");
       market.dear.fault = Fault.WRONG_TRANSCRIPT;
       assertRefused(() -> client.complete(WHOLE), "INVALID_RESPONSE", "exact checks");
+    }
+  }
+
+  @Test
+  void theReducedTierIsBoughtOnlyOnRequestAndItsReceiptSaysSo() throws IOException {
+    market.cheap.tier = "reduced";
+    try (InferenceClient client = market.client(folder).open()) {
+      InferenceReceipt receipt = client.complete(WHOLE).receipt();
+      assertThat(receipt.session().device()).isNotEqualTo(market.cheap.key.address());
+      assertThat(receipt.request().message().flags()).isZero();
+    }
+    try (InferenceClient client = market.client(folder).tier(InferenceTier.REDUCED).open()) {
+      InferenceReceipt receipt = client.complete(WHOLE).receipt();
+      assertThat(receipt.request().message().rules())
+          .isEqualTo(new InferenceRules(InferenceRules.VERSION, InferenceTier.REDUCED));
+      assertThat(receipt.toTree().path("tier").asString()).isEqualTo("reduced");
+      assertThatThrownBy(() -> InferenceReceipt.parse(receipt.toTree().put("tier", "full")))
+          .hasMessageContaining("/tier");
     }
   }
 }

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
@@ -44,13 +45,9 @@ final class AuditOracles {
     this.directory = directory;
   }
 
-  List<ByteString> models(Committee committee, Address oracle) throws PortException {
+  AuditedModels models(Committee committee, Address oracle) throws PortException {
     return call(
-            committee,
-            oracle,
-            QUERY_TIMEOUT_S,
-            stub -> stub.listModels(Accepted.getDefaultInstance()))
-        .getModelsList();
+        committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listModels(Accepted.getDefaultInstance()));
   }
 
   SignedMessage<WindowAck> certify(Committee committee, Address oracle, WindowProposal proposal)

@@ -2,12 +2,12 @@ package network.assay.agent.app.inference;
 
 import java.util.List;
 import java.util.function.Consumer;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.store.ListedModel;
-import network.assay.oracle.inference.store.ModelCatalog;
-import network.assay.oracle.inference.store.ModelStore;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
+import network.assay.oracle.models.store.ModelStore;
 
 /** Models from the catalog on chain and this machine's model store. */
 public final class CatalogSource implements HostedModels.Source {

@@ -8,10 +8,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.TokenPrices;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
+import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.verify.Finding;
 
 /** A loaded model with its engine, its prices and a bounded queue for its slots. */
@@ -55,6 +56,12 @@ final class HostedModel implements AutoCloseable {
 
   Optional<ModelEnclave> enclave() {
     return enclave;
+  }
+
+  /** Validates a call, and returns the most that it can use on this device. */
+  Usage usageMax(Call call) {
+    Usage most = engine.codec().usageMax(call);
+    return engine.profile().map(profile -> profile.fit(most)).orElse(most);
   }
 
   /** Requests answered since the model was loaded. */

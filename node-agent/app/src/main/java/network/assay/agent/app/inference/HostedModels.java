@@ -13,10 +13,12 @@ import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
+import network.assay.oracle.inference.workload.EngineProfile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +42,7 @@ final class HostedModels implements AutoCloseable {
   }
 
   /** A listed model that the operator wants to sell. */
-  record Wanted(ListedModel listing, TokenPrices prices) {}
+  record Wanted(ListedModel listing, TokenPrices prices, ChatServing chat) {}
 
   private final Context context;
   private final InferenceConfig config;
@@ -87,8 +89,8 @@ final class HostedModels implements AutoCloseable {
             .sorted(Comparator.comparing(each -> each.name().equals(ALL)))
             .toList()) {
       List<ListedModel> matches = source.select(entry.name());
-      matches.forEach(
-          listing -> found.putIfAbsent(listing.id(), new Wanted(listing, entry.prices())));
+      matches.forEach(listing ->
+          found.putIfAbsent(listing.id(), new Wanted(listing, entry.prices(), entry.chat())));
       if (matches.isEmpty()) {
         missing.add(entry.name());
       }
@@ -126,11 +128,16 @@ final class HostedModels implements AutoCloseable {
     Bytes32 id = model.listing().id();
     Manifest manifest = model.listing().manifest();
     progress.put(id, "The model is loading.");
+    // The measurement of this machine says nothing about a vLLM server.
     Optional<ModelEnclave> enclave =
-        tee.attests() ? Optional.of(new ModelEnclave(context, tee, id)) : Optional.empty();
+        tee.attests() && model.chat().vllm().isEmpty()
+            ? Optional.of(new ModelEnclave(context, tee, id))
+            : Optional.empty();
     Engine engine =
         source.start(
-            manifest, config.engine(), line -> progress.put(id, "The model is loading: " + line));
+            manifest,
+            config.engine().with(model.chat()),
+            line -> progress.put(id, "The model is loading: " + line));
     enclave.ifPresent(HostedModels::attestFirst);
     synchronized (this) {
       if (closed) {
@@ -140,7 +147,11 @@ final class HostedModels implements AutoCloseable {
       hosted.put(
           id,
           new HostedModel(
-              model.listing(), model.prices(), engine, config.engine().slots(), enclave));
+              model.listing(),
+              model.prices(),
+              engine,
+              engine.profile().map(EngineProfile::slots).orElse(config.engine().slots()),
+              enclave));
     }
     progress.remove(id);
     LOG.info("Loaded {} on {}.", manifest.name(), engine.hardware());

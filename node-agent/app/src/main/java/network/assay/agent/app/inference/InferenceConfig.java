@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
 
 /**
@@ -25,7 +26,11 @@ public record InferenceConfig(
    *
    * @param name a hub id, a model id, or {@code *} for every listed model
    */
-  public record Model(String name, TokenPrices prices) {}
+  public record Model(String name, TokenPrices prices, ChatServing chat) {
+    public Model(String name, TokenPrices prices) {
+      this(name, prices, ChatServing.DEFAULT);
+    }
+  }
 
   public InferenceConfig {
     models = List.copyOf(models);

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -21,14 +23,32 @@ public record InferenceSettings(
     Optional<Long> windowS,
     @DefaultValue("0") long reserve) {
 
-  /** A model's name alone, or an object with the name and its own prices. */
-  public record ModelEntry(String name, Optional<Long> inputPrice, Optional<Long> outputPrice) {
+  /**
+   * A model's name alone, or an object with the name, its own prices and its {@link ChatServing}.
+   */
+  public record ModelEntry(
+      String name,
+      Optional<Long> inputPrice,
+      Optional<Long> outputPrice,
+      Optional<ChatServing.Vllm> vllm,
+      @DefaultValue List<String> gpus,
+      Optional<Integer> contextTokens,
+      Optional<String> quant,
+      @DefaultValue("full") String tier) {
     @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
     public ModelEntry {}
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static ModelEntry named(String name) {
-      return new ModelEntry(name, Optional.empty(), Optional.empty());
+      return new ModelEntry(
+          name,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          "full");
     }
   }
 
@@ -52,7 +72,16 @@ public record InferenceSettings(
       throw new IllegalArgumentException(
           "Both prices of the model " + entry.name() + " are zero. Set at least one above zero.");
     }
-    return new InferenceConfig.Model(entry.name(), new TokenPrices(input, output));
+    return new InferenceConfig.Model(
+        entry.name(),
+        new TokenPrices(input, output),
+        new ChatServing(
+            entry.vllm(),
+            Optional.empty(),
+            entry.gpus(),
+            entry.contextTokens(),
+            entry.quant(),
+            InferenceTier.ofLabel(entry.tier()).orElse(InferenceTier.NONE)));
   }
 
   private static long price(ModelEntry entry, String key, Optional<Long> price) {

@@ -5,9 +5,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.contracts.wire.InferenceOfferMessage;
+import network.assay.oracle.inference.workload.Engine;
+import network.assay.oracle.inference.workload.EngineProfile;
+import network.assay.oracle.inference.workload.Sampler;
 
 /** Decides which models are on sale. Offers, requests and the status all follow this decision. */
 final class Offers {
@@ -19,6 +24,8 @@ final class Offers {
       Bytes32 model,
       TokenPrices prices,
       String hardware,
+      InferenceRules rules,
+      Optional<EngineProfile> profile,
       Bytes32 attestation,
       EnclaveEvidence evidence) {}
 
@@ -48,9 +55,26 @@ final class Offers {
     if (model.isEmpty()) {
       return Optional.of(models.progress(id));
     }
-    return model.get().engine().isReady()
-        ? coverage.obstacle(id)
-        : Optional.of("The engine has stopped and is restarting.");
+    Engine engine = model.get().engine();
+    if (!engine.isReady()) {
+      return Optional.of(engine.obstacle());
+    }
+    return coverage
+        .obstacle(id)
+        .or(() ->
+            engine
+                .profile()
+                .filter(
+                    profile -> profile.sampler() != Sampler.LLAMA_9222 && coverage.rules(id) == 0)
+                .map(_ ->
+                    "The oracles run release 0.2.0, which can audit only llama.cpp build 9222."));
+  }
+
+  /** The newest rules and the best tier that this model is sold under. */
+  InferenceRules rules(HostedModel model) {
+    return InferenceRules.agreed(
+        coverage.rules(model.id()),
+        model.engine().profile().map(EngineProfile::tier).orElse(InferenceTier.NONE));
   }
 
   Optional<HostedModel> onSale(Bytes32 id) {
@@ -84,6 +108,8 @@ final class Offers {
         model.id(),
         model.prices(),
         model.engine().hardware(),
+        rules(model),
+        model.engine().profile(),
         enclave.map(ModelEnclave::id).orElse(Bytes32.ZERO),
         enclave.map(ModelEnclave::evidence).orElseGet(EnclaveEvidence::getDefaultInstance));
   }
@@ -100,13 +126,21 @@ final class Offers {
             terms.model(),
             terms.prices().input(),
             terms.prices().output(),
-            slots,
+            terms.profile().map(EngineProfile::slots).orElse(slots),
             terms.attestation(),
             context.view().timeS() + TTL_S);
     InferenceOfferMessage.Builder message =
         InferenceOfferMessage.newBuilder()
             .setOffer(context.sign(offer))
-            .setHardware(terms.hardware());
+            .setHardware(terms.hardware())
+            .setRules(terms.rules().version())
+            .setTier(terms.rules().tier().label());
+    terms
+        .profile()
+        .ifPresent(profile ->
+            message
+                .setContextTokens(profile.contextTokens())
+                .setSampler(profile.sampler().label()));
     if (!terms.attestation().isZero()) {
       message.setEnclave(terms.evidence());
     }

@@ -1,16 +1,19 @@
 package network.assay.agent.app.inference;
 
 import com.google.protobuf.ByteString;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.wire.AuditedModels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +26,7 @@ final class OracleCoverage {
 
   private static final long RENEW_MS = 30_000;
 
-  private record Listing(Set<ByteString> models, long readAtMs) {}
+  private record Listing(Set<ByteString> models, int rules, long readAtMs) {}
 
   private final Context context;
   private final Executor executor;
@@ -52,10 +55,11 @@ final class OracleCoverage {
 
   private void ask(Committee current, Address oracle) {
     try {
+      AuditedModels audited = context.oracles().models(current, oracle);
       listings.put(
           oracle,
           new Listing(
-              Set.copyOf(context.oracles().models(current, oracle)), context.monotonicMs()));
+              Set.copyOf(audited.getModelsList()), audited.getRules(), context.monotonicMs()));
     } catch (PortException e) {
       LOG.debug("Failed to list an oracle's models: {}", e.getMessage());
     } finally {
@@ -69,17 +73,31 @@ final class OracleCoverage {
     if (current == null) {
       return Optional.of("The oracles have not been asked for their models yet.");
     }
-    ByteString id = ByteString.copyFrom(model.toArray());
-    long count =
-        current.keys().stream()
-            .flatMap(oracle -> listing(oracle, VALID_MS).stream())
-            .filter(listing -> listing.models().contains(id))
-            .count();
+    long count = listingsOf(current, model).count();
     return count >= current.quorum()
         ? Optional.empty()
         : Optional.of(
             "Only %d of the %d required oracles have loaded the model."
                 .formatted(count, current.quorum()));
+  }
+
+  /** The newest rules version that 2f+1 oracles with the model support. */
+  int rules(Bytes32 model) {
+    return committee
+        .flatMap(current ->
+            listingsOf(current, model)
+                .map(Listing::rules)
+                .sorted(Comparator.reverseOrder())
+                .skip(current.quorum() - 1L)
+                .findFirst())
+        .orElse(0);
+  }
+
+  private Stream<Listing> listingsOf(Committee current, Bytes32 model) {
+    ByteString id = ByteString.copyFrom(model.toArray());
+    return current.keys().stream()
+        .flatMap(oracle -> listing(oracle, VALID_MS).stream())
+        .filter(listing -> listing.models().contains(id));
   }
 
   private Optional<Listing> listing(Address oracle, long ageMaxMs) {

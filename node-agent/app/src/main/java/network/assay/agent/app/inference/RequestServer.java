@@ -112,8 +112,8 @@ final class RequestServer {
     HostedModel model = admit(call);
     Optional<ModelEnclave> enclave = offers.enclave(model);
     Payload payload = call.payload(enclave);
-    BigInteger costMax =
-        costMax(call, confidential(call, () -> model.engine().codec().usageMax(payload.body())));
+    Call work = new Call(payload.body(), call.id(), call.request().rules());
+    BigInteger costMax = costMax(call, confidential(call, () -> model.usageMax(work)));
     try (SessionBudgets.Reservation reservation =
         budgets.reserve(call.request().session(), call.session().budget(), costMax)) {
       Answer answer =
@@ -121,7 +121,7 @@ final class RequestServer {
               call,
               () ->
                   model.answer(
-                      new Call(payload.body(), call.id()),
+                      work,
                       text -> deltas.accept(reply(call, payload, text.getBytes(UTF_8))),
                       () -> cancelled.getAsBoolean() || reservation.isOverdue()));
       InferenceResponse response = response(call, payload, answer);
@@ -153,6 +153,10 @@ final class RequestServer {
         offers
             .onSale(call.session().model())
             .orElseThrow(() -> Refusals.unavailable("The device does not serve this model now."));
+    if (!offers.rules(model).serves(call.request().rules())) {
+      throw Refusals.sessionEnded(
+          "The device does not sell this model at the request's tier and rules version.");
+    }
     if (!call.session().prices().covers(model.prices())) {
       throw Refusals.sessionEnded("The session's prices are below the device's current prices.");
     }

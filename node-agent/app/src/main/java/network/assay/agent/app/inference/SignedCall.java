@@ -22,7 +22,6 @@ import network.assay.oracle.inference.workload.RequestRefused;
  */
 record SignedCall(
     InferenceCall wire, Bytes32 id, InferenceRequest request, InferenceSession session) {
-  private static final int KNOWN_FLAGS = InferenceRequest.AUDIT | InferenceRequest.SEALED;
 
   /**
    * Runs the checks that need no state.
@@ -49,9 +48,9 @@ record SignedCall(
       throw new RequestRefused(
           401, "WRONG_SIGNATURE", "", "The request is not signed by the session's signer.");
     }
-    if ((request.flags() & ~KNOWN_FLAGS) != 0 || (request.sealed() && request.auditRequested())) {
+    if (!request.hasValidFlags()) {
       throw RequestRefused.invalid(
-          "flags", "A request can be audited or sealed, but not both, and has no other flags.");
+          "flags", "A request can be audited or sealed, but not both, and must name known rules.");
     }
     return new SignedCall(wire, request.digest(domain), request, session);
   }

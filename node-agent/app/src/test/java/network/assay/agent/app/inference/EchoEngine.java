@@ -2,6 +2,7 @@ package network.assay.agent.app.inference;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -10,6 +11,7 @@ import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
+import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
@@ -22,6 +24,7 @@ import network.assay.oracle.verify.Finding;
 final class EchoEngine implements Engine, RequestCodec {
   final AtomicInteger runs = new AtomicInteger();
   volatile boolean ready = true;
+  volatile Optional<EngineProfile> profile = Optional.empty();
 
   /** While set, every answer pauses after its first delta. */
   volatile boolean paused;
@@ -66,6 +69,11 @@ final class EchoEngine implements Engine, RequestCodec {
     return prompt.startsWith("unchecked")
         ? Finding.inconclusive("a tokenizer")
         : Finding.accepted("the exact checks");
+  }
+
+  @Override
+  public Optional<EngineProfile> profile() {
+    return profile;
   }
 
   @Override

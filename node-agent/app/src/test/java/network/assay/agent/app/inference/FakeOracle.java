@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
@@ -45,6 +46,8 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase {
   volatile Bytes32 revealed;
   volatile int outputBytesMax = Integer.MAX_VALUE;
 
+  volatile int rules = InferenceRules.VERSION;
+
   FakeOracle(int index) {
     key = Provider.key("oracle " + index);
     seed = Keccak.hashUtf8("seed " + index);
@@ -63,6 +66,7 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase {
     reply(
         observer,
         AuditedModels.newBuilder()
+            .setRules(rules)
             .addAllModels(models.stream().map(id -> ByteString.copyFrom(id.toArray())).toList())
             .build());
   }

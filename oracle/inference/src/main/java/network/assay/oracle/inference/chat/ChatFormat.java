@@ -14,7 +14,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Builds OpenAI's {@code chat.completion} and its chunks. */
-final class ChatFormat implements ResponseFormat {
+public final class ChatFormat implements ResponseFormat {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final int CALL_ID_CHARS = 24;
 
@@ -23,7 +23,7 @@ final class ChatFormat implements ResponseFormat {
   private final StringBuilder received = new StringBuilder();
   private int charsSent;
 
-  ChatFormat(ChatRequest request, Header header) {
+  public ChatFormat(ChatRequest request, Header header) {
     this.request = request;
     this.header = header;
   }

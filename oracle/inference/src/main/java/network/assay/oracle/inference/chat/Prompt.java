@@ -7,4 +7,4 @@ import network.assay.oracle.inference.chat.request.ChatRequest;
  *
  * @param maxTokens the most tokens of the answer
  */
-record Prompt(ChatRequest request, int[] tokens, int maxTokens) {}
+public record Prompt(ChatRequest request, int[] tokens, int maxTokens) {}

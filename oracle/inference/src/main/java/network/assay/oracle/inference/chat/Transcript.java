@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import network.assay.oracle.inference.chat.audit.Sampling;
-import network.assay.oracle.inference.llama.TopLogits;
+import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.inference.workload.Usage;
 
 /**
@@ -16,8 +15,7 @@ import network.assay.oracle.inference.workload.Usage;
  *
  * @param logits for each token of the answer; {@link TopLogits#NONE} where none are reported
  */
-public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits) {
-  private static final byte VERSION = 1;
+public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits, Sampler sampler) {
   private static final float STEPS_PER_LOGIT = 256;
 
   public Usage usage() {
@@ -27,7 +25,7 @@ public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits) {
   public byte[] encode() {
     int entries = logits.stream().mapToInt(TopLogits::size).sum();
     ByteBuffer out = ByteBuffer.allocate(9 + 4 * prompt.length + 5 * answer.length + 6 * entries);
-    out.put(VERSION).putInt(prompt.length).putInt(answer.length);
+    out.put((byte) sampler.code()).putInt(prompt.length).putInt(answer.length);
     Arrays.stream(prompt).forEach(out::putInt);
     Arrays.stream(answer).forEach(out::putInt);
     for (TopLogits top : logits) {
@@ -44,7 +42,7 @@ public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits) {
   public static Optional<Transcript> decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
-      require(in.get() == VERSION);
+      Sampler sampler = Sampler.ofCode(in.get()).orElseThrow(IllegalArgumentException::new);
       int promptTokens = in.getInt();
       int answerTokens = in.getInt();
       int[] prompt = ids(in, promptTokens);
@@ -54,7 +52,7 @@ public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits) {
         logits.add(topLogits(in));
       }
       require(!in.hasRemaining());
-      return Optional.of(new Transcript(prompt, answer, logits));
+      return Optional.of(new Transcript(prompt, answer, logits, sampler));
     } catch (BufferUnderflowException | IllegalArgumentException malformed) {
       return Optional.empty();
     }

@@ -1,4 +1,4 @@
-/** The chat workload: serves GGUF models with llama-server and audits them with libllama. */
+/** Chat transcripts, sampling rules and OpenAI responses. */
 @NullMarked
 package network.assay.oracle.inference.chat;
 

@@ -13,7 +13,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** OpenAI's embeddings response. It never streams. */
-record EmbeddingFormat(int count, boolean base64, String model) implements ResponseFormat {
+public record EmbeddingFormat(int count, boolean base64, String model) implements ResponseFormat {
   @Override
   public boolean streams() {
     return false;

@@ -18,31 +18,31 @@ import tools.jackson.databind.node.ObjectNode;
  * @param texts empty where the request has token arrays
  * @param tokenArrays empty where the request has texts
  */
-record EmbeddingRequest(
+public record EmbeddingRequest(
     List<String> texts,
     List<int[]> tokenArrays,
     TokenEncoding tokenEncoding,
     OptionalInt dimensions,
     boolean base64) {
-  static final String INPUT = "input";
-  static final String DIMENSIONS = "dimensions";
-  static final String TOKEN_ENCODING = "token_encoding";
+  public static final String INPUT = "input";
+  public static final String DIMENSIONS = "dimensions";
+  public static final String TOKEN_ENCODING = "token_encoding";
 
   /** OpenAI's limit. */
-  static final int INPUTS_MAX = 2_048;
+  public static final int INPUTS_MAX = 2_048;
 
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   /** Whose ids the token arrays hold. */
-  enum TokenEncoding {
+  public enum TokenEncoding {
     UNSTATED,
     CL100K_BASE,
     MODEL
   }
 
   /** Other fields, such as {@code user}, are ignored. */
-  static EmbeddingRequest parse(byte[] body) {
+  public static EmbeddingRequest parse(byte[] body) {
     JsonNode request = read(body);
     List<JsonNode> inputs = inputs(request.path(INPUT));
     boolean hasTexts = inputs.getFirst().isString();
@@ -64,12 +64,12 @@ record EmbeddingRequest(
         choice(request, "encoding_format", "float", "base64").equals(Optional.of("base64")));
   }
 
-  int count() {
+  public int count() {
     return texts.size() + tokenArrays.size();
   }
 
   /** A refusal that names one input. */
-  static RequestRefused invalidInput(int index, String problem) {
+  public static RequestRefused invalidInput(int index, String problem) {
     return RequestRefused.invalid(INPUT, "input[" + index + "] " + problem);
   }
 

@@ -7,20 +7,20 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /** The output encoding, which is every vector as little-endian floats, and the audit's metric. */
-final class Vectors {
+public final class Vectors {
   /** The smallest divisor of PyTorch's {@code normalize}. */
-  static final double NORM_MIN = 1e-12;
+  public static final double NORM_MIN = 1e-12;
 
   private Vectors() {}
 
-  static byte[] encode(float[][] vectors) {
+  public static byte[] encode(float[][] vectors) {
     ByteBuffer bytes = ByteBuffer.allocate(vectors.length * vectors[0].length * Float.BYTES);
     FloatBuffer floats = bytes.order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer();
     Arrays.stream(vectors).forEach(floats::put);
     return bytes.array();
   }
 
-  static float[] decode(byte[] output, int index, int dimensions) {
+  public static float[] decode(byte[] output, int index, int dimensions) {
     float[] vector = new float[dimensions];
     ByteBuffer.wrap(output)
         .order(ByteOrder.LITTLE_ENDIAN)
@@ -29,7 +29,7 @@ final class Vectors {
     return vector;
   }
 
-  static double norm(float[] vector) {
+  public static double norm(float[] vector) {
     double squares = 0;
     for (double value : vector) {
       squares += value * value;
@@ -37,12 +37,12 @@ final class Vectors {
     return Math.sqrt(squares);
   }
 
-  static boolean isFinite(float[] vector) {
+  public static boolean isFinite(float[] vector) {
     return Double.isFinite(norm(vector));
   }
 
   /** The relative L2 distance: the length of the difference over the length of the reference. */
-  static double distance(float[] vector, float[] reference) {
+  public static double distance(float[] vector, float[] reference) {
     double squares = 0;
     for (int i = 0; i < reference.length; i++) {
       double difference = (double) vector[i] - reference[i];
@@ -52,7 +52,7 @@ final class Vectors {
   }
 
   /** A distance for people. */
-  static String format(double distance) {
+  public static String format(double distance) {
     return String.format(Locale.ROOT, "%.1e", distance);
   }
 }

@@ -1,4 +1,4 @@
-/** Embedding models on ONNX Runtime, served as OpenAI's {@code /v1/embeddings}. */
+/** OpenAI's embedding requests and responses. */
 @NullMarked
 package network.assay.oracle.inference.embeddings;
 

@@ -34,6 +34,9 @@ public record Manifest(
 
   public static final String DISTANCE = "distance";
 
+  /** The setting that marks a chat model's weights as the unquantised reference for any engine. */
+  public static final String REFERENCE = "reference";
+
   /**
    * The files that were converted.
    *
@@ -68,6 +71,11 @@ public record Manifest(
   /** This manifest with a shorter context, for local runs that need less memory. */
   public Manifest withContextTokens(int tokens) {
     return new Manifest(name, kind, precision, tokens, source, files, settings, bands, calibration);
+  }
+
+  /** If true, the band {@link #DISTANCE} is that of 4-bit weights, and each tier takes a share. */
+  public boolean hasReference() {
+    return settings.containsKey(REFERENCE);
   }
 
   public ModelFile file(String role) {

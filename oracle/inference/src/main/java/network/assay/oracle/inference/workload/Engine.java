@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.workload;
 
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -23,6 +24,16 @@ public interface Engine extends AutoCloseable {
 
   /** False while the engine restarts. */
   boolean isReady();
+
+  /** Why the engine is not ready. */
+  default String obstacle() {
+    return "The engine has stopped and is restarting.";
+  }
+
+  /** What a chat engine offers. */
+  default Optional<EngineProfile> profile() {
+    return Optional.empty();
+  }
 
   @Override
   void close();

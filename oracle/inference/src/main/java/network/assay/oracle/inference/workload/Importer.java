@@ -65,4 +65,13 @@ public interface Importer {
    * Measures honest and cheaper runs, and sets the bands that separate them. Changes no settings.
    */
   Manifest calibrate(LocalModel model, Consumer<String> progress);
+
+  /**
+   * Makes the tokenizer file without the weights, where that is possible.
+   *
+   * @param source holds the small files, and only the start of the first GGUF file
+   */
+  default Optional<Path> tokenizer(Path source, List<String> selected, Path target) {
+    return Optional.empty();
+  }
 }

@@ -14,6 +14,11 @@ public interface RequestCodec extends AutoCloseable {
    */
   Usage usageMax(byte[] requestBody);
 
+  /** The same under the rules that the call names, instead of the current ones. */
+  default Usage usageMax(Call call) {
+    return usageMax(call.body());
+  }
+
   /**
    * The exact checks: template, tokenisation, text, finish reason and token counts. Hostile bytes
    * give a rejection, never an exception.

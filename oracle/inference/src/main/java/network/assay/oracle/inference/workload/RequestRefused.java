@@ -24,6 +24,16 @@ public final class RequestRefused extends RuntimeException {
     return new RequestRefused(400, "INVALID_REQUEST", param, message);
   }
 
+  /** A conversation of this size, such as "9000 tokens", that does not fit the context. */
+  public static RequestRefused tooLong(int contextTokens, String size) {
+    return new RequestRefused(
+        400,
+        "CONTEXT_LENGTH_EXCEEDED",
+        "messages",
+        "This model's maximum context length is %d tokens, but the messages have %s. Shorten them."
+            .formatted(contextTokens, size));
+  }
+
   public int status() {
     return status;
   }

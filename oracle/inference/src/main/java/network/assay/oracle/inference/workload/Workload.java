@@ -4,8 +4,8 @@ import java.util.Optional;
 import network.assay.oracle.inference.manifest.LocalModel;
 
 /**
- * A kind of model. Implementations are found by {@link java.util.ServiceLoader}. Market, agent,
- * oracle, coordinator and proxy know workloads only through this interface.
+ * A kind of model. Implementations are found by {@link java.util.ServiceLoader}. Engines and
+ * auditors are in their roles' modules.
  */
 public interface Workload {
   /** The manifest's {@code kind}. */
@@ -19,12 +19,6 @@ public interface Workload {
 
   /** For the coordinator and the consumer. Needs only the tokenizer file. */
   RequestCodec openCodec(LocalModel model);
-
-  /** For the provider. Returns when the engine is ready. */
-  Engine openEngine(LocalModel model, EngineOptions options);
-
-  /** For the oracle. */
-  Auditor openAuditor(LocalModel model, EngineOptions options);
 
   /** Shapes a verified output as OpenAI's clients expect it. Needs no model files. */
   ResponseFormat format(byte[] requestBody, ResponseFormat.Header header);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import network.assay.oracle.inference.chat.ChatOutput.Finish;
+import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;
@@ -22,7 +23,8 @@ class ChatFormatTest {
 
   private static ResponseFormat format(String fields) {
     String body = "{\"messages\":[{\"role\":\"user\",\"content\":\"hi\"}]," + fields + "}";
-    return new ChatWorkload().format(body.getBytes(UTF_8), new ResponseFormat.Header("ab", "m", 9));
+    return new ChatFormat(
+        ChatRequest.parse(body.getBytes(UTF_8)), new ResponseFormat.Header("ab", "m", 9));
   }
 
   private static byte[] output(String text, Finish finish) {

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
@@ -62,6 +63,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
         reply,
         () ->
             AuditedModels.newBuilder()
+                .setRules(InferenceRules.VERSION)
                 .addAllModels(Messages.bytes(context.auditors().loaded()))
                 .build());
   }

@@ -15,21 +15,22 @@ import java.util.stream.Collectors;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.audit.AuditorFactory;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.store.ListedModel;
-import network.assay.oracle.inference.store.ModelCatalog;
-import network.assay.oracle.inference.store.ModelStore;
 import network.assay.oracle.inference.workload.Auditor;
-import network.assay.oracle.inference.workload.EngineOptions;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.llama.MemoryBudget;
+import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.node.config.OracleConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Loads the configured models in the background as the catalog lists them. A loaded model stays
- * loaded, because windows may still need it after it is revoked. Thread-safe.
+ * Loads the configured models in the background as the catalog lists them. A model stays available,
+ * because windows may still need it after it is revoked. Thread-safe.
  */
 public final class ModelLoader implements Auditors, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ModelLoader.class);
@@ -81,13 +82,16 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   /** Loads from a deployment's catalog into the standard model store. */
   public static ModelLoader of(AssayContracts contracts, OracleConfig.Inference config) {
     ModelCatalog catalog = ModelCatalog.watched(contracts);
-    EngineOptions options = new EngineOptions(1, config.threads());
+    RerunOptions options =
+        new RerunOptions(
+            config.threads(),
+            true,
+            new MemoryBudget(config.memoryMb().map(megabytes -> megabytes * 1_000_000L)));
     return new ModelLoader(
         config.models(),
         () -> catalog.select(config.models()),
         (manifest, progress) ->
-            Workloads.of(manifest)
-                .openAuditor(ModelStore.standard().load(manifest, progress), options));
+            AuditorFactory.open(ModelStore.standard().load(manifest, progress), options));
   }
 
   /** Loads what the catalog lists and is not loaded yet. One thread at a time. */

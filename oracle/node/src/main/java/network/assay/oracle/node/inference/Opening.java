@@ -37,7 +37,10 @@ record Opening(Claim claim, ResponseOpening message) {
   }
 
   Call call() {
-    return new Call(Payload.parse(message.getPayload().toByteArray()).body(), claim.id());
+    return new Call(
+        Payload.parse(message.getPayload().toByteArray()).body(),
+        claim.id(),
+        claim.request().rules());
   }
 
   Answer answer() {

@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.Windows;
@@ -38,7 +39,7 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
     Map<Bytes32, BigInteger> charged = new HashMap<>();
     for (Claim claim : claims) {
       checkTerms(window, claim);
-      checkAmount(claim);
+      checkTerms(claim);
       BigInteger sum =
           charged.merge(claim.request().session(), claim.response().total(), BigInteger::add);
       require(
@@ -58,7 +59,7 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
         "NOT_REQUESTED",
         claim,
         "has no requested audit");
-    checkAmount(claim);
+    checkTerms(claim);
     checkSignatures(claim, Optional.empty());
   }
 
@@ -78,7 +79,12 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
     }
   }
 
-  private void checkAmount(Claim claim) {
+  private void checkTerms(Claim claim) {
+    require(
+        InferenceRules.ofFlags(claim.request().flags()).isPresent(),
+        "UNKNOWN_RULES",
+        claim,
+        "names rules that this oracle does not know");
     InferenceResponse response = claim.response();
     BigInteger amount =
         claim.session().prices().amount(response.inputTokens(), response.outputTokens());

@@ -1,9 +1,7 @@
 package network.assay.testchain.acceptance.operations;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -14,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -24,13 +23,14 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.service.LoopbackPorts;
 import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.oracle.models.store.ModelImport;
+import network.assay.oracle.models.store.ModelStore;
 import network.assay.testchain.acceptance.NeedsAnvil;
 import network.assay.testchain.acceptance.ReleasedNetwork;
 import network.assay.testchain.acceptance.RoleSettings;
 import network.assay.testchain.acceptance.Steps;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.HubModels;
-import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TokenSales;
 import org.junit.jupiter.api.Tag;
@@ -57,9 +57,12 @@ class InferenceUpgradeTest {
       throws Exception {
     shell = new Shell(folder);
     release = Release.get(shell, Release.SECOND);
+    // The bands that release 0.2.0 calibrates for these weights.
     var model =
-        HubModels.prepare(HubModels.CHAT, new Progress(new PrintWriter(System.out, true, UTF_8)))
-            .manifest();
+        new ModelImport(ModelStore.standard())
+            .run(HubModels.CHAT, Optional.of("Q8_0"), System.out::println)
+            .manifest()
+            .calibrated(Map.of("distance", 0.26, "margin", 0.16), Map.of());
     var seller =
         ProviderSetup.honest(SELLER, "cpu", BigInteger.valueOf(800_000), 1)
             .selling(TokenSales.honest());

@@ -73,7 +73,7 @@ public final class CheatsBenchCommand extends BenchmarkCommand {
         CheatsBench.measure(
             sizes.stream().distinct().toList(),
             new Effort(seed, candidates),
-            forgeries(folder, progress),
+            forgeries(progress),
             folder,
             progress);
 
@@ -96,11 +96,11 @@ public final class CheatsBenchCommand extends BenchmarkCommand {
     }
   }
 
-  private List<ForgedAnswers> forgeries(Path folder, Progress progress) throws IOException {
+  private List<ForgedAnswers> forgeries(Progress progress) {
     List<ForgedAnswers> forgeries = new ArrayList<>();
     Optional<LocalModel> chat = model(HubModels.CHAT, progress);
     if (chat.isPresent()) {
-      forgeries.addAll(ForgeryAudits.chat(chat.get(), folder));
+      forgeries.addAll(ForgeryAudits.chat(chat.get()));
     }
     model(HubModels.EMBEDDINGS, progress).map(ForgeryAudits::embeddings).ifPresent(forgeries::add);
     forgeries.forEach(each ->

@@ -16,8 +16,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
-import network.assay.oracle.inference.chat.audit.Judge;
-import network.assay.oracle.inference.llama.RerunProcess;
+import network.assay.agent.engines.Engines;
+import network.assay.oracle.audit.AuditorFactory;
+import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;
@@ -25,7 +26,9 @@ import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.gguf.Weights;
+import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.models.llama.RerunProcess;
 import network.assay.oracle.verify.Finding;
 import network.assay.testchain.bench.inference.AuditLedger.Outcome;
 import network.assay.testchain.bench.inference.AuditLedger.Verdict;
@@ -70,7 +73,7 @@ final class AuditAccuracy {
     AuditAccuracy run = new AuditAccuracy(model, fullRun.isPresent(), ledger, progress);
     try {
       for (int i = 0; i < Math.min(4, Runtime.getRuntime().availableProcessors()); i++) {
-        run.auditors.add(Workloads.of(manifest).openAuditor(model, new EngineOptions(1, 1)));
+        run.auditors.add(AuditorFactory.open(model, RerunOptions.cpu(1)));
       }
       for (AuditTrial trial : AuditTrial.values()) {
         if (trial != AuditTrial.HONEST && trial != AuditTrial.INFLATED_COUNTS) {
@@ -93,8 +96,8 @@ final class AuditAccuracy {
     progress.say("audits: " + open.size() + " responses, " + trial.label);
     LocalModel run = Cheats.weights(trial, model, folder, progress::say);
     int slots = Math.min(CHEAT_SLOTS, open.size());
-    try (Engine engine = engine(run, CHEAT_CONTEXT_TOKENS, slots);
-        RerunProcess real = new RerunProcess(model.path(Manifest.WEIGHTS), 1)) {
+    try (Engine engine = engine(trial, run, CHEAT_CONTEXT_TOKENS, slots);
+        RerunProcess real = Weights.of(model).open(RerunOptions.cpu(1))) {
       IntConsumer task =
           number -> {
             Call asked = AuditRequests.cheated(trial, number, trial.temperature);
@@ -120,7 +123,7 @@ final class AuditAccuracy {
     if (pairs.isEmpty()) {
       return;
     }
-    try (Engine engine = engine(model, CROWD_CONTEXT_TOKENS, CROWD_SLOTS)) {
+    try (Engine engine = engine(AuditTrial.HONEST, model, CROWD_CONTEXT_TOKENS, CROWD_SLOTS)) {
       for (int from = 0; from < pairs.size(); from += CROWD_SLOTS) {
         List<Integer> wave = pairs.subList(from, Math.min(pairs.size(), from + CROWD_SLOTS));
         runAll(
@@ -137,8 +140,8 @@ final class AuditAccuracy {
       return;
     }
     progress.say("audits: " + open(AuditTrial.HONEST).count() + " honest responses");
-    try (Engine alone = engine(model, HONEST_CONTEXT_TOKENS, 1);
-        Engine batching = engine(model, HONEST_CONTEXT_TOKENS, HONEST_SLOTS)) {
+    try (Engine alone = engine(AuditTrial.HONEST, model, HONEST_CONTEXT_TOKENS, 1);
+        Engine batching = engine(AuditTrial.HONEST, model, HONEST_CONTEXT_TOKENS, HONEST_SLOTS)) {
       List<Callable<Boolean>> workers = new ArrayList<>();
       workers.addAll(workers(1, pairs, pair -> honestPair(alone, pair)));
       workers.addAll(workers(HONEST_SLOTS, pairs, pair -> honestPair(batching, pair)));
@@ -185,11 +188,11 @@ final class AuditAccuracy {
     return IntStream.range(0, trial.count(full)).filter(number -> !ledger.has(trial, number));
   }
 
-  private static Engine engine(LocalModel model, int contextTokens, int slots) {
+  private static Engine engine(AuditTrial trial, LocalModel model, int contextTokens, int slots) {
     LocalModel small =
         new LocalModel(model.manifest().withContextTokens(contextTokens), model.paths());
     int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 3);
-    return Workloads.of(model.manifest()).openEngine(small, new EngineOptions(slots, threads));
+    return Engines.open(small, new EngineOptions(slots, threads, Cheats.serving(trial)));
   }
 
   private static List<Callable<Boolean>> workers(int count, Queue<Integer> open, IntConsumer task) {

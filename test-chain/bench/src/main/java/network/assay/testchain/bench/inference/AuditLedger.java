@@ -22,7 +22,18 @@ final class AuditLedger {
   }
 
   /** The result of one trial; {@code finding} is for people who read the file. */
-  record Outcome(AuditTrial trial, int number, Verdict verdict, long tokens, String finding) {}
+  record Outcome(
+      AuditTrial trial,
+      int number,
+      Verdict verdict,
+      long tokens,
+      String finding,
+      double distance,
+      double score) {
+    Outcome(AuditTrial trial, int number, Verdict verdict, long tokens, String finding) {
+      this(trial, number, verdict, tokens, finding, 0, 0);
+    }
+  }
 
   private final Path file;
   private final Map<AuditTrial, Map<Integer, Outcome>> outcomes = new EnumMap<>(AuditTrial.class);
@@ -52,13 +63,15 @@ final class AuditLedger {
 
   synchronized void add(Outcome outcome) {
     String line =
-        "%s\t%s\t%s\t%s\t%s\n"
+        "%s\t%s\t%s\t%s\t%s\t%s\t%s\n"
             .formatted(
                 outcome.trial(),
                 outcome.number(),
                 outcome.verdict(),
                 outcome.tokens(),
-                outcome.finding().replaceAll("\\s", " "));
+                outcome.finding().replaceAll("\\s", " "),
+                outcome.distance(),
+                outcome.score());
     try {
       Files.writeString(file, line, StandardOpenOption.APPEND);
     } catch (IOException e) {
@@ -74,12 +87,14 @@ final class AuditLedger {
   }
 
   private static Outcome parse(String line) {
-    String[] fields = line.split("\t", -1);
+    String[] fields = (line + "\t0\t0").split("\t", -1);
     return new Outcome(
         AuditTrial.valueOf(fields[0]),
         Integer.parseInt(fields[1]),
         Verdict.valueOf(fields[2]),
         Long.parseLong(fields[3]),
-        fields[4]);
+        fields[4],
+        Double.parseDouble(fields[5]),
+        Double.parseDouble(fields[6]));
   }
 }

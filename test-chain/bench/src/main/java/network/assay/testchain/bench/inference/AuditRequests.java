@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.workload.Call;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -32,7 +33,7 @@ final class AuditRequests {
           "%s के बारे में बताइए।|%s에 대해 설명해 주세요.#गंगा|क्रिकेट|김치|서울",
           "Answer with emoji only: %s|Continue: %s|What does %s mean?#🐶🐱🐭🐹|🍕🍔🌮🍣🍩|👩‍👩‍👧‍👦🏡❤️|🇯🇵🇧🇷🇰🇪|🔥🔥🔥💯");
 
-  private static final List<String> SETTINGS =
+  static final List<String> SETTINGS =
       List.of(
           "{}",
           "{\"temperature\":0}",
@@ -46,7 +47,31 @@ final class AuditRequests {
           "{\"response_format\":{\"type\":\"json_object\"}}",
           "{\"temperature\":1}");
 
+  static final JsonNode TOOLS =
+      JSON.readTree(
+          """
+          [{"type":"function","function":{"name":"save","parameters":{"type":"object",
+            "required":["text","rating"],"properties":{"text":{"type":"string"},"rating":{"enum":[1,2,3]}}}}}]
+          """);
+
   private AuditRequests() {}
+
+  /** An honest request with its own prompt. Some have tools, and some a long answer. */
+  static Call varied(int number) {
+    ObjectNode body = (ObjectNode) JSON.readTree(honest(2 * number).body());
+    if (number % 13 == 3) {
+      body.put("tool_choice", number % 2 == 0 ? "auto" : "required").set("tools", TOOLS);
+    }
+    body.put("max_tokens", number % 60 == 20 ? 384 : AuditTrial.HONEST.tokens);
+    return new Call(JSON.writeValueAsBytes(body), Keccak.hashUtf8("varied " + number));
+  }
+
+  /** The same request with another limit. */
+  static Call limited(Call call, int tokens) {
+    return new Call(
+        JSON.writeValueAsBytes(((ObjectNode) JSON.readTree(call.body())).put("max_tokens", tokens)),
+        call.nonce());
+  }
 
   /** Two thirds of each language's short prompts are served in a crowd of concurrent requests. */
   static boolean isCrowded(int pair) {

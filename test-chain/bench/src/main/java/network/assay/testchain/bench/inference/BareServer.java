@@ -6,11 +6,11 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import network.assay.agent.engines.llama.LlamaBackend;
 import network.assay.contracts.service.LoopbackPorts;
-import network.assay.oracle.inference.llama.LlamaInstallation;
 import network.assay.oracle.inference.manifest.LocalModel;
-import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.EngineOptions;
+import network.assay.oracle.models.llama.LlamaServer;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Waiting;
 
@@ -22,12 +22,13 @@ final class BareServer implements AutoCloseable {
   private final int port = LoopbackPorts.reserve();
 
   BareServer(LocalModel model, EngineOptions options, Path log) throws IOException {
+    LlamaServer.Options same = LlamaBackend.settings(model, options);
     String threads = Integer.toString(options.threads());
     ProcessBuilder builder =
         new ProcessBuilder(
-            LlamaInstallation.require().server().toString(),
+            same.installation().server().toString(),
             "--model",
-            model.path(Manifest.WEIGHTS).toString(),
+            same.model().toString(),
             "--host",
             "127.0.0.1",
             "--port",
@@ -35,9 +36,9 @@ final class BareServer implements AutoCloseable {
             "--threads",
             threads,
             "--parallel",
-            Integer.toString(options.slots()),
+            Integer.toString(same.slots()),
             "--ctx-size",
-            Integer.toString(options.slots() * model.manifest().contextTokens()));
+            Integer.toString(same.slots() * same.contextTokens()));
     builder.environment().put("MKL_NUM_THREADS", threads);
     builder.environment().put("OPENBLAS_NUM_THREADS", threads);
     process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();

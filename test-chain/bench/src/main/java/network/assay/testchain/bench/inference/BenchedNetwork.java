@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ProxyServer;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
@@ -42,9 +44,18 @@ final class BenchedNetwork implements AutoCloseable {
   private final OpenAiLoad plain;
   private final OpenAiLoad audited;
 
-  BenchedNetwork(Path folder, int oracles, LocalModel chat, Progress progress) throws IOException {
+  BenchedNetwork(Path folder, int oracles, LocalModel chat, ChatServing serving, Progress progress)
+      throws IOException {
+    TokenSales sales =
+        new TokenSales(
+            SALES.model(),
+            SALES.prices(),
+            SALES.engine(),
+            SALES.windowS(),
+            SALES.reserve(),
+            (model, options) -> Engines.qualified(model, options.with(serving)));
     ProviderSetup provider =
-        ProviderSetup.honest(PROVIDER, "cpu", BigInteger.valueOf(800_000), 1).selling(SALES);
+        ProviderSetup.honest(PROVIDER, "cpu", BigInteger.valueOf(800_000), 1).selling(sales);
     try {
       devnet =
           opened(
@@ -100,7 +111,11 @@ final class BenchedNetwork implements AutoCloseable {
         ProcessHandle.current()
             .descendants()
             .filter(each -> !oracles.contains(each))
-            .filter(each -> each.info().commandLine().orElse("").contains("--gpu-layers")));
+            .filter(each ->
+                each.info()
+                    .commandLine()
+                    .orElse("")
+                    .contains("--parallel " + SALES.engine().slots())));
   }
 
   /** Waits until every response so far has its final audit state, and counts the new re-runs. */

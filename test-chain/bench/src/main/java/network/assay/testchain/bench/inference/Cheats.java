@@ -11,22 +11,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.chat.Transcript;
-import network.assay.oracle.inference.chat.audit.Sampling;
 import network.assay.oracle.inference.chat.request.ChatRequest;
-import network.assay.oracle.inference.gguf.GgufConversion;
-import network.assay.oracle.inference.hub.Hub;
-import network.assay.oracle.inference.llama.Prediction;
-import network.assay.oracle.inference.llama.Rerun;
-import network.assay.oracle.inference.llama.RerunProcess;
-import network.assay.oracle.inference.llama.TopLogits;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.Usage;
+import network.assay.oracle.models.gguf.GgufConversion;
+import network.assay.oracle.models.hub.Hub;
+import network.assay.oracle.models.llama.Prediction;
+import network.assay.oracle.models.llama.Rerun;
+import network.assay.oracle.models.llama.RerunProcess;
 
 /** Dishonest providers. Each passes the exact checks, except the one that inflates its counts. */
 final class Cheats {
@@ -44,14 +45,21 @@ final class Cheats {
       AuditTrial trial, LocalModel sold, Path folder, Consumer<String> progress)
       throws IOException {
     Path weights =
-        switch (trial) {
-          case FOUR_BIT, FOUR_BIT_GREEDY, FORGERY, FORGERY_GREEDY -> fourBit(sold, folder);
-          case OTHER_MODEL -> otherModel(sold.manifest(), folder, progress);
-          default -> sold.path(Manifest.WEIGHTS);
-        };
+        trial == AuditTrial.OTHER_MODEL
+            ? otherModel(sold.manifest(), folder, progress)
+            : sold.path(Manifest.WEIGHTS);
     Map<String, Path> paths = new HashMap<>(sold.paths());
     paths.put(Manifest.WEIGHTS, weights);
     return new LocalModel(sold.manifest(), paths);
+  }
+
+  /** The quantisation that a cheat really serves. */
+  static ChatServing serving(AuditTrial trial) {
+    return switch (trial) {
+      case FOUR_BIT, FOUR_BIT_GREEDY, FORGERY, FORGERY_GREEDY ->
+          ChatServing.llama(Optional.empty(), Optional.of("Q4_0"));
+      default -> ChatServing.DEFAULT;
+    };
   }
 
   /** The answer to {@code asked}; {@code real} evaluates the weights that were sold. */
@@ -78,7 +86,8 @@ final class Cheats {
     return new Answer(
         honest.output(),
         number % 3 == 2
-            ? new Transcript(padded, original.answer(), original.logits()).encode()
+            ? new Transcript(padded, original.answer(), original.logits(), original.sampler())
+                .encode()
             : honest.transcript(),
         number % 3 == 0
             ? new Usage(usage.inputTokens(), usage.outputTokens() + 1)
@@ -86,9 +95,10 @@ final class Cheats {
   }
 
   /** Takes the logits from one prefill of the real model, as far as the transcript needs any. */
-  private static Answer withRealLogits(Call asked, Answer answer, RerunProcess real) {
+  static Answer withRealLogits(Call asked, Answer answer, RerunProcess real) {
     Transcript written = Transcript.decode(answer.transcript()).orElseThrow();
-    Sampling sampling = Sampling.of(ChatRequest.parse(asked.body()), asked.nonce());
+    Sampling sampling =
+        Sampling.of(ChatRequest.parse(asked.body()), asked.nonce(), written.sampler());
     int tokens = written.answer().length;
     int needed = sampling.openingTokens() > 0 ? Math.min(tokens, sampling.openingTokens()) : tokens;
     List<Prediction> predictions =
@@ -99,16 +109,9 @@ final class Cheats {
       boolean reported = position < needed && written.logits().get(position).size() > 0;
       logits.add(reported ? predictions.get(position).all().first(Sampling.TOP_K) : TopLogits.NONE);
     }
-    byte[] forged = new Transcript(written.prompt(), written.answer(), logits).encode();
+    byte[] forged =
+        new Transcript(written.prompt(), written.answer(), logits, written.sampler()).encode();
     return new Answer(answer.output(), forged, answer.usage());
-  }
-
-  private static Path fourBit(LocalModel sold, Path folder) {
-    Path file = folder.resolve("Q4_0.gguf");
-    if (!Files.exists(file)) {
-      GgufConversion.quantize(sold.path(Manifest.WEIGHTS), file, "Q4_0");
-    }
-    return file;
   }
 
   /** The other model has no chat template, so its weights join the files of the model sold. */
@@ -130,8 +133,7 @@ final class Cheats {
     }
     Path target = Files.createDirectories(folder.resolve("other-gguf"));
     Map<String, Path> files =
-        GgufConversion.convert(source, names, Optional.of(sold.precision()), target, progress)
-            .files();
+        GgufConversion.convert(source, names, Optional.empty(), target, progress).files();
     return new LocalModel(sold, files).path(Manifest.WEIGHTS);
   }
 }

@@ -16,7 +16,7 @@ import network.assay.testchain.devnet.Waiting;
  */
 final class CommitteeCost {
   private static final Duration IDLE = Duration.ofSeconds(15);
-  private static final long GOAL_PPM = 20_000;
+  private static final long GOAL_PPM = 30_000;
 
   private final BenchedNetwork network;
   private final Results results = Results.empty();

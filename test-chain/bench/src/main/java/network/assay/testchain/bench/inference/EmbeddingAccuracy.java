@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.files.CacheFiles;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -113,7 +114,7 @@ public final class EmbeddingAccuracy {
   private static JsonNode serve(LocalModel model) {
     Workload workload = Workloads.of(model.manifest());
     byte[] body = JSON.writeValueAsBytes(Map.of("input", TEXTS));
-    try (Engine engine = workload.openEngine(model, new EngineOptions(1, 0))) {
+    try (Engine engine = Engines.open(model, new EngineOptions(1, 0))) {
       Answer answer = engine.answer(new Call(body, Bytes32.ZERO), _ -> {}, () -> false);
       return workload
           .format(body, new ResponseFormat.Header("", "", 0))

@@ -2,21 +2,21 @@ package network.assay.testchain.bench.inference;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.oracle.inference.llama.RerunProcess;
+import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.inference.manifest.LocalModel;
-import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.gguf.Weights;
+import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.models.llama.RerunProcess;
 import network.assay.oracle.verify.Finding;
 import network.assay.testchain.devnet.DevnetException;
 
@@ -31,13 +31,13 @@ public final class ForgeryAudits {
   private ForgeryAudits() {}
 
   /** Cheaper weights, and prefill forgery at temperatures 1 and 0. */
-  public static List<ForgedAnswers> chat(LocalModel sold, Path folder) throws IOException {
+  public static List<ForgedAnswers> chat(LocalModel sold) {
     List<ForgedAnswers> forgeries = new ArrayList<>();
-    LocalModel cheaper = Cheats.weights(AuditTrial.FOUR_BIT, sold, folder, _ -> {});
-    try (Engine honest = engine(sold);
-        Engine cheap = engine(cheaper);
-        RerunProcess real = new RerunProcess(sold.path(Manifest.WEIGHTS), 1);
-        Auditor auditor = Workloads.of(sold.manifest()).openAuditor(sold, ONE_THREAD)) {
+
+    try (Engine honest = engine(sold, AuditTrial.HONEST);
+        Engine cheap = engine(sold, AuditTrial.FOUR_BIT);
+        RerunProcess real = Weights.of(sold).open(RerunOptions.cpu(1));
+        Auditor auditor = AuditorFactory.open(sold, RerunOptions.cpu(1))) {
       // The first prefill loads the model, which is no part of a forgery's cost.
       Cheats.answer(AuditTrial.FORGERY_GREEDY, 0, AuditRequests.honest(0), cheap, real);
       for (AuditTrial trial :
@@ -63,8 +63,8 @@ public final class ForgeryAudits {
 
   /** A stored vector of another text, which costs nothing. */
   public static ForgedAnswers embeddings(LocalModel sold) {
-    try (Engine engine = Workloads.of(sold.manifest()).openEngine(sold, ONE_THREAD);
-        Auditor auditor = Workloads.of(sold.manifest()).openAuditor(sold, ONE_THREAD)) {
+    try (Engine engine = Engines.open(sold, ONE_THREAD);
+        Auditor auditor = AuditorFactory.open(sold, RerunOptions.cpu(1))) {
       Answer stored = answer(engine, embedding("cats"));
       requirePassed(auditor, embedding("cats"), stored);
       double rate = fails(auditor, embedding("dogs"), stored) ? 1 : 0;
@@ -76,10 +76,10 @@ public final class ForgeryAudits {
     return new Call(("{\"input\":\"" + text + "\"}").getBytes(UTF_8), Bytes32.ZERO);
   }
 
-  private static Engine engine(LocalModel model) {
+  private static Engine engine(LocalModel model, AuditTrial trial) {
     LocalModel small =
         new LocalModel(model.manifest().withContextTokens(CONTEXT_TOKENS), model.paths());
-    return Workloads.of(model.manifest()).openEngine(small, ONE_THREAD);
+    return Engines.open(small, ONE_THREAD.with(Cheats.serving(trial)));
   }
 
   private static Answer answer(Engine engine, Call call) {

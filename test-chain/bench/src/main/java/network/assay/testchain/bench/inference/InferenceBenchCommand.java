@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.devnet.DevnetLogging;
@@ -70,7 +71,8 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.SERVING)
         || parts.contains(Part.COMMITTEE_4)
         || parts.contains(Part.OTHER_LOADS)) {
-      try (BenchedNetwork network = new BenchedNetwork(folder.resolve("4"), 4, chat, progress)) {
+      try (BenchedNetwork network =
+          new BenchedNetwork(folder.resolve("4"), 4, chat, ChatServing.DEFAULT, progress)) {
         if (parts.contains(Part.SERVING)) {
           serving(network, chat, folder, progress);
         }
@@ -79,7 +81,8 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
       }
     }
     if (parts.contains(Part.COMMITTEE_13)) {
-      try (BenchedNetwork network = new BenchedNetwork(folder.resolve("13"), 13, chat, progress)) {
+      try (BenchedNetwork network =
+          new BenchedNetwork(folder.resolve("13"), 13, chat, ChatServing.DEFAULT, progress)) {
         committee(network, true, false, progress);
       }
     }
@@ -118,7 +121,7 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
     progress.say("speed beside the bare llama-server");
     try (BareServer server =
         new BareServer(chat, BenchedNetwork.SALES.engine(), folder.resolve("bare.log"))) {
-      results.add(ServingSpeed.measure(network.proxy(), new OpenAiLoad(server.baseUrl())));
+      results.add(ServingSpeed.measure("", network.proxy(), new OpenAiLoad(server.baseUrl())));
     }
   }
 

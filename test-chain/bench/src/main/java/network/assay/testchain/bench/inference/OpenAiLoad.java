@@ -85,6 +85,24 @@ final class OpenAiLoad {
             Map.of("include_usage", true)));
   }
 
+  Sample toolCall(int number) {
+    return send(
+        "/chat/completions",
+        Map.of(
+            "model",
+            HubModels.CHAT,
+            "messages",
+            List.of(Map.of("role", "user", "content", story(number))),
+            "max_tokens",
+            ANSWER_TOKENS,
+            "temperature",
+            0.1,
+            "tools",
+            AuditRequests.TOOLS,
+            "tool_choice",
+            "required"));
+  }
+
   Sample embed(int number) {
     List<String> texts =
         IntStream.range(0, TEXTS_PER_REQUEST)

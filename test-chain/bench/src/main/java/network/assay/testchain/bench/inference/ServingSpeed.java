@@ -16,17 +16,34 @@ final class ServingSpeed {
 
   private ServingSpeed() {}
 
-  static Results measure(OpenAiLoad network, OpenAiLoad bare) throws InterruptedException {
+  static Results measure(String prefix, OpenAiLoad network, OpenAiLoad bare)
+      throws InterruptedException {
     var _ = OpenAiLoad.run(1_000, WARM_UP_REQUESTS, 4, network::chat);
     var _ = OpenAiLoad.run(1_000, 4, 4, bare::chat);
     Results results = Results.empty();
-    compare(network, bare, 1, 4, results);
-    compare(network, bare, 4, 8, results);
+    compare(prefix, network, bare, 1, 4, results);
+    compare(prefix, network, bare, 4, 8, results);
     return results;
   }
 
+  /** Requests with a grammar and a narrow sampler, for which llama-server must sort all logits. */
+  static long toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare) throws InterruptedException {
+    List<Round> ours = new ArrayList<>();
+    List<Round> theirs = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      ours.add(OpenAiLoad.run(round, 1, 1, network::toolCall));
+      theirs.add(OpenAiLoad.run(round, 1, 1, bare::toolCall));
+    }
+    return (long) (1_000 * tokensPerS(ours) / tokensPerS(theirs));
+  }
+
   private static void compare(
-      OpenAiLoad network, OpenAiLoad bare, int concurrency, int perRound, Results results)
+      String prefix,
+      OpenAiLoad network,
+      OpenAiLoad bare,
+      int concurrency,
+      int perRound,
+      Results results)
       throws InterruptedException {
     List<Round> ours = new ArrayList<>();
     List<Round> theirs = new ArrayList<>();
@@ -36,13 +53,13 @@ final class ServingSpeed {
       (bareNext ? theirs : ours)
           .add(OpenAiLoad.run(first, perRound, concurrency, bareNext ? bare::chat : network::chat));
     }
-    String load = concurrency + " concurrent: ";
+    String load = prefix + concurrency + " concurrent: ";
     results.figures().put(load + "tokens a minute", Math.round(60 * tokensPerS(ours)));
     results.figures().put(load + "first token, median ms", firstTokenMs(ours));
     results
         .peers()
         .put(
-            load + "bare llama-server",
+            load + (prefix.isEmpty() ? "bare llama-server" : "bare engine"),
             Math.round(60 * tokensPerS(theirs))
                 + " tokens a minute, first token after "
                 + firstTokenMs(theirs)
@@ -53,7 +70,7 @@ final class ServingSpeed {
             Goal.atLeast(
                 load + "throughput beside the bare engine",
                 (long) (1_000 * tokensPerS(ours) / tokensPerS(theirs)),
-                950,
+                970,
                 "per mille"));
     results
         .goals()

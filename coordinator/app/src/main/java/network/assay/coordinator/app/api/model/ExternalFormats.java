@@ -44,6 +44,7 @@ public final class ExternalFormats {
       long inputTokens,
       long outputTokens,
       BigInteger cost,
+      @Nullable String tier,
       Audit audit) {}
 
   public record Audit(

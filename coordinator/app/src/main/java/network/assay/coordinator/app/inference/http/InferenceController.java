@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.api.model.ExternalFormats;
@@ -52,15 +53,20 @@ public class InferenceController {
   @Operation(summary = "The inference market's terms and offers")
   @GetMapping("/v1/inference/offers")
   InferenceViews.Market offers(
-      @Parameter(description = "A name or id") @RequestParam("model") Optional<String> name) {
+      @Parameter(description = "A name or id") @RequestParam("model") Optional<String> name,
+      @Parameter(description = "reduced also lists the offers of that tier") @RequestParam("tier")
+          Optional<String> tier) {
     Optional<Bytes32> model = name.map(this::modelId);
     long nowS = inference.chain().nowS();
     List<InferenceViews.Offer> offers =
-        inference.offers().available(nowS).stream()
-            .filter(each -> model.isEmpty() || model.get().equals(each.offer().terms().model()))
-            .limit(OFFERS_MAX)
-            .map(InferenceViews.Offer::of)
-            .toList();
+        (tier.equals(Optional.of(InferenceTier.REDUCED.label()))
+                ? inference.offers().ofEveryTier(nowS)
+                : inference.offers().available(nowS))
+            .stream()
+                .filter(each -> model.isEmpty() || model.get().equals(each.offer().terms().model()))
+                .limit(OFFERS_MAX)
+                .map(InferenceViews.Offer::of)
+                .toList();
     return InferenceViews.Market.of(inference.chain().terms(), nowS, offers);
   }
 

@@ -9,8 +9,8 @@ import network.assay.coordinator.app.api.ModelsController;
 import network.assay.coordinator.app.api.model.ModelResponse;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.OfferBook;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.store.ListedModel;
 
 /** Adds the inference market to the coordinator's HTTP interface. */
 public final class InferenceRoutes implements ModelsController.ManifestModels {

@@ -27,7 +27,7 @@ import network.assay.coordinator.pay.PaymentRequired;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.SettlementResponse;
 import network.assay.coordinator.pay.X402;
-import network.assay.oracle.inference.store.ListedModel;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.oracle.inference.llama.Rerun;
+import network.assay.oracle.models.llama.Rerun;
 import network.assay.oracle.verify.work.ModelRunner;
 
 /** The real models, each of which runs a given input only once. */

@@ -1,0 +1,179 @@
+package network.assay.agent.app;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import network.assay.agent.engines.Engines;
+import network.assay.agent.engines.chat.ChatEngine;
+import network.assay.agent.engines.chat.Qualification;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.service.AssayVersion;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.inference.workload.EngineOptions;
+import network.assay.oracle.models.chat.ChatWorkload;
+import network.assay.oracle.models.store.ModelImport;
+import network.assay.oracle.models.store.ModelStore;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code assay agent qualify}. */
+@Command(
+    name = "qualify",
+    mixinStandardHelpOptions = true,
+    description =
+        "Audit this machine's chat engine as the oracles would, without a chain or stake.",
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:The engine qualifies.",
+      "1:It does not, or it could not be tested.",
+      "2:The arguments are invalid."
+    })
+final class QualifyCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Parameters(paramLabel = "MODEL", description = "HUB_ID[@REVISION], a folder or a GGUF file.")
+  private String source = "";
+
+  @Option(
+      names = "--vllm",
+      paramLabel = "URL",
+      description =
+          "Test this running vLLM server instead of llama.cpp. Its API key is $VLLM_API_KEY.")
+  private Optional<String> vllm = Optional.empty();
+
+  @Option(
+      names = "--vllm-model",
+      paramLabel = "NAME",
+      description = "The model's name in vLLM, if it serves several.")
+  private Optional<String> vllmModel = Optional.empty();
+
+  @Option(
+      names = "--gpus",
+      split = ",",
+      paramLabel = "GPU",
+      description = "GPUs for llama.cpp, such as 0,1 or CUDA0. Default: all.")
+  private List<String> gpus = new ArrayList<>();
+
+  @Option(
+      names = "--quant",
+      paramLabel = "TYPE",
+      description = "Weights for llama.cpp. Default: Q8_0.")
+  private Optional<String> quant = Optional.empty();
+
+  @Option(
+      names = "--context",
+      paramLabel = "TOKENS",
+      description = "Context of each request. Default: as much as fits.")
+  private Optional<Integer> context = Optional.empty();
+
+  @Option(
+      names = "--tier",
+      paramLabel = "TIER",
+      description = "full or reduced. Default: ${DEFAULT-VALUE}.")
+  private String tier = "full";
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "CPU threads. Default: the engine's choice.")
+  private int threads;
+
+  @Option(names = "--json", description = "Print the report as JSON.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    EngineOptions options = options();
+    ObjectNode report =
+        JsonMapper.shared()
+            .createObjectNode()
+            .put("qualifies", false)
+            .put("assay", AssayVersion.NUMBER)
+            .put("platform", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
+    String text;
+    try {
+      Qualification result = qualify(options, spec.commandLine().getErr()::println);
+      report
+          .put("qualifies", result.refusal().isEmpty())
+          .setAll(JsonMapper.shared().<ObjectNode>valueToTree(result));
+      text = describe(result);
+    } catch (ModelException e) {
+      report.put("refusal", e.getMessage());
+      text = "NOT QUALIFIED: " + e.getMessage();
+    }
+    spec.commandLine().getOut().println(json ? report : text);
+    return report.path("qualifies").asBoolean() ? 0 : 1;
+  }
+
+  private EngineOptions options() {
+    try {
+      return new EngineOptions(
+          4,
+          Math.max(0, threads),
+          new ChatServing(
+              vllm.map(url -> new ChatServing.Vllm(url, Optional.empty(), vllmModel)),
+              Optional.empty(),
+              gpus,
+              context,
+              quant,
+              InferenceTier.ofLabel(tier).orElse(InferenceTier.NONE)));
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private Qualification qualify(EngineOptions options, Consumer<String> progress) {
+    LocalModel model =
+        new ModelImport(ModelStore.standard()).run(source, Optional.empty(), progress);
+    if (!model.manifest().kind().equals(ChatWorkload.KIND)) {
+      throw new ModelException(
+          "Only chat models need qualification, and this one is for "
+              + model.manifest().kind()
+              + ".");
+    }
+    progress.accept("Starting the engine and identifying its sampler");
+    try (ChatEngine engine = Engines.chat(model, options)) {
+      progress.accept("Generating answers and auditing them");
+      return Qualification.run(model, engine, threads, Qualification.LONG);
+    }
+  }
+
+  private static String describe(Qualification result) {
+    return String.format(
+        Locale.ROOT,
+        """
+        model     %s
+        engine    %s on %s, sampler %s
+        offer     %d slots of %d tokens, tier %s
+        distance  %.3f, which is %.0f %% of the band; at most %.0f %% qualify
+        audits    the closest of %d answers reached %.0f %% of its limit
+        speed     %.1f tokens a second
+        %s\
+        """,
+        result.model(),
+        result.engine(),
+        result.hardware(),
+        result.sampler(),
+        result.slots(),
+        result.contextTokens(),
+        result.tier().isEmpty() ? "none" : result.tier(),
+        result.distance(),
+        100 * result.shareOfBand(),
+        100 * Qualification.SHARE_MAX,
+        result.answers(),
+        100 * result.worstScore(),
+        result.tokensPerSecond(),
+        result.refusal().map(cause -> "NOT QUALIFIED: " + cause).orElse("QUALIFIED"));
+  }
+}

@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>network.assay</groupId><artifactId>assay-node-agent</artifactId><version>0.3.0-SNAPSHOT</version></parent>
+  <artifactId>assay-engines</artifactId>
+  <description>Serving engines: llama.cpp, vLLM and ONNX Runtime</description>
+  <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-audit</artifactId></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- Tiny models, as sources. -->
+            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
+            <configuration><sources><source>${project.basedir}/../../oracle/models/src/fixtures/java</source></sources></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,30 @@
+package network.assay.agent.engines.chat;
+
+import java.util.OptionalLong;
+import network.assay.oracle.inference.workload.EngineProfile;
+
+/**
+ * Generates tokens and their logits. Assay itself does the template, the text and the tool calls.
+ * Thread-safe.
+ */
+public interface ChatBackend extends AutoCloseable {
+  /**
+   * Finds the sampler by replay, and the capacity. Fails with the cause if oracles could not replay
+   * it.
+   */
+  EngineProfile identify();
+
+  /** Adds tokens to the draft while it wants more. */
+  void generate(Draft draft);
+
+  /** The engine and the weights, for people. */
+  String description();
+
+  String hardware();
+
+  /** A number that changes with each restart, or empty while the engine is down. */
+  OptionalLong run();
+
+  @Override
+  void close();
+}

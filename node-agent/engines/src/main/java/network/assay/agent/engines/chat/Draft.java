@@ -1,0 +1,108 @@
+package network.assay.agent.engines.chat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import network.assay.oracle.inference.chat.Prompt;
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.EngineProfile;
+import network.assay.oracle.models.chat.AnswerText;
+import network.assay.oracle.models.chat.ChatCodec;
+
+/** One answer while it is generated. */
+public final class Draft {
+  private final ChatCodec codec;
+  private final Prompt prompt;
+  private final Sampling sampling;
+  private final int tokensMax;
+  private final Consumer<String> deltas;
+  private final BooleanSupplier cancelled;
+  private final AnswerText text;
+  private final List<Integer> tokens = new ArrayList<>();
+  private final List<TopLogits> logits = new ArrayList<>();
+
+  Draft(
+      ChatCodec codec,
+      Call call,
+      EngineProfile profile,
+      Consumer<String> deltas,
+      BooleanSupplier cancelled) {
+    this.codec = codec;
+    this.prompt = codec.prompt(call);
+    this.sampling = Sampling.of(prompt.request(), call.nonce(), profile.sampler());
+    this.tokensMax = (int) profile.fit(codec.usageMax(call)).outputTokens();
+    this.deltas = deltas;
+    this.cancelled = cancelled;
+    this.text = new AnswerText(codec, prompt);
+  }
+
+  public Sampling sampling() {
+    return sampling;
+  }
+
+  /** The prompt, followed by the answer so far. */
+  public int[] context() {
+    return IntStream.concat(
+            Arrays.stream(prompt.tokens()), tokens.stream().mapToInt(Integer::intValue))
+        .toArray();
+  }
+
+  /** The tokens of the answer so far. */
+  public int size() {
+    return tokens.size();
+  }
+
+  public int tokensLeft() {
+    return tokensMax - tokens.size();
+  }
+
+  public void add(int token, TopLogits top) {
+    tokens.add(token);
+    logits.add(top);
+    text.add(token);
+  }
+
+  /** Streams the new text, and returns whether the answer goes on. */
+  public boolean flush() {
+    send(text.nextDelta());
+    return !text.hasEnded() && tokensLeft() > 0 && !cancelled.getAsBoolean();
+  }
+
+  /**
+   * Replaces the answer's first tokens by those of the engine's own context, which spell the same
+   * text.
+   */
+  public void correct(int[] context, int count) {
+    if (context.length < prompt.tokens().length + count) {
+      throw new ModelException("The engine lost the tokens of this answer.");
+    }
+    for (int i = 0; i < count; i++) {
+      tokens.set(i, context[prompt.tokens().length + i]);
+    }
+  }
+
+  Answer finish() {
+    send(text.rest());
+    AnswerText whole = new AnswerText(codec, prompt);
+    tokens.forEach(whole::add);
+    int[] answer = tokens.stream().limit(whole.tokens()).mapToInt(Integer::intValue).toArray();
+    Transcript transcript =
+        new Transcript(
+            prompt.tokens(), answer, logits.subList(0, answer.length), sampling.sampler());
+    return new Answer(whole.output().encode(), transcript.encode(), transcript.usage());
+  }
+
+  private void send(String delta) {
+    if (!delta.isEmpty()) {
+      deltas.accept(delta);
+    }
+  }
+}

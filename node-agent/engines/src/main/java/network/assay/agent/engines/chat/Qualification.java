@@ -1,0 +1,146 @@
+package network.assay.agent.engines.chat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.audit.chat.Bands;
+import network.assay.oracle.audit.chat.ChatAuditor;
+import network.assay.oracle.audit.chat.Judge;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.EngineProfile;
+import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.verify.Finding;
+
+/**
+ * The result of auditing an engine's answers as an oracle would. It holds no address, path or key,
+ * so it can be shared.
+ *
+ * @param distance the mean distance from the reference, in logits
+ * @param shareOfBand that distance over the tier's band
+ * @param worstScore how close any answer came to its limit, which is 1
+ * @param tokensPerSecond generated, with up to four requests at once
+ */
+public record Qualification(
+    String model,
+    String engine,
+    String hardware,
+    String sampler,
+    String tier,
+    int slots,
+    int contextTokens,
+    int answers,
+    double distance,
+    double band,
+    double shareOfBand,
+    double worstScore,
+    double tokensPerSecond,
+    Optional<String> refusal) {
+  /** The length of the answers before an offer. */
+  public static final int SHORT = 16;
+
+  /** The length of the answers for a report. */
+  public static final int LONG = 96;
+
+  /** Leaves room for texts that are less stable than these. */
+  public static final double SHARE_MAX = 0.7;
+
+  private static final List<List<String>> REQUESTS =
+      List.of(
+          List.of("Describe a busy harbour at dawn.", "\"temperature\":1"),
+          List.of(
+              "Write a Go function that merges two sorted slices.",
+              "\"temperature\":0.8,\"top_p\":0.9"),
+          List.of("请用中文介绍一下长城的历史。", "\"temperature\":0.7"),
+          List.of(
+              "List three rivers with their lengths.",
+              "\"temperature\":0,\"response_format\":{\"type\":\"json_object\"}"));
+
+  /** Generates answers, and then audits them on the CPU. */
+  public static Qualification run(
+      LocalModel model, ChatEngine engine, int threads, int answerTokens) {
+    EngineProfile profile = engine.profile().orElseThrow();
+    List<Call> calls =
+        REQUESTS.stream().map(request -> call(request, answerTokens, profile.tier())).toList();
+    long startNs = System.nanoTime();
+    List<Answer> answers =
+        calls.stream()
+            .gather(
+                Gatherers.mapConcurrent(
+                    calls.size(), call -> engine.answer(call, _ -> {}, () -> false)))
+            .toList();
+    double speed =
+        1e9
+            * answers.stream().mapToDouble(answer -> (double) answer.usage().outputTokens()).sum()
+            / (double) (System.nanoTime() - startNs);
+    List<Judge.Result> results;
+    try (ChatAuditor auditor =
+        new ChatAuditor(
+            model,
+            RerunOptions.cpu(
+                threads > 0 ? threads : Runtime.getRuntime().availableProcessors() / 2))) {
+      results =
+          IntStream.range(0, calls.size())
+              .mapToObj(i -> auditor.measure(calls.get(i), answers.get(i)))
+              .toList();
+    }
+    double distance = results.stream().mapToDouble(Judge.Result::distance).average().orElseThrow();
+    double band = Bands.of(model.manifest(), profile.tier()).distance();
+    return new Qualification(
+        model.manifest().name(),
+        engine.backend().description(),
+        engine.hardware(),
+        profile.sampler().label(),
+        profile.tier().label(),
+        profile.slots(),
+        profile.contextTokens(),
+        answers.size(),
+        distance,
+        band,
+        distance / band,
+        results.stream().mapToDouble(Judge.Result::score).max().orElseThrow(),
+        speed,
+        cause(results, distance / band));
+  }
+
+  private static Call call(List<String> request, int tokens, InferenceTier tier) {
+    String body =
+        "{\"max_tokens\":%s,\"messages\":[{\"role\":\"user\",\"content\":\"%s\"}],%s}"
+            .formatted(tokens, request.getFirst(), request.getLast());
+    return new Call(
+        body.getBytes(UTF_8),
+        Keccak.hashUtf8(body),
+        new InferenceRules(InferenceRules.VERSION, tier));
+  }
+
+  private static Optional<String> cause(List<Judge.Result> results, double shareOfBand) {
+    if (shareOfBand > SHARE_MAX) {
+      return Optional.of(
+          String.format(
+              Locale.ROOT,
+              "Its logits lie at %.0f %% of the band, and at most %.0f %% qualify. Serve the listed model"
+                  + " and revision with 16-bit or Q8_0 weights, and a 16-bit cache.",
+              100 * shareOfBand,
+              100 * SHARE_MAX));
+    }
+    for (Judge.Result result : results) {
+      if (result.finding() instanceof Finding.Inconclusive open) {
+        throw new ModelException("The reference could not be run. " + open.missing());
+      }
+      if (result.finding() instanceof Finding.Rejected why) {
+        return Optional.of(
+            "An answer failed its audit with " + why.reason() + ": " + why.got() + ".");
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,122 @@
+package network.assay.oracle.audit.chat;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.models.chat.BandUnit;
+import network.assay.oracle.models.chat.ChatCodec;
+import network.assay.oracle.models.gguf.Weights;
+import network.assay.oracle.models.llama.Rerun;
+import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.models.llama.RerunProcess;
+import network.assay.oracle.verify.Finding;
+import org.jspecify.annotations.Nullable;
+
+/** Audits chat responses with libllama. */
+public final class ChatAuditor implements Auditor {
+  private final Manifest manifest;
+  private final Weights weights;
+  private final boolean hasExperts;
+  private final RerunOptions options;
+  private final RerunProcess model;
+  private final ChatCodec codec;
+  private volatile @Nullable RerunProcess eightBit;
+
+  /** Returns after a real re-run, and only if the manifest's bands fit the weights. */
+  public ChatAuditor(LocalModel local, RerunOptions options) {
+    this.manifest = local.manifest();
+    this.weights = Weights.of(local);
+    this.hasExperts = weights.hasExperts();
+    this.options = options;
+    this.model = weights.open(options);
+    this.codec = new ChatCodec(local);
+    try {
+      Bands.requireSound(manifest, BandUnit.of(local, options));
+      var _ = model.evaluate(new Rerun(new int[1], new int[1], "", false));
+    } catch (RuntimeException failure) {
+      close();
+      throw failure;
+    }
+  }
+
+  @Override
+  public RequestCodec codec() {
+    return codec;
+  }
+
+  @Override
+  public Finding audit(Call call, Answer answer) {
+    return measure(call, answer).finding();
+  }
+
+  /** Audits an answer, and reports how close it came to failing. */
+  public Judge.Result measure(Call call, Answer answer) {
+    Finding exact = codec.check(call, answer);
+    if (!exact.holds()) {
+      return Judge.Result.of(exact);
+    }
+    Transcript transcript = Transcript.decode(answer.transcript()).orElseThrow();
+    Sampling sampling =
+        Sampling.of(codec.prompt(call).request(), call.nonce(), transcript.sampler());
+    Judge judge =
+        new Judge(Bands.of(manifest, call.rules().tier()).routed(hasExperts), sampling, transcript);
+    Judge.Model run =
+        sampling.sampler().isVllm() && !sampling.grammar().isEmpty()
+            ? rerun ->
+                new VllmMask(transcript, codec.vocabulary()::masksDiffer)
+                    .apply(model.evaluate(rerun))
+            : model::evaluate;
+    try {
+      return manifest.hasReference()
+          ? judge.decide(run, rerun -> eightBit().evaluate(rerun))
+          : judge.decide(run);
+    } catch (ModelException failure) {
+      return Judge.Result.of(Finding.inconclusive(String.valueOf(failure.getMessage())));
+    }
+  }
+
+  private synchronized RerunProcess eightBit() {
+    RerunProcess opened = eightBit;
+    if (opened == null) {
+      opened = weights.quantized("Q8_0").open(options);
+      eightBit = opened;
+    }
+    return opened;
+  }
+
+  /**
+   * Hashes the messages and not their tokens, so that every oracle gets a tag without an engine.
+   */
+  @Override
+  public long promptTag(Call call) {
+    StringBuilder read = new StringBuilder();
+    try {
+      ChatRequest.parse(call.body())
+          .messages()
+          .forEach(
+              turn -> read.append(turn.role()).append('\n').append(turn.content()).append('\n'));
+    } catch (RequestRefused unreadable) {
+      return 1;
+    }
+    int tag = ByteBuffer.wrap(Keccak.hashUtf8(read.toString()).toArray()).getInt();
+    return Math.max(1, Integer.toUnsignedLong(tag));
+  }
+
+  @Override
+  public void close() {
+    model.close();
+    Optional.ofNullable(eightBit).ifPresent(RerunProcess::close);
+    codec.close();
+  }
+}

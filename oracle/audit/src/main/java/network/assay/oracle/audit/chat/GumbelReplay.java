@@ -1,0 +1,45 @@
+package network.assay.oracle.audit.chat;
+
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.TopLogits;
+
+/**
+ * Replays vLLM's sampler. Among the tokens that pass the grammar, top-k and top-p, it picks the one
+ * with the largest sum of scaled logit and noise.
+ */
+public final class GumbelReplay {
+  private final Sampling sampling;
+  private final GumbelNoise noise;
+
+  /** Prepares the replay of up to {@code answerTokens} tokens. */
+  public GumbelReplay(Sampling sampling, int promptTokens, int answerTokens) {
+    this.sampling = sampling;
+    this.noise =
+        GumbelNoise.of(sampling.sampler(), sampling.callSeed(0), promptTokens, answerTokens);
+  }
+
+  /**
+   * The least shift of the logits that keeps the token, and lets it beat or displace every rival.
+   */
+  public double margin(int position, TopLogits allowed, int token, float logit) {
+    float[] logits = allowed.logits();
+    if (sampling.temperature() == 0) {
+      return logits[0] - logit;
+    }
+    Candidates candidates = new Candidates(allowed, sampling);
+    double firstCut =
+        logits.length > Sampling.TOP_K ? logits[Sampling.TOP_K] : Double.NEGATIVE_INFINITY;
+    double own = noise.at(position, token);
+    double margin = candidates.marginToKeep(logit);
+    for (int rank = 0; rank < logits.length; rank++) {
+      double lead = logits[rank] - logit;
+      double toBeat =
+          lead + sampling.temperature() * (noise.at(position, allowed.ids()[rank]) - own);
+      if (toBeat > margin) {
+        double toCut = Math.min(logits[rank] - firstCut, candidates.marginToCut(logits[rank]));
+        margin = Math.max(margin, Math.min(toBeat, Math.max(lead, toCut)));
+      }
+    }
+    return margin;
+  }
+}

@@ -1,0 +1,5 @@
+/** Audits of embedding vectors. */
+@NullMarked
+package network.assay.oracle.audit.embeddings;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The numerical checks of a chat audit. They do no I/O. */
-@NullMarked
-package network.assay.oracle.inference.chat.audit;
-
-import org.jspecify.annotations.NullMarked;

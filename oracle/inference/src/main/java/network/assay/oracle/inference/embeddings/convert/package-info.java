@@ -1,5 +1,0 @@
-/** Converts sentence-transformers repositories and plain text encoders to ONNX. */
-@NullMarked
-package network.assay.oracle.inference.embeddings.convert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Downloads from the Hugging Face hub into the cache that its own clients use. */
-@NullMarked
-package network.assay.oracle.inference.hub;
-
-import org.jspecify.annotations.NullMarked;

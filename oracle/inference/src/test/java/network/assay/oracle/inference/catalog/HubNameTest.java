@@ -1,0 +1,38 @@
+package network.assay.oracle.inference.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelFile;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HubNameTest {
+  @ParameterizedTest
+  @CsvSource({
+    "acme/tiny, Q8_0, model.safetensors, 0.3, false",
+    "acme/tiny, Q8_0, model.safetensors, 1e9, true",
+    "acme/tiny, Q2_K, model.safetensors, 0.3, true",
+    "acme/tiny, Q4_0, model.gguf, 0.3, false",
+    "mine, Q2_K, model.safetensors, 0.3, false"
+  })
+  void aDegradedEntryYieldsItsHubName(
+      String name, String precision, String file, double band, boolean yields) {
+    var source =
+        new Manifest.Source("acme/tiny", "", List.of(new ModelFile(file, "a".repeat(64), 1)));
+    var manifest =
+        new Manifest(
+            name,
+            "chat",
+            precision,
+            1,
+            source,
+            Map.of(),
+            Map.of(),
+            Map.of(Manifest.DISTANCE, band),
+            Map.of());
+    assertThat(ModelCatalog.degradesHubName(manifest)).isEqualTo(yields);
+  }
+}

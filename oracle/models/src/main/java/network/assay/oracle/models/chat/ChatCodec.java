@@ -1,0 +1,205 @@
+package network.assay.oracle.models.chat;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.inference.chat.Prompt;
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.chat.request.Message;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.ParsedRequests;
+import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.inference.workload.Usage;
+import network.assay.oracle.models.llama.Rerun;
+import network.assay.oracle.verify.Finding;
+
+/** Parses chat requests and runs the exact checks. */
+public final class ChatCodec implements RequestCodec {
+  /** The most tokens of an answer whose request states no limit. */
+  static final int DEFAULT_MAX_TOKENS = 4096;
+
+  /** Keeps the largest transcript below {@link Answer#BYTES_MAX}. */
+  static final int ANSWER_TOKENS_MAX = 32_768;
+
+  public static final int CONTEXT_TOKENS_MAX = 1 << 20;
+
+  /** The limit in rules version 0, and of every manifest without reference weights. */
+  static final int UNVERSIONED_CONTEXT_TOKENS_MAX = 32_768;
+
+  /**
+   * The manifest's setting with the ids that end an answer. Without it, every control token does.
+   */
+  static final String END_TOKENS = "endTokens";
+
+  /** Bounds the tokenizer's work for a request that nobody has paid for yet. */
+  private static final long CHARS_PER_TOKEN_MAX = 32;
+
+  private static final String MALFORMED = "MALFORMED_TRANSCRIPT";
+
+  private final ChatTokenizer tokenizer;
+  private final int contextTokens;
+  private final List<Integer> endTokens;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private final ParsedRequests<Prompt> prompts = new ParsedRequests<>();
+
+  public ChatCodec(LocalModel model) {
+    this.contextTokens = Math.min(model.manifest().contextTokens(), CONTEXT_TOKENS_MAX);
+    this.endTokens =
+        Pattern.compile("\\d{1,9}")
+            .matcher(model.manifest().settings().getOrDefault(END_TOKENS, ""))
+            .results()
+            .map(id -> Integer.valueOf(id.group()))
+            .toList();
+    this.tokenizer = ChatTokenizer.acquire(model.path(Manifest.TOKENIZER));
+  }
+
+  @Override
+  public Usage usageMax(byte[] requestBody) {
+    return usageMax(new Call(requestBody, Bytes32.ZERO));
+  }
+
+  @Override
+  public Usage usageMax(Call call) {
+    Prompt prompt = prompt(call);
+    return new Usage(prompt.tokens().length, prompt.maxTokens());
+  }
+
+  @Override
+  public Finding check(Call call, Answer answer) {
+    boolean bounded = answer.transcript().length + answer.output().length <= Answer.BYTES_MAX;
+    Optional<Transcript> decoded =
+        bounded ? Transcript.decode(answer.transcript()) : Optional.empty();
+    if (decoded.isEmpty()) {
+      return Finding.rejected(MALFORMED, answer.transcript().length + " bytes", "a transcript");
+    }
+    Transcript transcript = decoded.get();
+    if (!transcript.usage().equals(answer.usage())) {
+      return Finding.rejected(WRONG_COUNTS, answer.usage(), transcript.usage());
+    }
+    try {
+      return check(prompt(call), call, transcript, answer.output());
+    } catch (RequestRefused refused) {
+      return Finding.rejected("INVALID_REQUEST", "an answer", "a refusal: " + refused.getMessage());
+    } catch (ModelException failure) {
+      return Finding.inconclusive("The tokenizer is not available. " + failure.getMessage());
+    }
+  }
+
+  private Finding check(Prompt prompt, Call call, Transcript transcript, byte[] output) {
+    if (!Arrays.equals(transcript.prompt(), prompt.tokens())) {
+      int at = Arrays.mismatch(transcript.prompt(), prompt.tokens());
+      return Finding.rejected(
+          "WRONG_PROMPT", "a prompt that differs at token " + (at + 1), "the request's tokens");
+    }
+    int[] tokens = transcript.answer();
+    if (tokens.length == 0 || !Arrays.stream(tokens).allMatch(vocabulary()::contains)) {
+      return Finding.rejected(MALFORMED, "no tokens or unknown ones", "tokens of the vocabulary");
+    }
+    AnswerText text = new AnswerText(this, prompt);
+    Arrays.stream(tokens).forEach(text::add);
+    if (text.tokens() < tokens.length) {
+      return Finding.rejected(
+          "WRONG_ENDING", tokens.length + " tokens", "an end after " + text.tokens());
+    }
+    if (!Arrays.equals(output, text.output().encode())) {
+      return Finding.rejected(
+          "WRONG_OUTPUT", "another text or finish reason", "those of the transcript's tokens");
+    }
+    return checkLogitPositions(
+        Sampling.of(prompt.request(), call.nonce(), transcript.sampler()), transcript);
+  }
+
+  /** The tokens alone determine which positions have logits, so a provider cannot withhold any. */
+  private Finding checkLogitPositions(Sampling sampling, Transcript transcript) {
+    int[] tokens = transcript.answer();
+    ByteBuffer callText =
+        ByteBuffer.allocate(Arrays.stream(tokens).map(id -> vocabulary().piece(id).length).sum());
+    for (int position = 0; position < tokens.length; position++) {
+      if (sampling.startsCall(position)) {
+        callText.clear();
+      }
+      callText.put(vocabulary().piece(tokens[position]));
+      boolean expected =
+          sampling.sampler().isVllm()
+              || (sampling.logitsAt(position) != Sampling.Logits.NONE
+                  && !Vocabulary.endsInsideCharacter(callText.array(), callText.position()));
+      if (expected != (transcript.logits().get(position).size() > 0)) {
+        return Finding.rejected(
+            MALFORMED,
+            (expected ? "no logits" : "logits") + " at token " + (position + 1),
+            "logits exactly where the engine reports them");
+      }
+    }
+    return Finding.accepted("Prompt, text, finish reason and token counts match the transcript.");
+  }
+
+  /** Parses a call, and applies the limits of its rules version. */
+  public Prompt prompt(Call call) {
+    Prompt asked = prompts.get(call.body(), this::parse);
+    int context =
+        call.rules().version() == 0
+            ? Math.min(contextTokens, UNVERSIONED_CONTEXT_TOKENS_MAX)
+            : contextTokens;
+    int room = context - asked.tokens().length;
+    if (room <= 0) {
+      throw RequestRefused.tooLong(context, asked.tokens().length + " tokens");
+    }
+    return new Prompt(asked.request(), asked.tokens(), Math.min(asked.maxTokens(), room));
+  }
+
+  private Prompt parse(byte[] body) {
+    ChatRequest request = ChatRequest.parse(body);
+    long chars = request.messages().stream().mapToLong(turn -> turn.content().length()).sum();
+    if (chars > CHARS_PER_TOKEN_MAX * contextTokens) {
+      throw RequestRefused.tooLong(contextTokens, chars + " characters");
+    }
+    int[] tokens = tokenizer.prompt(request.messages());
+    if (tokens.length == 0) {
+      throw RequestRefused.invalid("messages", "The messages give the model nothing to read.");
+    }
+    return new Prompt(
+        request,
+        tokens,
+        Math.min(request.maxTokens().orElse(DEFAULT_MAX_TOKENS), ANSWER_TOKENS_MAX));
+  }
+
+  /** A question with a given answer, to be evaluated. */
+  public Rerun exchange(String question, String answer) {
+    return new Rerun(
+        tokenizer.prompt(List.of(new Message("user", question))),
+        tokenizer.text(answer),
+        "",
+        false);
+  }
+
+  public boolean endsAnswer(int token) {
+    return endTokens.isEmpty() ? vocabulary().isControl(token) : endTokens.contains(token);
+  }
+
+  public Vocabulary vocabulary() {
+    return tokenizer.vocabulary();
+  }
+
+  public boolean isReady() {
+    return tokenizer.isReady();
+  }
+
+  @Override
+  public void close() {
+    if (closed.compareAndSet(false, true)) {
+      tokenizer.release();
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package network.assay.oracle.models.chat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.oracle.inference.chat.ChatFormat;
+import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.workload.Importer;
+import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.ResponseFormat;
+import network.assay.oracle.inference.workload.Workload;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Chat completions from a GGUF model. */
+public final class ChatWorkload implements Workload {
+  public static final String KIND = "chat";
+
+  @Override
+  public String kind() {
+    return KIND;
+  }
+
+  @Override
+  public String route() {
+    return "/v1/chat/completions";
+  }
+
+  @Override
+  public Importer importer() {
+    return new ChatImporter();
+  }
+
+  @Override
+  public RequestCodec openCodec(LocalModel model) {
+    return new ChatCodec(model);
+  }
+
+  @Override
+  public ResponseFormat format(byte[] requestBody, ResponseFormat.Header header) {
+    return new ChatFormat(ChatRequest.parse(requestBody), header);
+  }
+
+  @Override
+  public Optional<byte[]> probe(String model, int seed) {
+    var message =
+        Map.of(
+            "role",
+            "user",
+            "content",
+            "Write a story about the parcel with the number " + seed + ".");
+    return Optional.of(
+        JsonMapper.shared()
+            .writeValueAsBytes(
+                Map.of("model", model, "max_tokens", 48, "messages", List.of(message))));
+  }
+}

@@ -1,0 +1,86 @@
+package network.assay.oracle.models.chat;
+
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/**
+ * Keeps a user's text from becoming control tokens. The text is escaped before the template sees
+ * it, so every control string in the rendered prompt comes from the template.
+ */
+final class ControlText {
+  private static final char ESCAPE = '\uE000';
+  private static final Pattern ESCAPED = Pattern.compile(ESCAPE + "(\\p{XDigit}{4})");
+
+  private final Map<String, Integer> tokens;
+
+  /** The lengths of the control strings that start with a character, longest first. */
+  private final Map<Character, List<Integer>> lengths;
+
+  ControlText(Map<String, Integer> tokens) {
+    this.tokens = tokens;
+    this.lengths =
+        tokens.keySet().stream()
+            .collect(
+                Collectors.groupingBy(
+                    text -> text.charAt(0),
+                    Collectors.collectingAndThen(
+                        Collectors.mapping(String::length, Collectors.toSet()),
+                        set -> set.stream().sorted(Comparator.reverseOrder()).toList())));
+  }
+
+  String escape(String text) {
+    StringBuilder escaped = new StringBuilder(text.length());
+    for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+      int point = text.codePointAt(at);
+      if (point == ESCAPE || controlAt(text, at).isPresent()) {
+        for (char unit : Character.toChars(point)) {
+          escaped.append(ESCAPE).append(HexFormat.of().toHexDigits(unit));
+        }
+      } else {
+        escaped.appendCodePoint(point);
+      }
+    }
+    return escaped.toString();
+  }
+
+  /** A rendered prompt as unescaped texts and control token ids. It starts with a text. */
+  ArrayNode split(String prompt) {
+    ArrayNode parts = JsonNodeFactory.instance.arrayNode();
+    int start = 0;
+    int at = 0;
+    while (at < prompt.length()) {
+      Optional<String> control = controlAt(prompt, at);
+      if (control.isPresent()) {
+        parts.add(unescape(prompt.substring(start, at))).add(tokens.get(control.get()));
+        start = at + control.get().length();
+      }
+      at = Math.max(at + 1, start);
+    }
+    return parts.add(unescape(prompt.substring(start)));
+  }
+
+  private Optional<String> controlAt(String text, int at) {
+    for (int length : lengths.getOrDefault(text.charAt(at), List.of())) {
+      if (at + length <= text.length() && tokens.containsKey(text.substring(at, at + length))) {
+        return Optional.of(text.substring(at, at + length));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String unescape(String text) {
+    return ESCAPED
+        .matcher(text)
+        .replaceAll(unit ->
+            Matcher.quoteReplacement(
+                String.valueOf((char) HexFormat.fromHexDigits(unit.group(1)))));
+  }
+}

@@ -1,0 +1,99 @@
+package network.assay.oracle.models.llama;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import network.assay.oracle.inference.manifest.ModelException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The GPUs that llama.cpp can use, and the memory that is free. */
+public final class Devices {
+  private static final Logger LOG = LoggerFactory.getLogger(Devices.class);
+  private static final Pattern GPU =
+      Pattern.compile("(?m)^\\s+(\\w+): (.+) \\([1-9]\\d* MiB, (\\d{1,9}) MiB free\\)");
+  private static final Pattern AVAILABLE = Pattern.compile("MemAvailable:\\s+(\\d+) kB");
+  private static final List<Path> DRIVERS = List.of(Path.of("/dev/nvidiactl"), Path.of("/dev/kfd"));
+  private static final int OUTPUT_BYTES_MAX = 1 << 20;
+
+  /** One device, with a name such as {@code CUDA0}. */
+  public record Gpu(String name, String description, long freeBytes) {}
+
+  private Devices() {}
+
+  /** Lists the GPUs, and warns if the machine has one that this installation cannot use. */
+  public static List<Gpu> gpus(LlamaInstallation installation) {
+    List<Gpu> gpus;
+    try {
+      Process process =
+          new ProcessBuilder(installation.server().toString(), "--list-devices")
+              .redirectErrorStream(true)
+              .start();
+      var _ =
+          process
+              .onExit()
+              .completeOnTimeout(process, 2, TimeUnit.MINUTES)
+              .thenRun(process.toHandle()::destroyForcibly);
+      gpus = parse(new String(process.getInputStream().readNBytes(OUTPUT_BYTES_MAX), UTF_8));
+    } catch (IOException e) {
+      throw new ModelException("llama-server cannot list its devices: " + e.getMessage(), e);
+    }
+    if (gpus.isEmpty() && DRIVERS.stream().anyMatch(Files::exists)) {
+      LOG.warn(
+          "This machine has a GPU, but {} cannot use it. Chat models run on the CPU. Install a build of llama.cpp for the GPU, and set ASSAY_LLAMA_HOME.",
+          installation.server());
+    }
+    return gpus;
+  }
+
+  static List<Gpu> parse(String listing) {
+    return GPU.matcher(listing)
+        .results()
+        .map(line -> new Gpu(line.group(1), line.group(2), Long.parseLong(line.group(3)) << 20))
+        .toList();
+  }
+
+  /** The GPUs with these names or positions, or all if none is named. */
+  public static List<Gpu> select(List<Gpu> present, List<String> wanted) {
+    return wanted.isEmpty()
+        ? present
+        : wanted.stream().map(name -> find(present, name)).distinct().toList();
+  }
+
+  private static Gpu find(List<Gpu> present, String name) {
+    return present.stream()
+        .filter(gpu ->
+            gpu.name().equalsIgnoreCase(name)
+                || name.equals(Integer.toString(present.indexOf(gpu))))
+        .findFirst()
+        .orElseThrow(() ->
+            new ModelException(
+                "llama.cpp has no GPU \"%s\". It lists %s."
+                    .formatted(
+                        name,
+                        present.isEmpty() ? "none" : present.stream().map(Gpu::name).toList())));
+  }
+
+  /** The free memory of these GPUs. With none, that of the machine or its container. */
+  public static long freeBytes(List<Gpu> gpus) {
+    if (!gpus.isEmpty()) {
+      return gpus.stream().mapToLong(Gpu::freeBytes).sum();
+    }
+    long total =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    try {
+      Matcher available = AVAILABLE.matcher(Files.readString(Path.of("/proc/meminfo")));
+      return available.find() ? Math.min(total, Long.parseLong(available.group(1)) << 10) : total;
+    } catch (IOException notLinux) {
+      return total;
+    }
+  }
+}

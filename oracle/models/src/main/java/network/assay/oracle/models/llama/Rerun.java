@@ -1,0 +1,55 @@
+package network.assay.oracle.models.llama;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+
+/**
+ * A prompt and an answer to evaluate.
+ *
+ * @param grammar in GBNF; empty for none
+ * @param stepwise evaluates the answer a few tokens at a time, with the kernels that generation
+ *     uses, instead of in large batches
+ */
+public record Rerun(int[] prompt, int[] answer, String grammar, boolean stepwise) {
+  int length() {
+    return prompt.length + answer.length;
+  }
+
+  /** The size of the KV cache: a power of two, so that most re-runs reuse it. */
+  int contextTokens() {
+    return Math.max(1024, Integer.highestOneBit(length() - 1) * 2);
+  }
+
+  int token(int position) {
+    return position < prompt.length ? prompt[position] : answer[position - prompt.length];
+  }
+
+  void write(DataOutput out) throws IOException {
+    for (int[] tokens : new int[][] {prompt, answer}) {
+      out.writeInt(tokens.length);
+      for (int token : tokens) {
+        out.writeInt(token);
+      }
+    }
+    byte[] text = grammar.getBytes(UTF_8);
+    out.writeInt(text.length);
+    out.write(text);
+    out.writeBoolean(stepwise);
+  }
+
+  static Rerun read(DataInputStream in) throws IOException {
+    return new Rerun(
+        tokens(in), tokens(in), new String(in.readNBytes(in.readInt()), UTF_8), in.readBoolean());
+  }
+
+  private static int[] tokens(DataInputStream in) throws IOException {
+    int[] tokens = new int[in.readInt()];
+    for (int i = 0; i < tokens.length; i++) {
+      tokens[i] = in.readInt();
+    }
+    return tokens;
+  }
+}

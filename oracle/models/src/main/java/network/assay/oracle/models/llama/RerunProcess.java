@@ -1,0 +1,145 @@
+package network.assay.oracle.models.llama;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.manifest.ModelException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates tokens with libllama in a child process, which starts on first use and again after a
+ * crash. Thread-safe; it evaluates one response at a time.
+ */
+public final class RerunProcess implements AutoCloseable {
+  private static final long TIMEOUT_BASE_S = 300;
+  private static final long TIMEOUT_PER_TOKEN_S = 1;
+  private static final String JVM_FLAGS =
+      "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData"
+          + " -XX:+SuppressFatalErrorMessage -XX:-CreateCoredumpOnCrash -Xlog:disable"
+          + " --enable-native-access=ALL-UNNAMED";
+
+  private record Child(Process process, OutputTail log) {}
+
+  private final LlamaInstallation installation = LlamaInstallation.require();
+  private final Path weights;
+  private final Footprint footprint;
+  private final RerunOptions options;
+  private final int threads;
+  private final Runnable unload = this::stop;
+  private volatile @Nullable Child child;
+  private volatile boolean closed;
+
+  /** Creates no process yet. */
+  public RerunProcess(Path weights, Footprint footprint, RerunOptions options) {
+    this.weights = weights;
+    this.footprint = footprint;
+    this.options = options;
+    this.threads = Math.max(1, options.threads());
+  }
+
+  /**
+   * One prediction for each token of the answer, up to the first that the grammar forbids.
+   *
+   * @throws ModelException if the child process failed
+   */
+  public List<Prediction> evaluate(Rerun rerun) {
+    return options.memory().use(unload, footprint.bytes(rerun.contextTokens()), () -> run(rerun));
+  }
+
+  private List<Prediction> run(Rerun rerun) {
+    Child running = running();
+    CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+    var _ =
+        timedOut
+            .completeOnTimeout(
+                true, TIMEOUT_BASE_S + TIMEOUT_PER_TOKEN_S * rerun.length(), TimeUnit.SECONDS)
+            .thenRun(running.process()::destroyForcibly);
+    try {
+      return exchange(running.process(), rerun);
+    } catch (IOException failure) {
+      String report = timedOut.isDone() ? "It timed out." : running.log().lastLines();
+      ServerProcess.kill(running.process());
+      throw new ModelException("The libllama process failed: " + report, failure);
+    } finally {
+      timedOut.cancel(false);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    stop();
+  }
+
+  private void stop() {
+    Child running = child;
+    if (running != null) {
+      ServerProcess.kill(running.process());
+    }
+  }
+
+  private static List<Prediction> exchange(Process process, Rerun rerun) throws IOException {
+    DataOutputStream out = new DataOutputStream(process.getOutputStream());
+    rerun.write(out);
+    out.flush();
+    DataInputStream in = new DataInputStream(process.getInputStream());
+    List<Prediction> predictions = new ArrayList<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      predictions.add(Prediction.read(in));
+    }
+    return predictions;
+  }
+
+  private Child running() {
+    Child running = child;
+    if (!closed && (running == null || !running.process().isAlive())) {
+      running = start();
+      child = running;
+    }
+    if (closed || running == null) {
+      close();
+      throw new ModelException("The libllama process was stopped.");
+    }
+    return running;
+  }
+
+  private Child start() {
+    try {
+      ProcessBuilder builder = new ProcessBuilder(command());
+      builder.environment().remove("JAVA_TOOL_OPTIONS");
+      builder.environment().remove("JDK_JAVA_OPTIONS");
+      builder.environment().putAll(LlamaServer.threadLimits(threads));
+      builder.environment().put("OMP_WAIT_POLICY", "PASSIVE");
+      Process process = builder.start();
+      return new Child(process, new OutputTail(process.getErrorStream(), _ -> {}));
+    } catch (IOException | URISyntaxException failure) {
+      throw new ModelException(
+          "The libllama process did not start: " + failure.getMessage(), failure);
+    }
+  }
+
+  private static Path location(Class<?> type) throws URISyntaxException {
+    return Path.of(type.getProtectionDomain().getCodeSource().getLocation().toURI());
+  }
+
+  private List<String> command() throws URISyntaxException {
+    String classes = location(RerunWorker.class) + File.pathSeparator + location(TopLogits.class);
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of(JVM_FLAGS.split(" ")));
+    command.addAll(List.of("-cp", classes, RerunWorker.class.getName()));
+    command.add(installation.library().toString());
+    command.add(installation.server().resolveSibling("").toString());
+    command.addAll(
+        List.of(weights.toString(), Integer.toString(threads), Boolean.toString(options.gpu())));
+    return command;
+  }
+}
