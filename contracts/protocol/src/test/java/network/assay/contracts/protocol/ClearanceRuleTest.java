@@ -38,7 +38,7 @@ class ClearanceRuleTest {
   void aDemandedSampleBlocksUntilAnHonestCertifierHasFinishedIt(int f) {
     var rule = new ClearanceRule(f, reports(f, USAGE));
     assertThat(rule.decide(100, 600, Long.MAX_VALUE, _ -> false)).isEmpty();
-    rule.reports().put(f, new AuditReport(USAGE, 1L << f | 1L << 2 * f, 5_000));
+    rule.reports().put(f, new AuditReport(USAGE, (1L << f) | (1L << (2 * f)), 5_000));
     rule.reports().merge(f, new AuditReport(USAGE, 1L << f, 5_000), AuditReport::merge);
     assertThat(rule.decide(100, 600, 5_000, _ -> false)).contains(USAGE);
   }
@@ -57,7 +57,7 @@ class ClearanceRuleTest {
   void liarsNeitherInflateTheUsageNorBlockTheClearance(int f) {
     var rule = new ClearanceRule(f, reports(f, INFLATED));
     assertThat(rule.decide(100, 600, Long.MAX_VALUE, _ -> true)).isEmpty();
-    rule.reports().put(2 * f, new AuditReport(USAGE, 1L << 2 * f, 5_000));
+    rule.reports().put(2 * f, new AuditReport(USAGE, 1L << (2 * f), 5_000));
     assertThat(rule.decide(100, 600, 0, _ -> false)).contains(USAGE);
   }
 

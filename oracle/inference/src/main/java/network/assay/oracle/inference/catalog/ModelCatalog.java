@@ -76,7 +76,7 @@ public final class ModelCatalog {
     if (listed.size() > 1) {
       Address governor = contracts.models().governor();
       listed.sort(
-          Comparator.comparing(model ->
+          Comparator.comparingInt(model ->
               model.registrar().equals(governor) ? 0 : degradesHubName(model.manifest()) ? 2 : 1));
     }
     Set<Bytes32> seen = new HashSet<>();

@@ -39,9 +39,18 @@ public final class BandUnit {
                   + " them with their charts, so they know which part of the coast they are near."),
           List.of(
               "Write a C function that reverses a linked list.",
-              "struct node *reverse(struct node *head) {\n  struct node *done = NULL;\n  while (head) {\n"
-                  + "    struct node *next = head->next;\n    head->next = done;\n    done = head;\n"
-                  + "    head = next;\n  }\n  return done;\n}"),
+              """
+              struct node *reverse(struct node *head) {
+                struct node *done = NULL;
+                while (head) {
+                  struct node *next = head->next;
+                  head->next = done;
+                  done = head;
+                  head = next;
+                }
+                return done;
+              }\
+              """),
           List.of(
               "A ferry carries 37 cars and sails 6 times a day. How many cars is that in a week?",
               "In one day the ferry carries 37 times 6, which is 222 cars. A week has seven days, so the"
