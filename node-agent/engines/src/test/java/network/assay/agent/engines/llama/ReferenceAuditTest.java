@@ -24,6 +24,8 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.audit.chat.ChatAuditor;
 import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;
@@ -139,10 +141,10 @@ class ReferenceAuditTest {
 
   @Test
   void theSignedTierChoosesTheBands() {
-    try (Engine engine = Engines.open(dense, serving("Q5_1"));
+    try (Engine engine = Engines.open(dense, serving("F32"));
         ChatAuditor auditor = new ChatAuditor(dense, RerunOptions.cpu(1))) {
       String text = "x".repeat(450);
-      Answer answer = engine.answer(call(text, InferenceRules.FULL), _ -> {}, () -> false);
+      Answer answer = blurred(engine.answer(call(text, InferenceRules.FULL), _ -> {}, () -> false));
       assertThat(auditor.audit(call(text, InferenceRules.FULL), answer))
           .isInstanceOf(Finding.Rejected.class);
       assertThat(auditor.audit(call(text, InferenceRules.UNVERSIONED), answer))
@@ -152,6 +154,17 @@ class ReferenceAuditTest {
       assertThat(answer.usage().inputTokens() + answer.usage().outputTokens())
           .isLessThanOrEqualTo(512);
     }
+  }
+
+  /** Stretches the logits to a distance between the bands of the two tiers. */
+  private static Answer blurred(Answer exact) {
+    Transcript transcript = Transcript.decode(exact.transcript()).orElseThrow();
+    for (TopLogits top : transcript.logits()) {
+      for (int rank = top.size() / 2; rank < top.size(); rank++) {
+        top.logits()[rank] -= (float) (0.95 * dense.manifest().band(Manifest.DISTANCE));
+      }
+    }
+    return new Answer(exact.output(), transcript.encode(), exact.usage());
   }
 
   @Test
