@@ -19,7 +19,7 @@ import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Lease;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.store.ModelStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,7 +9,7 @@ import network.assay.agent.engines.vllm.VllmBackend;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
 

@@ -5,7 +5,7 @@ import network.assay.oracle.audit.embeddings.EmbeddingAuditor;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Auditor;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
 import network.assay.oracle.models.llama.RerunOptions;

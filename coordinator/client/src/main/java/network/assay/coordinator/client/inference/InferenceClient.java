@@ -28,7 +28,7 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Workload;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import tools.jackson.databind.node.ObjectNode;

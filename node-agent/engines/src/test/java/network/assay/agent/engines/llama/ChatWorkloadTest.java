@@ -38,7 +38,7 @@ import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.inference.workload.Workload;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.oracle.models.llama.RerunOptions;

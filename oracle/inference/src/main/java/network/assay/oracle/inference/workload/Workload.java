@@ -3,10 +3,7 @@ package network.assay.oracle.inference.workload;
 import java.util.Optional;
 import network.assay.oracle.inference.manifest.LocalModel;
 
-/**
- * A kind of model. Implementations are found by {@link java.util.ServiceLoader}. Engines and
- * auditors are in their roles' modules.
- */
+/** A kind of model. Engines and auditors are in their roles' modules. */
 public interface Workload {
   /** The manifest's {@code kind}. */
   String kind();

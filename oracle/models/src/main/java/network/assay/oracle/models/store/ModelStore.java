@@ -18,7 +18,7 @@ import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.Workload;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.hub.Hub;
 
 /**

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.inference.files.CacheFiles;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.oracle.models.hub.MockHub;

@@ -20,7 +20,7 @@ import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Workload;
-import network.assay.oracle.inference.workload.Workloads;
+import network.assay.oracle.models.Workloads;
 import network.assay.testchain.bench.report.BenchReport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

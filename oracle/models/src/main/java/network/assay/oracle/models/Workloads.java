@@ -1,16 +1,15 @@
-package network.assay.oracle.inference.workload;
+package network.assay.oracle.models;
 
 import java.util.List;
-import java.util.ServiceLoader;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Workload;
+import network.assay.oracle.models.chat.ChatWorkload;
+import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
 
-/** The workloads on the class path. */
+/** The kinds of model, in the order in which an import tries them. */
 public final class Workloads {
-  private static final List<Workload> ALL =
-      ServiceLoader.load(Workload.class, Workload.class.getClassLoader()).stream()
-          .map(ServiceLoader.Provider::get)
-          .toList();
+  private static final List<Workload> ALL = List.of(new EmbeddingsWorkload(), new ChatWorkload());
 
   private Workloads() {}
 
