@@ -45,6 +45,7 @@ function check() {
 function fuzz() {
   checkBuild();
   deepTests("--no-match-path");
+  searchForProfit();
   prove();
 }
 
@@ -57,8 +58,16 @@ function deepTests(pathFilter) {
   const seed = "0x" + randomBytes(32).toString("hex");
   process.stdout.write(`NOTE: fuzzing with --fuzz-seed ${seed}\n`);
   const full = JSON.parse(run("forge", ["config", "--json"], { env: { FOUNDRY_PROFILE: "deep" } }));
-  const env = { FOUNDRY_PROFILE: "deep", ASSAY_PROFIT_GAMES: scaled(16_000, 64), FOUNDRY_FUZZ_RUNS: scaled(full.fuzz.runs, 256), FOUNDRY_INVARIANT_RUNS: scaled(full.invariant.runs, 8) };
+  const env = { FOUNDRY_PROFILE: "deep", ASSAY_PROFIT_GAMES: scaled(1_000, 64), FOUNDRY_FUZZ_RUNS: scaled(full.fuzz.runs, 256), FOUNDRY_INVARIANT_RUNS: scaled(full.invariant.runs, 8) };
   run("forge", ["test", "--summary", pathFilter, "test/invariant/*", "--fuzz-seed", seed], { show: true, env });
+}
+
+/** Forge slows down as games accumulate, so the million calls are made in short runs. */
+function searchForProfit() {
+  for (let first = 0; first < Number(scaled(12_000, 150)); first += 150) {
+    const env = { ASSAY_PROFIT_SEED: String(first), ASSAY_PROFIT_GAMES: "150" };
+    run("forge", ["test", "--match-contract", "^InferenceProfitTest", "-vv"], { show: true, env });
+  }
 }
 
 /**

@@ -8,7 +8,9 @@ contract InferenceProfitTest is InferenceCoalition {
     function test_aCoalitionGainsOnlyUnsampledForgeriesAndLosesOnAverage() public {
         Outcome memory sum;
         uint256 lucky = 0;
-        for (uint256 seed = 0; seed < _games(); ++seed) {
+        // Forge slows down as games accumulate, so a long search is many short runs.
+        uint256 first = vm.envOr("ASSAY_PROFIT_SEED", uint256(0));
+        for (uint256 seed = first; seed < first + _games(); ++seed) {
             vm.resetGasMetering();
             Outcome memory game = this.play(seed);
             assertFalse(game.profit > int256(game.unsampled) || game.overRefunded, vm.toString(seed));

@@ -17,6 +17,7 @@ public final class AuditorFactory {
   /** Returns when the model has run once. */
   public static Auditor open(LocalModel model, RerunOptions options) {
     if (Workloads.of(model.manifest()) instanceof ChatWorkload) {
+      ChatAuditor.prepare(model);
       return new ChatAuditor(model, options);
     }
     double band = model.manifest().band(Manifest.DISTANCE);

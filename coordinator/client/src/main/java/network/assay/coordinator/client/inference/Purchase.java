@@ -86,12 +86,25 @@ final class Purchase {
       try {
         return buyFrom(offer);
       } catch (RequestRefused refused) {
-        if (!endsSession(refused) || eventSent || attempt == ATTEMPTS_MAX) {
+        boolean tooLong = refused.code().equals("CONTEXT_LENGTH_EXCEEDED");
+        if (tooLong) {
+          excludeContextsUpTo(offer);
+        }
+        if (!(tooLong || endsSession(refused)) || eventSent || attempt == ATTEMPTS_MAX) {
           throw refused;
         }
         offer = failOver(offer.device(), refused);
       }
     }
+  }
+
+  /** Devices size a model's context to their memory, so another one may have room. */
+  private void excludeContextsUpTo(ModelOffer tooSmall) {
+    client.offers().all().stream()
+        .filter(offer ->
+            offer.model().equals(tooSmall.model())
+                && offer.contextTokens() <= tooSmall.contextTokens())
+        .forEach(offer -> excluded.add(offer.device()));
   }
 
   private static boolean endsSession(RequestRefused refused) {

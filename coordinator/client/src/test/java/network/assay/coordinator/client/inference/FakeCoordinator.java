@@ -240,6 +240,8 @@ public final class FakeCoordinator implements AutoCloseable {
       throw refusal.get();
     } else if (device.fault == Fault.UNAVAILABLE) {
       throw new RequestRefused(503, "DEVICE_UNAVAILABLE", "", "The device is gone.");
+    } else if (device.fault == Fault.SHORT_CONTEXT) {
+      throw RequestRefused.tooLong(20, "30 tokens");
     } else if (ended.contains(request.session())) {
       throw new RequestRefused(409, "SESSION_ENDED", "", "The session has ended.");
     } else if (request.amountMax().compareTo(session.prices().amount(30, 70)) < 0) {

@@ -38,6 +38,7 @@ final class FakeDevice {
     OTHER_ENCLAVE,
     WRONG_TRANSCRIPT,
     NO_RESULT,
+    SHORT_CONTEXT,
     UNAVAILABLE
   }
 
@@ -70,7 +71,7 @@ final class FakeDevice {
             .put("name", FakeCoordinator.NAME)
             .put("kind", "echo")
             .put("precision", "Q8_0")
-            .put("contextTokens", 100);
+            .put("contextTokens", fault == Fault.SHORT_CONTEXT ? 20 : 100);
     if (!tier.isEmpty()) {
       json.put("tier", tier).put("rules", 9);
     }

@@ -380,4 +380,13 @@ class InferenceClientTest {
           .hasMessageContaining("/tier");
     }
   }
+
+  @Test
+  void aConversationThatIsTooLongForOneDeviceGoesToALargerOne() throws IOException {
+    market.cheap.fault = Fault.SHORT_CONTEXT;
+    try (InferenceClient client = market.client(folder).open()) {
+      assertThat(client.complete(WHOLE).receipt().session().device())
+          .isEqualTo(market.dear.key.address());
+    }
+  }
 }

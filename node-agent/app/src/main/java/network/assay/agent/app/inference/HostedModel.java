@@ -12,6 +12,7 @@ import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
+import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.verify.Finding;
 
@@ -62,6 +63,11 @@ final class HostedModel implements AutoCloseable {
   Usage usageMax(Call call) {
     Usage most = engine.codec().usageMax(call);
     return engine.profile().map(profile -> profile.fit(most)).orElse(most);
+  }
+
+  /** Whether release 0.2.0 cannot read this engine's transcripts. */
+  boolean needsVersionedRules() {
+    return engine.profile().filter(profile -> profile.sampler() != Sampler.LLAMA_9222).isPresent();
   }
 
   /** Requests answered since the model was loaded. */

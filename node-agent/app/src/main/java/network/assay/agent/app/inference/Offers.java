@@ -12,7 +12,6 @@ import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineProfile;
-import network.assay.oracle.inference.workload.Sampler;
 
 /** Decides which models are on sale. Offers, requests and the status all follow this decision. */
 final class Offers {
@@ -62,10 +61,8 @@ final class Offers {
     return coverage
         .obstacle(id)
         .or(() ->
-            engine
-                .profile()
-                .filter(
-                    profile -> profile.sampler() != Sampler.LLAMA_9222 && coverage.rules(id) == 0)
+            model
+                .filter(hosted -> hosted.needsVersionedRules() && coverage.rules(id) == 0)
                 .map(_ ->
                     "The oracles run release 0.2.0, which can audit only llama.cpp build 9222."));
   }

@@ -157,6 +157,12 @@ final class RequestServer {
       throw Refusals.sessionEnded(
           "The device does not sell this model at the request's tier and rules version.");
     }
+    // The consumer itself checks a sealed transcript, and release 0.2.0 knows only one sampler.
+    if (call.request().sealed()
+        && call.request().rules().version() == 0
+        && model.needsVersionedRules()) {
+      throw Refusals.unavailable("Sealed requests to this device need a client newer than 0.2.0.");
+    }
     if (!call.session().prices().covers(model.prices())) {
       throw Refusals.sessionEnded("The session's prices are below the device's current prices.");
     }

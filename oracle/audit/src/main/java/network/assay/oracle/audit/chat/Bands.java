@@ -1,5 +1,6 @@
 package network.assay.oracle.audit.chat;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.IntToDoubleFunction;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -15,7 +16,7 @@ import network.assay.oracle.models.gguf.GgufConversion;
  * @param distance what the distance may average over a long answer
  * @param margin the largest margin that does not count against an answer
  * @param routed whether the model is a mixture of experts. Rounding can then change the experts for
- *     one token, so no single token can fail an answer.
+ *     one token, so one outlier does not fail an answer.
  */
 public record Bands(double distance, double margin, boolean routed) {
   private static final double ROUTED_DISTANCE_STEP_MAX = 1;
@@ -42,8 +43,14 @@ public record Bands(double distance, double margin, boolean routed) {
     return new Bands(distance, margin, hasExperts);
   }
 
-  private double capped(double step, double most) {
-    return routed ? Math.min(step, most) : step;
+  /**
+   * One position within the band shows that the provider ran the prompt. Without it, nothing is
+   * capped.
+   */
+  private double stepMax(Deviations deviations, double ifRouted) {
+    return routed && Arrays.stream(deviations.distances()).anyMatch(each -> each <= distance)
+        ? ifRouted
+        : Double.POSITIVE_INFINITY;
   }
 
   /** The bands of a tier. A manifest without reference weights states its own. */
@@ -87,9 +94,10 @@ public record Bands(double distance, double margin, boolean routed) {
   /** The limit starts low, so that an answer of one token can fail too. */
   Score scoreDistances(Deviations deviations) {
     double[] distances = deviations.distances();
+    double most = stepMax(deviations, ROUTED_DISTANCE_STEP_MAX);
     return score(
         distances.length,
-        position -> capped(distances[position] / distance - 1, ROUTED_DISTANCE_STEP_MAX),
+        position -> Math.min(distances[position] / distance - 1, most),
         count -> Math.min(6, 1.5 * Math.sqrt(count)));
   }
 
@@ -99,10 +107,11 @@ public record Bands(double distance, double margin, boolean routed) {
    */
   Score scoreMargins(Deviations deviations) {
     double[] margins = deviations.margins();
+    double most = stepMax(deviations, ROUTED_MARGIN_STEP_MAX);
     return score(
         margins.length,
         position ->
-            capped(Math.max(0, margins[position] / margin - 1), ROUTED_MARGIN_STEP_MAX)
+            Math.clamp(margins[position] / margin - 1, 0, most)
                 - deviations.uncertainties()[position] / 3,
         count -> 5.5 + 0.4 * Math.log(count));
   }

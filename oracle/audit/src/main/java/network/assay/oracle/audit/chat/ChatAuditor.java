@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Audits chat responses with libllama. */
 public final class ChatAuditor implements Auditor {
+  private static final String EIGHT_BIT = "Q8_0";
+
   private final Manifest manifest;
   private final Weights weights;
   private final boolean hasExperts;
@@ -37,7 +39,7 @@ public final class ChatAuditor implements Auditor {
   public ChatAuditor(LocalModel local, RerunOptions options) {
     this.manifest = local.manifest();
     this.weights = Weights.of(local);
-    this.hasExperts = weights.hasExperts();
+    this.hasExperts = manifest.hasReference() && weights.hasExperts();
     this.options = options;
     this.model = weights.open(options);
     this.codec = new ChatCodec(local);
@@ -86,10 +88,17 @@ public final class ChatAuditor implements Auditor {
     }
   }
 
+  /** Makes the copy that a rejection needs, so that a full disk cannot leave cheats unjudged. */
+  public static void prepare(LocalModel local) {
+    if (local.manifest().hasReference()) {
+      var _ = Weights.of(local).quantized(EIGHT_BIT);
+    }
+  }
+
   private synchronized RerunProcess eightBit() {
     RerunProcess opened = eightBit;
     if (opened == null) {
-      opened = weights.quantized("Q8_0").open(options);
+      opened = weights.quantized(EIGHT_BIT).open(options);
       eightBit = opened;
     }
     return opened;

@@ -1,5 +1,6 @@
 package network.assay.oracle.audit.chat;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import network.assay.oracle.models.llama.Prediction;
  * For those tokens only, the provider's list decides what was allowed.
  */
 record VllmMask(Transcript transcript, IntPredicate mayDiffer) {
-  /** How many logits at one position may be taken from the provider unchecked. */
+  /** How many tokens at one position the provider's list may remove, and add unchecked. */
   private static final int UNCHECKED_MAX = 4;
 
   List<Prediction> apply(List<Prediction> predictions) {
@@ -27,7 +28,11 @@ record VllmMask(Transcript transcript, IntPredicate mayDiffer) {
     TopLogits claim = transcript.logits().get(position);
     int token = transcript.answer()[position];
     IntPredicate reported = id -> id == token || claim.rankOf(id) >= 0;
-    Map<Integer, Float> allowed = row.allowed().select(mayDiffer.negate().or(reported));
+    Map<Integer, Float> allowed = row.allowed().select(_ -> true);
+    Arrays.stream(row.allowed().ids())
+        .filter(mayDiffer.and(reported.negate()))
+        .limit(UNCHECKED_MAX)
+        .forEach(allowed::remove);
     allowed.putAll(row.all().select(mayDiffer.and(reported)));
     // libllama cannot follow the grammar past a token that it forbids, so engines end the answer
     // there.

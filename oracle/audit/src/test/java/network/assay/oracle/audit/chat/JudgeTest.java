@@ -93,4 +93,19 @@ class JudgeTest {
     // The C++ standard gives 4123659995 as the 10,000th word of the default seed.
     assertThat((long) (Draws.first(5000, 5489)[4999] * 0x1p32)).isEqualTo(4123659995L);
   }
+
+  @Test
+  void aMixtureOfExpertsMayHaveAnOutlierButNotOnlyOutliers() {
+    Bands bands = new Bands(0.25, 0.25, true);
+    assertThat(
+            bands
+                .scoreDistances(new Deviations(new double[] {3, 0.1}, new double[2], new double[2]))
+                .fails())
+        .isFalse();
+    assertThat(
+            bands
+                .scoreDistances(new Deviations(new double[] {3}, new double[1], new double[1]))
+                .fails())
+        .isTrue();
+  }
 }

@@ -106,10 +106,11 @@ public final class Hub {
 
   /**
    * Whether the repository's owner published the commit: on main, or as a branch or tag. The hub
-   * also serves the commits of pull requests, which anyone can open.
+   * also serves the commits of pull requests, which anyone can open. With HF_HUB_OFFLINE, the
+   * operator vouches for the cache.
    */
   public boolean isPublished(String repository, String commit) {
-    if (resolve(repository, "main", _ -> {}).commit().equals(commit)) {
+    if (settings.isOffline() || resolve(repository, "main", _ -> {}).commit().equals(commit)) {
       return true;
     }
     String api = "/api/models/" + repository;

@@ -18,9 +18,9 @@ public record Rerun(int[] prompt, int[] answer, String grammar, boolean stepwise
     return prompt.length + answer.length;
   }
 
-  /** The size of the KV cache: a power of two, so that most re-runs reuse it. */
+  /** The size of the KV cache: in steps, so that most re-runs reuse it. */
   int contextTokens() {
-    return Math.max(1024, Integer.highestOneBit(length() - 1) * 2);
+    return Math.ceilDiv(length(), 1024) * 1024;
   }
 
   int token(int position) {

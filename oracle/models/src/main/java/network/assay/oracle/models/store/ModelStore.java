@@ -19,6 +19,7 @@ import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
+import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.hub.Hub;
 
 /**
@@ -58,10 +59,7 @@ public final class ModelStore {
   /** All files of a model, with every hash checked. May take minutes the first time. */
   public LocalModel load(Manifest manifest, Consumer<String> progress) {
     try {
-      // A stored model of release 0.2.0 must open without the hub.
-      if (manifest.hasReference() || !folder.hasOrigin(manifest)) {
-        requirePublished(manifest);
-      }
+      requirePublished(manifest);
     } catch (IOException e) {
       throw folder.failed(e);
     }
@@ -147,11 +145,15 @@ public final class ModelStore {
           manifest,
           "Its commit is not on the repository's main branch, nor a branch or tag. List it under another name with --name.");
     }
-    if (manifest.hasReference()) {
+    if (manifest.hasReference()
+        || source.files().stream()
+            .anyMatch(file ->
+                file.path().endsWith(".safetensors")
+                    && manifest.kind().equals(ChatWorkload.KIND))) {
       List<String> listing = hub.resolve(source.repository(), source.revision(), _ -> {}).listing();
       if (!Workloads.of(manifest, workloads)
           .importer()
-          .select(listing, Optional.empty())
+          .select(listing, chosenPrecision(manifest))
           .equals(source.files().stream().map(ModelFile::path).toList())) {
         throw mismatch(
             manifest,
@@ -159,6 +161,10 @@ public final class ModelStore {
       }
     }
     folder.confirmPublished(manifest);
+  }
+
+  private static Optional<String> chosenPrecision(Manifest manifest) {
+    return Optional.of(manifest.precision()).filter(_ -> !manifest.hasReference());
   }
 
   /** Finds files by their content. */
@@ -218,8 +224,7 @@ public final class ModelStore {
       Manifest manifest, ModelSource source, Path scratch, Consumer<String> progress)
       throws IOException {
     Importer importer = Workloads.of(manifest, workloads).importer();
-    Optional<String> precision =
-        Optional.of(manifest.precision()).filter(_ -> !manifest.hasReference());
+    Optional<String> precision = chosenPrecision(manifest);
     List<String> selected = manifest.source().files().stream().map(ModelFile::path).toList();
     if (selected.isEmpty()
         || !Set.copyOf(importer.select(selected, precision)).equals(Set.copyOf(selected))) {

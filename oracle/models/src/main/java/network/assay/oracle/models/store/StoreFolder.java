@@ -29,7 +29,7 @@ record StoreFolder(Path root) {
    * The model with the files of these roles, if they are intact and known to come from its source.
    */
   Optional<LocalModel> find(Manifest manifest, Set<String> roles) throws IOException {
-    if (!hasOrigin(manifest)) {
+    if (!Files.exists(originMarker(manifest))) {
       return Optional.empty();
     }
     Map<String, Path> paths = new HashMap<>();
@@ -49,11 +49,9 @@ record StoreFolder(Path root) {
    * this store.
    */
   void confirmOrigin(Manifest manifest) throws IOException {
-    CacheFiles.write(originMarker(manifest), new byte[0]);
-  }
-
-  boolean hasOrigin(Manifest manifest) {
-    return Files.exists(originMarker(manifest));
+    if (!Files.exists(originMarker(manifest))) {
+      CacheFiles.write(originMarker(manifest), new byte[1]);
+    }
   }
 
   /** Records that the source may carry its hub name. */
@@ -61,8 +59,11 @@ record StoreFolder(Path root) {
     CacheFiles.write(publishedMarker(manifest), new byte[0]);
   }
 
-  boolean isPublished(Manifest manifest) {
-    return Files.exists(publishedMarker(manifest));
+  /** Release 0.2.0 wrote empty origin markers. Its stored models open without the hub. */
+  boolean isPublished(Manifest manifest) throws IOException {
+    Path origin = originMarker(manifest);
+    return Files.exists(publishedMarker(manifest))
+        || (Files.exists(origin) && Files.size(origin) == 0);
   }
 
   private Path publishedMarker(Manifest manifest) {

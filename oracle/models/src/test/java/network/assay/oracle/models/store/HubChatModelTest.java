@@ -71,5 +71,18 @@ class HubChatModelTest {
         .containsKey(Manifest.WEIGHTS);
     assertThatThrownBy(() -> store("pull request").load(manifest, _ -> {}))
         .hasMessageContaining("not on the repository's main branch");
+
+    hub.files.remove("model-BF16.gguf");
+    ModelStore store = store("quantised");
+    Manifest quantized =
+        new ModelImport(store)
+            .run(
+                MockHub.REPOSITORY + "@" + MockHub.COMMIT,
+                Optional.of("Q8_0"),
+                Optional.of("mine"),
+                _ -> {})
+            .manifest();
+    assertThatThrownBy(() -> store.load(quantized.named(MockHub.REPOSITORY), _ -> {}))
+        .hasMessageContaining("main branch");
   }
 }
