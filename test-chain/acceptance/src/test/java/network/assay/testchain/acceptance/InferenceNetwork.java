@@ -63,7 +63,7 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
     }
     try {
       Path folder = Files.createTempDirectory("assay-inference");
-      Devnet devnet = Devnet.prepare(StoryChain.kind(), folder, providers(folder), progress);
+      Devnet devnet = Devnet.prepare(StoryChain.kind(), folder, providers(), progress);
       FaultProxy hosted = new FaultProxy(devnet.chain().rpc(), HostedPlan.FREE.withoutThrottling());
       try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
         RoleEndpoints.set(devnet, _ -> hosted.url());
@@ -127,7 +127,7 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
     }
   }
 
-  private static List<ProviderSetup> providers(Path folder) {
+  private static List<ProviderSetup> providers() {
     return List.of(
         provider(HONEST).selling(TokenSales.honest().established(2, 1_000_000)),
         provider(FOUR_BIT).selling(TokenSales.dearer(InferenceCheats::fourBitWeights)),

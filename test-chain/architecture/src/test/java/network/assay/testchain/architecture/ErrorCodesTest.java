@@ -39,7 +39,7 @@ class ErrorCodesTest {
               // Environment variables and system properties.
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",
-              "ETHERSCAN_API_KEY|REGISTRY_AUTH_FILE|NVIDIA_VISIBLE_DEVICES",
+              "(ETHERSCAN|VLLM)_API_KEY|REGISTRY_AUTH_FILE|NVIDIA_VISIBLE_DEVICES",
               // Names that other specifications define, and placeholders in help texts.
               "(EV|NV|TPM[ST]|TDX(?=_\\d)|Q\\d)_.*|.*_ROLE(?<!WRONG_ROLE)|TD_QE|DOMAIN_SEPARATOR",
               "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS",

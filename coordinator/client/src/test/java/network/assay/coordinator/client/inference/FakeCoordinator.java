@@ -177,7 +177,7 @@ public final class FakeCoordinator implements AutoCloseable {
             .put("depositMin", "50");
     listing.putObject("token").put("address", BOOK.token().hex());
     ArrayNode offers = listing.putArray("offers");
-    if (query == null || query.equals("model=" + NAME)) {
+    if (query == null || query.replace("&tier=reduced", "").equals("model=" + NAME)) {
       devices.forEach(device -> offers.add(device.offer()));
     }
     listingEdit.accept(listing);

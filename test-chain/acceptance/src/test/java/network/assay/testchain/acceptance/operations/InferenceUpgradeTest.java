@@ -71,6 +71,8 @@ class InferenceUpgradeTest {
             words -> shell.run(release.assay("deploy"), words), folder, List.of(seller))) {
       devnet = network.devnet();
       devnet.list(model);
+      RoleSettings.set(
+          devnet.layout().agentConfig(SELLER), Map.of("healthPort", LoopbackPorts.reserve()));
       Path newBook = network.upgradeFully();
       assertThat(network.doctorNotes(newBook)).anyMatch(note -> note.contains("retire-inference"));
       IntStream.range(0, 4)
