@@ -134,8 +134,8 @@ class RewardPublisherTest {
     passToNextWeek();
     send(id -> calls.fund(id, DOLLAR));
     assertThat(runOracles()).as("a page and a root for each distributor").isEqualTo(4);
-    // Half of a fee of 10,000, at a quality of 800.
-    assertThat(rewards(fees, PROVIDER).unfunded()).isEqualTo(4_000);
+    // 30 % of a fee of 10,000, at a quality of 800.
+    assertThat(rewards(fees, PROVIDER).unfunded()).isEqualTo(2_400);
     assertThat(rewards(sponsors, STATIONS.getFirst()).pending()).isEqualTo(600_000);
     assertThat(rewards(sponsors, STATIONS.getFirst()).claimable()).isZero();
 
@@ -159,7 +159,7 @@ class RewardPublisherTest {
     assertThat(rewards(sponsors, STATIONS.getFirst()).pending()).isZero();
 
     passToNextWeek();
-    assertThat(claim(fees, PROVIDER)).isEqualTo(4_000);
+    assertThat(claim(fees, PROVIDER)).isEqualTo(2_400);
     assertThat(runOracles()).as("only the sponsored root changed").isEqualTo(2);
     anvil.pass(VETO_S);
     assertThat(claim(sponsors, STATIONS.getLast())).isEqualTo(600_000);
