@@ -127,7 +127,7 @@ public record Qualification(
       return Optional.of(
           String.format(
               Locale.ROOT,
-              "Its logits lie at %.0f %% of the band, and at most %.0f %% qualify. Serve the listed model"
+              "Its logits are at %.0f %% of the band, and at most %.0f %% qualify. Serve the listed model"
                   + " and revision with 16-bit or Q8_0 weights, and a 16-bit cache.",
               100 * shareOfBand,
               100 * SHARE_MAX));
