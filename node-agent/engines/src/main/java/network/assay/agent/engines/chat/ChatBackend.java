@@ -25,6 +25,15 @@ public interface ChatBackend extends AutoCloseable {
   /** A number that changes with each restart, or empty while the engine is down. */
   OptionalLong run();
 
+  /**
+   * Whether a call that reports no progress itself has advanced since the last check. May block
+   * while the engine is stuck.
+   */
+  boolean hasAdvanced();
+
+  /** Starts a new run of an engine that is stuck. */
+  void restart();
+
   @Override
   void close();
 }

@@ -1,10 +1,13 @@
 package network.assay.agent.engines.chat;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
@@ -13,9 +16,16 @@ import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.models.chat.ChatCodec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves a chat model with any backend. */
 public final class ChatEngine implements Engine {
+  private static final Logger LOG = LoggerFactory.getLogger(ChatEngine.class);
+  private static final Duration ASK_AFTER = Duration.ofSeconds(10);
+
+  private final Watchdog watchdog;
+  private final AtomicBoolean asking = new AtomicBoolean();
   private final ChatCodec codec;
   private final ChatBackend backend;
   private final Semaphore slots;
@@ -23,6 +33,11 @@ public final class ChatEngine implements Engine {
 
   /** Returns when the backend is running and its sampler is known. */
   public ChatEngine(LocalModel model, Function<ChatCodec, ChatBackend> start) {
+    this(model, start, System::nanoTime);
+  }
+
+  ChatEngine(LocalModel model, Function<ChatCodec, ChatBackend> start, LongSupplier clockNs) {
+    watchdog = new Watchdog(clockNs);
     codec = new ChatCodec(model);
     ChatBackend started = null;
     try {
@@ -41,6 +56,31 @@ public final class ChatEngine implements Engine {
     return backend;
   }
 
+  /** Restarts an engine without progress. Call it about once a second. */
+  void supervise() {
+    if (watchdog.isSilentFor(Watchdog.RESTART_AFTER)) {
+      LOG.warn(
+          "The engine has made no progress for {} s, and must restart.",
+          Watchdog.RESTART_AFTER.toSeconds());
+      backend.restart();
+      watchdog.progress();
+    } else if (watchdog.isSilentFor(ASK_AFTER) && asking.compareAndSet(false, true)) {
+      Thread.startVirtualThread(this::askForProgress);
+    }
+  }
+
+  private void askForProgress() {
+    try {
+      if (backend.hasAdvanced()) {
+        watchdog.progress();
+      }
+    } catch (RuntimeException e) {
+      LOG.debug("The engine did not report its progress.", e);
+    } finally {
+      asking.set(false);
+    }
+  }
+
   /** A restarted engine may be another version. */
   void identifyAgain() {
     profile = backend.identify();
@@ -53,17 +93,19 @@ public final class ChatEngine implements Engine {
 
   @Override
   public Answer answer(Call call, Consumer<String> deltas, BooleanSupplier cancelled) {
-    Draft draft = new Draft(codec, call, profile, deltas, cancelled);
+    Draft draft = new Draft(codec, call, profile, deltas, cancelled, watchdog::progress);
     try {
       slots.acquire();
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new ModelException("The wait for a free slot was interrupted.", interrupted);
     }
+    watchdog.begin();
     try {
       backend.generate(draft);
       return draft.finish();
     } finally {
+      watchdog.end();
       slots.release();
     }
   }
@@ -80,7 +122,9 @@ public final class ChatEngine implements Engine {
 
   @Override
   public boolean isReady() {
-    return backend.run().isPresent() && codec.isReady();
+    return backend.run().isPresent()
+        && codec.isReady()
+        && !watchdog.isSilentFor(Watchdog.WITHDRAW_AFTER);
   }
 
   @Override

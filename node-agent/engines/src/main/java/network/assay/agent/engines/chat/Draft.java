@@ -28,16 +28,20 @@ public final class Draft {
   private final AnswerText text;
   private final List<Integer> tokens = new ArrayList<>();
   private final List<TopLogits> logits = new ArrayList<>();
+  private final Runnable onProgress;
+  private int cachedTokens = -1;
 
   Draft(
       ChatCodec codec,
       Call call,
       EngineProfile profile,
       Consumer<String> deltas,
-      BooleanSupplier cancelled) {
+      BooleanSupplier cancelled,
+      Runnable onProgress) {
+    this.onProgress = onProgress;
     this.codec = codec;
     this.prompt = codec.prompt(call);
-    this.sampling = Sampling.of(prompt.request(), call.nonce(), profile.sampler());
+    this.sampling = Sampling.of(prompt, call.nonce(), profile.sampler());
     this.tokensMax = (int) profile.fit(codec.usageMax(call)).outputTokens();
     this.deltas = deltas;
     this.cancelled = cancelled;
@@ -64,7 +68,17 @@ public final class Draft {
     return tokensMax - tokens.size();
   }
 
+  /**
+   * Notes that the engine is reading the prompt. Later calls of one answer always find it cached,
+   * so the first report counts.
+   */
+  public void promptProgress(int cached) {
+    cachedTokens = cachedTokens < 0 ? cached : cachedTokens;
+    onProgress.run();
+  }
+
   public void add(int token, TopLogits top) {
+    onProgress.run();
     tokens.add(token);
     logits.add(top);
     text.add(token);
@@ -97,7 +111,12 @@ public final class Draft {
     Transcript transcript =
         new Transcript(
             prompt.tokens(), answer, logits.subList(0, answer.length), sampling.sampler());
-    return new Answer(whole.output().encode(), transcript.encode(), transcript.usage());
+    byte[] encoded = transcript.encode();
+    Transcript rounded =
+        sampling.options().logprobs().isPresent()
+            ? Transcript.decode(encoded).orElseThrow()
+            : transcript;
+    return new Answer(whole.output(rounded, cachedTokens).encode(), encoded, transcript.usage());
   }
 
   private void send(String delta) {

@@ -21,14 +21,14 @@ import org.slf4j.LoggerFactory;
 public final class QualifiedEngine implements Engine {
   private static final Logger LOG = LoggerFactory.getLogger(QualifiedEngine.class);
   private static final String PENDING =
-      "The engine is not running, or is being qualified after a restart.";
+      "The engine is not running, makes no progress, or is being qualified after a restart.";
   private static final long RETRY_S = 60;
 
   private final ChatEngine engine;
   private final Supplier<Optional<String>> qualification;
   private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().daemon().name("qualification").factory());
+      Executors.newScheduledThreadPool(
+          2, Thread.ofPlatform().daemon().name("qualification").factory());
   private volatile OptionalLong qualified = OptionalLong.empty();
   private volatile String obstacle = PENDING;
   private OptionalLong tried = OptionalLong.empty();
@@ -42,6 +42,7 @@ public final class QualifiedEngine implements Engine {
   public QualifiedEngine(ChatEngine engine, Supplier<Optional<String>> qualification) {
     this.engine = engine;
     this.qualification = qualification;
+    var _ = timer.scheduleWithFixedDelay(engine::supervise, 1, 1, TimeUnit.SECONDS);
     check();
     var _ = timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
   }

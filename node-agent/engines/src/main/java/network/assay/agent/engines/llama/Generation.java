@@ -3,6 +3,7 @@ package network.assay.agent.engines.llama;
 import java.util.Arrays;
 import java.util.List;
 import network.assay.agent.engines.chat.Draft;
+import network.assay.oracle.inference.chat.Penalties;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.models.chat.Vocabulary;
@@ -43,8 +44,10 @@ final class Generation {
       goesOn = draft.flush();
     }
     if (goesOn) {
-      ObjectNode request = request(draft.tokensLeft()).put("stream", true);
-      backend.server().stream(request, event -> accept(event) && draft.flush());
+      ObjectNode request =
+          request(draft.tokensLeft()).put("stream", true).put("return_progress", true);
+      backend.server().stream(
+          request, event -> isProgress(event) || (accept(event) && draft.flush()));
     }
     if (draft.size() == 0) {
       // The limit fell inside the first character, so the stream omitted every token.
@@ -55,8 +58,16 @@ final class Generation {
     }
   }
 
+  private boolean isProgress(JsonNode event) {
+    event
+        .optional("prompt_progress")
+        .ifPresent(progress -> draft.promptProgress(progress.path("cache").asInt(0)));
+    return event.has("prompt_progress");
+  }
+
   private void generateOne() {
     JsonNode result = backend.server().post("/completion", request(1).put("return_tokens", true));
+    draft.promptProgress(result.at("/timings/cache_n").asInt(0));
     add(result.requiredAt("/tokens/0").asInt(), result.at("/completion_probabilities/0"));
   }
 
@@ -66,7 +77,18 @@ final class Generation {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     ArrayNode ids = request.putArray("prompt");
     Arrays.stream(draft.context()).forEach(ids::add);
-    request.putArray("samplers").add("top_k").add("temperature").add("top_p");
+    request
+        .putArray("samplers")
+        .add("penalties")
+        .add("top_k")
+        .add("temperature")
+        .add("min_p")
+        .add("top_p");
+    Penalties penalties = sampling.penalties();
+    penalties
+        .bias()
+        .forEach(
+            (id, amount) -> request.withArrayProperty("logit_bias").addArray().add(id).add(amount));
     if (!sampling.grammar().isEmpty()) {
       request.put("grammar", sampling.grammar());
     }
@@ -74,7 +96,12 @@ final class Generation {
         .put("n_predict", maxTokens)
         .put("cache_prompt", true)
         .put("chat_parser", PARSE_NOTHING)
-        .put("top_k", Sampling.TOP_K)
+        .put("repeat_last_n", Penalties.WINDOW)
+        .put("repeat_penalty", penalties.repetition())
+        .put("frequency_penalty", penalties.frequency())
+        .put("presence_penalty", penalties.presence())
+        .put("min_p", sampling.options().minP())
+        .put("top_k", sampling.options().topK())
         .put("temperature", sampling.temperature())
         .put("top_p", sampling.topP())
         .put("mirostat", 0)

@@ -2,6 +2,7 @@ package network.assay.agent.engines.llama;
 
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
 import network.assay.agent.engines.chat.ChatBackend;
 import network.assay.agent.engines.chat.Draft;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -18,6 +19,8 @@ import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.oracle.models.llama.LlamaServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Runs llama-server as a child process. */
 public final class LlamaBackend implements ChatBackend {
@@ -31,6 +34,8 @@ public final class LlamaBackend implements ChatBackend {
   private final Generation.Backend shared;
   private final InferenceTier tier;
   private final String precision;
+  private final AtomicReference<JsonNode> lastSlots =
+      new AtomicReference<>(MissingNode.getInstance());
   private final CallSlot.Reservations reservations = new CallSlot.Reservations();
 
   /** Returns when the model is loaded. */
@@ -129,6 +134,19 @@ public final class LlamaBackend implements ChatBackend {
     return shared.server().isReady()
         ? OptionalLong.of(shared.server().pid())
         : OptionalLong.empty();
+  }
+
+  /** Newer builds list the progress of each slot. Older ones answer only between two batches. */
+  @Override
+  public boolean hasAdvanced() {
+    JsonNode slots = shared.server().get("/slots");
+    return !slots.equals(lastSlots.getAndSet(slots))
+        || slots.findValue("n_prompt_tokens_processed") == null;
+  }
+
+  @Override
+  public void restart() {
+    shared.server().kill();
   }
 
   @Override

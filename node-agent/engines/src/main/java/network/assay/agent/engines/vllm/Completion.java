@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import network.assay.oracle.audit.chat.GumbelReplay;
+import network.assay.oracle.inference.chat.Penalties;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -39,23 +40,30 @@ record Completion(int[] prompt, int maxTokens, Sampling sampling) {
           .putObject("structured_outputs")
           .put("grammar", sampling.grammar().replace(") .*\n", ") [^\\x00]*\n"));
     }
+    Penalties penalties = sampling.penalties();
+    penalties
+        .bias()
+        .forEach(
+            (id, amount) -> request.withObjectProperty("logit_bias").put(id.toString(), amount));
+    request.putObject("stream_options").put("include_usage", true);
     return request
         .put("max_tokens", maxTokens)
         .put("seed", Integer.toUnsignedLong(sampling.callSeed(0)))
         .put("temperature", sampling.temperature())
-        .put("top_k", Sampling.TOP_K)
+        .put("top_k", sampling.options().topK())
         .put("top_p", sampling.topP())
-        .put("min_p", 0)
-        .put("repetition_penalty", 1)
-        .put("frequency_penalty", 0)
-        .put("presence_penalty", 0)
+        .put("min_p", sampling.options().minP())
+        .put("repetition_penalty", penalties.repetition())
+        .put("frequency_penalty", penalties.frequency())
+        .put("presence_penalty", penalties.presence())
         .put("watermarking", false)
         .put("logprobs", Sampling.TOP_K)
         .put("return_tokens_as_token_ids", true);
   }
 
   /** The tokens of one event. A busy server sends several at once. */
-  static List<Token> tokens(JsonNode choice) {
+  static List<Token> tokens(JsonNode event) {
+    JsonNode choice = event.at("/choices/0");
     JsonNode names = choice.at("/logprobs/tokens");
     List<Token> tokens = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {

@@ -99,8 +99,8 @@ public final class VllmBackend implements ChatBackend {
         new Completion(prompt, TEST_TOKENS, testSampling(Sampler.VLLM_GPU))
             .request(servedName)
             .put("ignore_eos", true),
-        choice -> {
-          tokens.addAll(Completion.tokens(choice));
+        event -> {
+          tokens.addAll(Completion.tokens(event));
           return tokens.size() < TEST_TOKENS;
         });
     for (Sampler sampler : List.of(Sampler.VLLM_GPU, Sampler.VLLM_CPU)) {
@@ -125,20 +125,28 @@ public final class VllmBackend implements ChatBackend {
         new GumbelReplay(draft.sampling(), completion.prompt().length, completion.maxTokens());
     http.stream(
         completion.request(servedName),
-        choice ->
-            Completion.tokens(choice).stream().allMatch(token -> accept(token, replay, draft)));
+        event -> {
+          event
+              .at("/usage/prompt_tokens_details/cached_tokens")
+              .intValueOpt()
+              .ifPresent(draft::promptProgress);
+          // The usage follows the last token.
+          return Completion.tokens(event).stream().allMatch(token -> accept(token, replay, draft))
+              || event.at("/choices/0/finish_reason").isString();
+        });
   }
 
   /**
    * Replays every token, because a server may change its sampling under load. Such an answer is
-   * never signed.
+   * never signed. The reported logits do not suffice to replay a bias or penalties.
    */
   private boolean accept(Completion.Token token, GumbelReplay replay, Draft draft) {
     Vocabulary vocabulary = codec.vocabulary();
     if (!vocabulary.contains(token.id())) {
       throw new ModelException("vLLM serves a model with another vocabulary.");
     }
-    if (token.margin(replay, draft.size()) > OWN_MARGIN_MAX) {
+    if (draft.sampling().penalties().isNeutral()
+        && token.margin(replay, draft.size()) > OWN_MARGIN_MAX) {
       throw new ModelException(UNKNOWN_SAMPLER);
     }
     draft.add(token.id(), token.top().first(Sampling.TOP_K));
@@ -162,6 +170,19 @@ public final class VllmBackend implements ChatBackend {
   @Override
   public OptionalLong run() {
     return up ? OptionalLong.of(outages.get()) : OptionalLong.empty();
+  }
+
+  @Override
+  public boolean hasAdvanced() {
+    return false;
+  }
+
+  /**
+   * Only its operator can restart the server. It is offered again once it answers a qualification.
+   */
+  @Override
+  public void restart() {
+    outages.incrementAndGet();
   }
 
   @Override

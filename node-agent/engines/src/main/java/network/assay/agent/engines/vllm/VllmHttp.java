@@ -62,8 +62,8 @@ final class VllmHttp {
     }
   }
 
-  /** Streams a completion until it ends or {@code choices} returns false, which cancels it. */
-  void stream(ObjectNode request, Predicate<JsonNode> choices) {
+  /** Streams a completion until it ends or {@code events} returns false, which cancels it. */
+  void stream(ObjectNode request, Predicate<JsonNode> events) {
     try {
       HttpURLConnection connection = open("/v1/completions", SILENCE_MAX_MS);
       try {
@@ -72,7 +72,7 @@ final class VllmHttp {
         connection.setRequestProperty("Content-Type", "application/json");
         connection.setDoOutput(true);
         JSON.writeValue(connection.getOutputStream(), request.put("stream", true));
-        read(new BufferedReader(new InputStreamReader(body(connection), UTF_8)), choices);
+        read(new BufferedReader(new InputStreamReader(body(connection), UTF_8)), events);
       } finally {
         connection.disconnect();
       }
@@ -81,7 +81,7 @@ final class VllmHttp {
     }
   }
 
-  private static void read(BufferedReader in, Predicate<JsonNode> choices) throws IOException {
+  private static void read(BufferedReader in, Predicate<JsonNode> events) throws IOException {
     for (String line = in.readLine();
         !(EVENT_PREFIX + "[DONE]").equals(line);
         line = in.readLine()) {
@@ -93,7 +93,7 @@ final class VllmHttp {
         if (event.has("error")) {
           throw new IOException(event.at("/error/message").asString(""));
         }
-        if (event.path("choices").has(0) && !choices.test(event.at("/choices/0"))) {
+        if (!events.test(event)) {
           return;
         }
       }

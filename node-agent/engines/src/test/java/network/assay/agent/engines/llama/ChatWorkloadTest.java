@@ -20,12 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.chat.Transcript;
-import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -103,6 +103,13 @@ class ChatWorkloadTest {
         "\"temperature\":0.1",
         "\"temperature\":0.8,\"top_p\":0.6",
         "\"top_p\":0.001",
+        "\"top_k\":3,\"top_p\":0.8",
+        "\"min_p\":0.2,\"temperature\":1.5",
+        "\"min_p\":0.1,\"top_p\":0.8,\"top_k\":9," + TOOLS,
+        "\"frequency_penalty\":1,\"presence_penalty\":-0.5,\"repetition_penalty\":1.3",
+        "\"presence_penalty\":2,\"temperature\":0," + TOOLS,
+        "\"logit_bias\":{\"97\":100,\"98\":99,\"99\":-100},\"frequency_penalty\":2",
+        "\"logprobs\":true,\"top_logprobs\":2",
         "\"max_completion_tokens\":1",
         "\"stop\":[\"e\",\"T\",\"\uFFFD\uFFFD\uFFFD\uFFFD\uFFFD\uFFFDa\"]",
         "\"response_format\":{\"type\":\"json_object\"}",
@@ -136,7 +143,10 @@ class ChatWorkloadTest {
           text(answer(engine, call("fill it in", number % 2 == 0 ? format : named, number)));
       JsonNode value =
           JsonMapper.shared()
-              .readTree(number % 2 == 0 ? text : ToolCall.parseAll(text).getFirst().arguments());
+              .readTree(
+                  number % 2 == 0
+                      ? text
+                      : text.substring(text.indexOf(": {") + 2, text.lastIndexOf('}')));
 
       assertThat(value.path("kind").asString()).isIn("a\"b", "é");
       assertThat(value.path("count").asInt()).isBetween(-3, 119);
@@ -218,6 +228,110 @@ class ChatWorkloadTest {
         .isEqualTo(Judge.WRONG_SAMPLING);
     assertThat(reason(call, answer(engine, call("hi", "\"temperature\":0.8", 0))))
         .isEqualTo(Judge.WRONG_SAMPLING);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"presence_penalty\":0.5",
+        "\"frequency_penalty\":0.5",
+        "\"repetition_penalty\":1.1",
+        "\"top_k\":5",
+        "\"min_p\":0.2",
+        "\"logit_bias\":{\"97\":9}"
+      })
+  void ignoringASamplerOptionFails(String option) {
+    for (String sampler : List.of("\"top_p\":0.99", "\"logprobs\":true")) {
+      assertThat(
+              reason(call("hi", sampler + "," + option, 0), answer(engine, call("hi", sampler, 0))))
+          .isEqualTo(Judge.WRONG_SAMPLING);
+    }
+  }
+
+  @Test
+  void logProbabilitiesAndCachedTokensArePartOfTheCheckedOutput() {
+    Call call =
+        call(
+            "a repeated prompt",
+            "\"top_logprobs\":20,\"temperature\":0,\"logit_bias\":{\"97\":100},\"max_completion_tokens\":3",
+            0);
+    Answer _ = answer(engine, call);
+    Answer answer = answer(engine, call);
+    ChatOutput output = ChatOutput.decode(answer.output());
+    assertThat(output.cachedTokens()).isPositive();
+    assertThat(output.logprobs())
+        .hasSize(3)
+        .allSatisfy(row ->
+            assertThat(
+                    row.stream()
+                        .skip(1)
+                        .mapToDouble(token -> Math.exp(token.steps() / ChatOutput.Logprob.SCALE))
+                        .sum())
+                .isBetween(0.999, 1.001));
+    byte[] altered =
+        new ChatOutput(output.text(), output.finish(), "", 0, 0, output.logprobs().reversed())
+            .encode();
+    assertThat(reason(call, new Answer(altered, answer.transcript(), answer.usage())))
+        .isEqualTo("WRONG_OUTPUT");
+  }
+
+  @Test
+  void aRawPromptSkipsTheTemplateAndMayNameControlTokens() {
+    Call call =
+        new Call(
+            "{\"prompt\":\"a<|im_start|>b\",\"max_tokens\":9}".getBytes(UTF_8),
+            Keccak.hashUtf8("raw"));
+    Answer answer = answer(engine, call);
+    assertThat(transcript(answer).prompt()).containsExactly('a', ByteModel.START, 'b');
+    assertThat(auditor.audit(call, answer).holds()).isTrue();
+  }
+
+  /** The bias forces the random model to write the manifest's end marker soon. */
+  @Test
+  void aReasoningModelThinksBeforeItsSchemaApplies() {
+    Manifest plain = model.manifest();
+    LocalModel thinker =
+        new LocalModel(
+            new Manifest(
+                plain.name(),
+                plain.kind(),
+                plain.precision(),
+                plain.contextTokens(),
+                plain.source(),
+                plain.files(),
+                Map.of("reasoning", "(( xy"),
+                plain.bands(),
+                Map.of()),
+            model.paths());
+    Call call =
+        call(
+            "hi",
+            "\"reasoning_effort\":\"low\",\"stop\":\"x\",\"frequency_penalty\":2,\"logit_bias\":{\"120\":90,\"121\":100,\"55\":50},\"response_format\":{\"type\":\"json_schema\",\"json_schema\":{\"schema\":{\"const\":7}}}",
+            0);
+    try (Engine thinking = Engines.open(thinker, new EngineOptions(1, 1));
+        Auditor judge = AuditorFactory.open(thinker, RerunOptions.cpu(1))) {
+      StringBuilder streamed = new StringBuilder();
+      Answer answer = thinking.answer(call, streamed::append, () -> false);
+      assertThat(text(answer)).matches("<think>y*x*</think>7").isEqualTo(streamed.toString());
+      assertThat(transcript(answer).prompt()).endsWith('(', '(', '\n');
+      assertThat(judge.audit(call, answer)).isInstanceOf(Finding.Accepted.class);
+      assertThat(text(answer(engine, call))).isEqualTo("7");
+    }
+  }
+
+  @Test
+  void aForgedAnswerToACostlyRequestIsNeitherReRunNorPassed() {
+    Answer forged = answer(engine, call("hi", "\"n\":1", 0));
+    Call call =
+        call(
+            "hi",
+            "\"response_format\":{\"type\":\"json_schema\",\"json_schema\":{\"strict\":true,\"schema\":{\"anyOf\":[%1$s,%1$s]}}}"
+                .formatted("{\"type\":\"array\",\"items\":{\"$ref\":\"#\"}}"),
+            0);
+    Call released = new Call(call.body(), call.nonce(), InferenceRules.UNVERSIONED);
+    assertThatThrownBy(() -> answer(engine, released)).hasMessageContaining("too ambiguous");
+    assertThat(auditor.audit(released, forged)).isInstanceOf(Finding.Inconclusive.class);
+    assertThat(reason(call, forged)).isEqualTo("INVALID_REQUEST");
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -22,7 +23,6 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.audit.chat.ChatAuditor;
 import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.chat.ChatOutput;
-import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** vLLM's answers, audited against the real reference. */
@@ -122,7 +123,14 @@ abstract class VllmCases {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"\"temperature\":0,\"stop\":\".\"", "\"top_p\":0.8", TOOLS})
+  @ValueSource(
+      strings = {
+        "\"temperature\":0,\"stop\":\".\"",
+        "\"top_p\":0.8",
+        TOOLS,
+        "\"top_k\":4,\"min_p\":0.2,\"top_p\":0.9,\"logprobs\":true",
+        "\"frequency_penalty\":1,\"presence_penalty\":1.5,\"repetition_penalty\":1.2,\"logit_bias\":{\"260\":-100,\"9000\":12}"
+      })
   void textIsStreamedAndPassesItsAudit(String settings) {
     assertThat(audited(call(settings))).isNotBlank();
   }
@@ -140,9 +148,40 @@ abstract class VllmCases {
             call(
                 "\"temperature\":0.1,\"parallel_tool_calls\":false,\"tool_choice\":\"required\","
                     + TOOLS));
-    for (String value : List.of(json, ToolCall.parseAll(tool).getFirst().arguments())) {
+    for (String value :
+        List.of(json, tool.substring(tool.indexOf(": {") + 2, tool.lastIndexOf('}')))) {
       assertThat(JsonMapper.shared().readTree(value).path("city").asString()).isIn("Zürich", "東京");
     }
+  }
+
+  @Test
+  void formatsPatternsAndBoundsAreEnforced() {
+    String schema =
+        """
+        {"type":"array","minItems":3,"prefixItems":[{"format":"date"},{"pattern":"^[à-ü][^a-z]$"},{"minimum":0.25,"maximum":1,"multipleOf":0.25}]}\
+        """;
+    JsonNode answer =
+        JsonMapper.shared()
+            .readTree(
+                audited(
+                    call(
+                        "\"presence_penalty\":1,\"response_format\":{\"type\":\"json_schema\",\"json_schema\":{\"strict\":true,\"schema\":"
+                            + schema
+                            + "}}")));
+    assertThat(LocalDate.parse(answer.path(0).asString()).getYear()).isPositive();
+    assertThat(answer.path(1).asString()).matches("[à-ü][^a-z]");
+    assertThat(answer.path(2).asDouble()).isIn(0.25, 0.5, 0.75, 1.0);
+  }
+
+  @Test
+  void ignoringAPenaltyFails() {
+    Call served = call("\"temperature\":0");
+    Call asked =
+        new Call(
+            call("\"temperature\":0,\"presence_penalty\":1.5,\"frequency_penalty\":1").body(),
+            served.nonce());
+    assertThat(auditor.audit(asked, engine.answer(served, _ -> {}, () -> false)).toString())
+        .contains(Judge.WRONG_SAMPLING);
   }
 
   @Test

@@ -1,41 +1,57 @@
 package network.assay.oracle.audit.chat;
 
+import java.util.Arrays;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.workload.Sampler;
 
 /**
- * One run of the sampler (top-k, temperature, top-p, draw) on the oracle's logits. A margin says
- * how far a difference between two logits must move for the run to pick a given token.
+ * One run of the sampler (top-k, temperature, min-p, top-p, draw) on the oracle's logits. A margin
+ * says how far a difference between two logits must move for the run to pick a given token.
  */
 final class Candidates {
   private final float[] logits;
   private final double[] weights;
   private final double temperature;
 
-  /** At index n - 1: the margin for top-p to keep exactly n tokens. */
+  /** At index n - 1: the margin for the cuts to keep exactly n tokens. */
   private final double[] keepMargins;
 
   private final boolean keepsAll;
   private final boolean alwaysDraws;
-  private final double topP;
 
   Candidates(TopLogits top, Sampling sampling) {
-    logits = top.first(Sampling.TOP_K).logits();
+    int topK = sampling.options().topK();
+    // vLLM also keeps the tokens that tie with the last of its top k.
+    logits = top.first(sampling.sampler().isVllm() ? Sampling.TOP_K : topK).logits();
     temperature = sampling.temperature();
-    topP = sampling.topP();
-    keepsAll = topP >= 1;
+    keepsAll = sampling.topP() >= 1 && sampling.options().minP() == 0;
     alwaysDraws = keepsAll || sampling.sampler() != Sampler.LLAMA_9222;
-    int size = logits.length;
-    weights = new double[size];
-    for (int rank = 0; rank < size; rank++) {
-      weights[rank] = Math.exp((logits[rank] - logits[0]) / temperature);
+    weights = new double[logits.length];
+    Arrays.setAll(weights, rank -> Math.exp((logits[rank] - logits[0]) / temperature));
+    keepMargins = new double[logits.length];
+    Arrays.fill(keepMargins, Double.POSITIVE_INFINITY);
+    double floor = logits[0] + temperature * Math.log(sampling.options().minP());
+    for (int size = 1; size <= logits.length; size++) {
+      double margin = marginToLeave(size, topK, floor);
+      for (int rank = sampling.topP() >= 1 ? size - 1 : 0;
+          rank < size && Double.isFinite(margin);
+          rank++) {
+        double byTopP = sampling.topP() >= 1 ? 0 : shiftToReach(rank, size, sampling.topP());
+        keepMargins[rank] = Math.min(keepMargins[rank], Math.max(margin, byTopP));
+      }
     }
-    keepMargins = new double[size];
-    for (int rank = 0; rank < size; rank++) {
-      double keepAll = rank == size - 1 ? 0 : Double.POSITIVE_INFINITY;
-      keepMargins[rank] = keepsAll ? keepAll : shiftToReach(rank, size, sampling.topP());
-    }
+  }
+
+  /**
+   * The margin for top-k, and the lowest logit that min-p allows, to leave exactly this many
+   * tokens.
+   */
+  private double marginToLeave(int size, int topK, double floor) {
+    double toKeepLast = Math.max(floor, logits[Math.min(size, topK) - 1]) - logits[size - 1];
+    return size < Math.min(topK, logits.length)
+        ? Math.max(toKeepLast, logits[size] - floor)
+        : toKeepLast;
   }
 
   /** The margin if top-p leaves only this token; the sampler then uses no random number. */
@@ -57,29 +73,22 @@ final class Candidates {
     return best;
   }
 
-  /** The margin for a token to pass top-k and top-p. */
+  /** The margin for a token to pass every cut. */
   double marginToKeep(float logit) {
-    double best = Math.max(0, logits[0] - logit);
-    for (int rank = 1; rank < logits.length; rank++) {
-      best = Math.min(best, Math.max(0, Math.max(logits[rank] - logit, beyondTopP(rank))));
+    double best = Double.POSITIVE_INFINITY;
+    for (int last = 0; last < logits.length; last++) {
+      best = Math.min(best, Math.max(keepMargins[last], logits[last] - logit));
     }
     return best;
   }
 
-  /** The margin for top-p to remove a token. */
+  /** The margin for a cut within the 20 most likely tokens to remove one. */
   double marginToCut(float logit) {
     double best = Double.POSITIVE_INFINITY;
-    for (int rank = 1; rank < logits.length; rank++) {
-      best = Math.min(best, Math.max(0, Math.max(logit - logits[rank], -beyondTopP(rank))));
+    for (int kept = 1; kept < logits.length; kept++) {
+      best = Math.min(best, Math.max(keepMargins[kept - 1], logit - logits[kept]));
     }
     return best;
-  }
-
-  /** By how many logits the tokens before a rank exceed top-p. Negative if that rank is kept. */
-  private double beyondTopP(int rank) {
-    return keepsAll
-        ? Double.NEGATIVE_INFINITY
-        : temperature * (logOddsBefore(rank, logits.length) - Math.log(topP) + Math.log1p(-topP));
   }
 
   /** How far the logits must move for a cumulative probability to fall on the token at a rank. */

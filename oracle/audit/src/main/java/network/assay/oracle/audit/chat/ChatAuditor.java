@@ -69,8 +69,7 @@ public final class ChatAuditor implements Auditor {
       return Judge.Result.of(exact);
     }
     Transcript transcript = Transcript.decode(answer.transcript()).orElseThrow();
-    Sampling sampling =
-        Sampling.of(codec.prompt(call).request(), call.nonce(), transcript.sampler());
+    Sampling sampling = Sampling.of(codec.prompt(call), call.nonce(), transcript.sampler());
     Judge judge =
         new Judge(Bands.of(manifest, call.rules().tier()).routed(hasExperts), sampling, transcript);
     Judge.Model run =
@@ -111,7 +110,9 @@ public final class ChatAuditor implements Auditor {
   public long promptTag(Call call) {
     StringBuilder read = new StringBuilder();
     try {
-      ChatRequest.parse(call.body())
+      ChatRequest request = ChatRequest.parse(call.body(), call.rules().version());
+      request.rawPrompt().ifPresent(read::append);
+      request
           .messages()
           .forEach(
               turn -> read.append(turn.role()).append('\n').append(turn.content()).append('\n'));

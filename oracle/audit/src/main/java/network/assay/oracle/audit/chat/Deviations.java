@@ -29,10 +29,11 @@ public record Deviations(double[] distances, double[] margins, double[] uncertai
       if (claim.size() == 0) {
         distances[position] = Double.NaN;
       } else if (sampling.logitsAt(position) == Sampling.Logits.RAW) {
-        distances[position] = LogitDistance.of(claim, row.all(), Sampling.LOG_PROBABILITY_RANGE);
+        distances[position] =
+            LogitDistance.of(claim, row.unpenalized().all(), Sampling.LOG_PROBABILITY_RANGE);
       } else if (sampling.logitsAt(position) == Sampling.Logits.AFTER_GRAMMAR) {
         distances[position] =
-            LogitDistance.of(claim, row.allowed(), Sampling.LOG_PROBABILITY_RANGE);
+            LogitDistance.of(claim, row.unpenalized().allowed(), Sampling.LOG_PROBABILITY_RANGE);
       } else {
         // The engine reports the sampler's last run, which may or may not have had the grammar.
         double range = Sampling.LOG_PROBABILITY_RANGE * sampling.temperature();

@@ -112,7 +112,11 @@ public final class Judge {
 
   private Rerun rerun(int tokens, boolean stepwise) {
     return new Rerun(
-        transcript.prompt(), Arrays.copyOf(answer, tokens), sampling.grammar(), stepwise);
+        transcript.prompt(),
+        Arrays.copyOf(answer, tokens),
+        sampling.grammar(),
+        stepwise,
+        sampling.penalties());
   }
 
   /**
@@ -144,7 +148,7 @@ public final class Judge {
         score(
             Deviations.of(sampling, transcript, reference)
                 .corrected(
-                    LogitDistance.between(eightBit, reference),
+                    LogitDistance.largestBetween(eightBit, reference),
                     (value, noise) -> value / Math.max(1, 2 * noise / bands.distance())));
     return rest.fails() ? rejected(rest) : accepted(rest);
   }

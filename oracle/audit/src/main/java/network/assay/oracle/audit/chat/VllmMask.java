@@ -41,6 +41,11 @@ record VllmMask(Transcript transcript, IntPredicate mayDiffer) {
     if (allowed.isEmpty()) {
       return row;
     }
+    if (row.original().isPresent()) {
+      // The provider's logits precede the penalties, so none can be added to this list.
+      return new Prediction(row.all(), TopLogits.sorted(allowed), delivered)
+          .from(apply(position, row.unpenalized()));
+    }
     float offset = Collections.max(allowed.values()) - claim.logits()[0];
     float ceiling = row.all().logits()[row.all().size() - 1];
     claim.select(mayDiffer.and(id -> !allowed.containsKey(id))).entrySet().stream()

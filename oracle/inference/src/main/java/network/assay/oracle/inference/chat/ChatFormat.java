@@ -1,10 +1,11 @@
 package network.assay.oracle.inference.chat;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.inference.chat.request.ChatRequest;
-import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;
@@ -21,11 +22,14 @@ public final class ChatFormat implements ResponseFormat {
   private final ChatRequest request;
   private final Header header;
   private final StringBuilder received = new StringBuilder();
-  private int charsSent;
+  private final AnswerParser parser;
+  private int callsStarted;
+  private boolean roleSent;
 
   public ChatFormat(ChatRequest request, Header header) {
     this.request = request;
     this.header = header;
+    this.parser = new AnswerParser(request);
   }
 
   @Override
@@ -33,18 +37,11 @@ public final class ChatFormat implements ResponseFormat {
     return request.stream();
   }
 
-  /** Tool calls are held back and sent whole at the end. */
   @Override
   public Optional<ObjectNode> delta(String text) {
     received.append(text);
-    String start = received.substring(0, Math.min(received.length(), ToolCall.OPEN.length()));
-    boolean mayBeCall = request.rules().mayCallTools() && ToolCall.OPEN.startsWith(start);
-    if (mayBeCall || text.isEmpty()) {
-      return Optional.empty();
-    }
-    ObjectNode chunk = chunk(content(received.substring(charsSent)), null);
-    charsSent = received.length();
-    return Optional.of(chunk);
+    parser.add(text);
+    return nextChunk(false);
   }
 
   @Override
@@ -53,61 +50,87 @@ public final class ChatFormat implements ResponseFormat {
     if (!answer.text().startsWith(received.toString())) {
       throw new ModelException("The provider streamed a text that differs from its signed output.");
     }
-    List<ToolCall> calls = calls(answer);
+    parser.add(answer.text().substring(received.length()));
+    parser.end(answer.finish() == ChatOutput.Finish.STOP);
     List<ObjectNode> events = new ArrayList<>();
-    if (!calls.isEmpty()) {
-      events.add(chunk(callMessage(calls, true), null));
-    } else if (charsSent == 0 || charsSent < answer.text().length()) {
-      events.add(chunk(content(answer.text().substring(charsSent)), null));
-    }
-    events.add(chunk(NODES.objectNode(), finishReason(answer, calls)));
+    nextChunk(!roleSent).ifPresent(events::add);
+    events.add(envelope("chat.completion.chunk"));
+    lastChoice(events.getLast(), answer, parser).putObject("delta");
     if (request.includeUsage()) {
-      ObjectNode last = envelope("chat.completion.chunk");
-      last.putArray("choices");
-      events.add(last);
+      events.add(envelope("chat.completion.chunk"));
+      events.getLast().putArray("choices");
     }
-    events.getLast().set("usage", usage(usage));
+    events.getLast().set("usage", usage(usage, answer));
     return events;
   }
 
+  /** A call that was cut off is left out, so that no client runs it. */
   @Override
   public ObjectNode whole(byte[] output, Usage usage) {
     ChatOutput answer = ChatOutput.decode(output);
-    List<ToolCall> calls = calls(answer);
+    AnswerParser parts = new AnswerParser(request);
+    parts.add(answer.text());
+    parts.end(answer.finish() == ChatOutput.Finish.STOP);
     ObjectNode message =
-        calls.isEmpty() ? assistant().put("content", answer.text()) : callMessage(calls, false);
-    ObjectNode response = envelope("chat.completion");
-    choice(response, finishReason(answer, calls)).set("message", message.putNull("refusal"));
-    return response.set("usage", usage(usage));
-  }
-
-  private List<ToolCall> calls(ChatOutput answer) {
-    boolean isCall = request.rules().mayCallTools() && answer.text().startsWith(ToolCall.OPEN);
-    return isCall ? ToolCall.parseAll(answer.text()) : List.of();
-  }
-
-  private ObjectNode content(String text) {
-    return (charsSent == 0 ? assistant() : NODES.objectNode()).put("content", text);
-  }
-
-  private ObjectNode callMessage(List<ToolCall> calls, boolean indexed) {
-    ObjectNode message = assistant().putNull("content");
-    ArrayNode array = message.putArray("tool_calls");
-    String id = header.id().substring(Math.max(0, header.id().length() - CALL_ID_CHARS));
-    for (int index = 0; index < calls.size(); index++) {
-      ObjectNode call = indexed ? array.addObject().put("index", index) : array.addObject();
-      call.put("id", "call_" + id + index)
-          .put("type", "function")
-          .putObject("function")
-          .put("name", calls.get(index).name())
-          .put("arguments", calls.get(index).arguments());
+        assistant().put("content", parts.completeCalls() > 0 ? null : "").setAll(texts(parts));
+    for (int index = 0; index < parts.completeCalls(); index++) {
+      putCall(
+          message.withArrayProperty("tool_calls").addObject(), parts.calls.get(index), index, true);
     }
-    return message;
+    ObjectNode response = envelope("chat.completion");
+    lastChoice(response, answer, parts).set("message", message.putNull("refusal"));
+    return response.set("usage", usage(usage, answer));
   }
 
-  private ObjectNode chunk(ObjectNode delta, @Nullable String finishReason) {
+  private Optional<ObjectNode> nextChunk(boolean evenIfEmpty) {
+    ObjectNode delta = texts(parser);
+    for (int index = Math.max(0, callsStarted - 1); index < parser.calls.size(); index++) {
+      ObjectNode call = NODES.objectNode().put("index", index);
+      if (putCall(call, parser.calls.get(index), index, index >= callsStarted)) {
+        delta.withArrayProperty("tool_calls").add(call);
+      }
+    }
+    callsStarted = parser.calls.size();
+    if (delta.isEmpty() && !evenIfEmpty) {
+      return Optional.empty();
+    }
+    ObjectNode chunk =
+        chunk(
+            roleSent
+                ? delta
+                : assistant().put("content", callsStarted > 0 ? null : "").setAll(delta));
+    roleSent = true;
+    return Optional.of(chunk);
+  }
+
+  private static ObjectNode texts(AnswerParser parts) {
+    ObjectNode fields =
+        NODES
+            .objectNode()
+            .put("reasoning_content", parts.trace.take())
+            .put("content", parts.text.take());
+    return fields.removeIf(text -> text.asString().isEmpty());
+  }
+
+  /** Writes what is new of a call, and returns whether there was anything. */
+  private boolean putCall(ObjectNode target, AnswerParser.Call call, int index, boolean starts) {
+    String type = call.isCustom() ? "custom" : "function";
+    if (starts) {
+      String id = header.id().substring(Math.max(0, header.id().length() - CALL_ID_CHARS));
+      target
+          .put("id", "call_" + id + index)
+          .put("type", type)
+          .putObject(type)
+          .put("name", call.name());
+    }
+    String piece = call.arguments().take();
+    target.withObjectProperty(type).put(call.isCustom() ? "input" : "arguments", piece);
+    return starts || !piece.isEmpty();
+  }
+
+  private ObjectNode chunk(ObjectNode delta) {
     ObjectNode chunk = envelope("chat.completion.chunk");
-    choice(chunk, finishReason).set("delta", delta);
+    choice(chunk, null).set("delta", delta);
     return chunk;
   }
 
@@ -133,18 +156,44 @@ public final class ChatFormat implements ResponseFormat {
         .put("finish_reason", finishReason);
   }
 
-  private static String finishReason(ChatOutput answer, List<ToolCall> calls) {
-    if (answer.finish() != ChatOutput.Finish.STOP) {
-      return "length";
+  private ObjectNode lastChoice(ObjectNode envelope, ChatOutput answer, AnswerParser parts) {
+    boolean cut = answer.finish() != ChatOutput.Finish.STOP || parts.endsInsideCall();
+    ObjectNode choice =
+        choice(envelope, cut ? "length" : parts.calls.isEmpty() ? "stop" : "tool_calls");
+    if (request.options().logprobs().isPresent()) {
+      ArrayNode content = choice.putObject("logprobs").putNull("refusal").putArray("content");
+      for (List<ChatOutput.Logprob> row : answer.logprobs()) {
+        ObjectNode token = logprob(row.getFirst());
+        row.stream().skip(1).map(ChatFormat::logprob).forEach(token.putArray("top_logprobs")::add);
+        content.add(token);
+      }
     }
-    return calls.isEmpty() ? "stop" : "tool_calls";
+    return answer.stop().isEmpty() ? choice : choice.put("stop_reason", answer.stop());
   }
 
-  private static ObjectNode usage(Usage usage) {
+  private static ObjectNode logprob(ChatOutput.Logprob token) {
+    ObjectNode entry =
+        NODES
+            .objectNode()
+            .put("token", new String(token.bytes(), UTF_8))
+            .put("logprob", token.steps() / ChatOutput.Logprob.SCALE);
+    ArrayNode bytes = entry.putArray("bytes");
+    for (byte each : token.bytes()) {
+      bytes.add(Byte.toUnsignedInt(each));
+    }
+    return entry;
+  }
+
+  private static ObjectNode usage(Usage usage, ChatOutput answer) {
     return NODES
         .objectNode()
         .put("prompt_tokens", usage.inputTokens())
         .put("completion_tokens", usage.outputTokens())
-        .put("total_tokens", usage.inputTokens() + usage.outputTokens());
+        .put("total_tokens", usage.inputTokens() + usage.outputTokens())
+        .set(
+            "prompt_tokens_details", NODES.objectNode().put("cached_tokens", answer.cachedTokens()))
+        .set(
+            "completion_tokens_details",
+            NODES.objectNode().put("reasoning_tokens", answer.traceTokens()));
   }
 }

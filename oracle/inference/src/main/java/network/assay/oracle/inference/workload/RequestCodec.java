@@ -20,6 +20,13 @@ public interface RequestCodec extends AutoCloseable {
   }
 
   /**
+   * The tokens that the model would read. A conversation is counted even if it exceeds the context.
+   */
+  default long inputTokens(byte[] requestBody) {
+    return usageMax(requestBody).inputTokens();
+  }
+
+  /**
    * The exact checks: template, tokenisation, text, finish reason and token counts. Hostile bytes
    * give a rejection, never an exception.
    */

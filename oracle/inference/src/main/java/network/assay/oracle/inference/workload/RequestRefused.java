@@ -5,6 +5,15 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** A request that is not served and not charged. The message is meant for the consumer. */
 public final class RequestRefused extends RuntimeException {
+  /** The code of a conversation that does not fit the context. */
+  public static final String TOO_LONG = "CONTEXT_LENGTH_EXCEEDED";
+
+  /** The code of a request that would keep an engine or a tokenizer busy for too long. */
+  public static final String TOO_COSTLY = "REQUEST_TOO_COSTLY";
+
+  /** Clients recognise an overflow by this code of OpenAI's, also inside a message. */
+  public static final String OPENAI_TOO_LONG = "context_length_exceeded";
+
   private static final long serialVersionUID = 1L;
 
   private final int status;
@@ -28,10 +37,15 @@ public final class RequestRefused extends RuntimeException {
   public static RequestRefused tooLong(int contextTokens, String size) {
     return new RequestRefused(
         400,
-        "CONTEXT_LENGTH_EXCEEDED",
+        TOO_LONG,
         "messages",
         "This model's maximum context length is %d tokens, but the messages have %s. Shorten them."
             .formatted(contextTokens, size));
+  }
+
+  /** A request beyond the bounds that all roles share. */
+  public static RequestRefused tooCostly(String param, String message) {
+    return new RequestRefused(400, TOO_COSTLY, param, message);
   }
 
   public int status() {
@@ -48,9 +62,11 @@ public final class RequestRefused extends RuntimeException {
 
   /** The value of {@code error} in OpenAI's error responses. */
   public ObjectNode toJson() {
+    String message = String.valueOf(getMessage());
+    boolean needsCode = code.equals(TOO_LONG) && !message.contains(OPENAI_TOO_LONG);
     return JsonNodeFactory.instance
         .objectNode()
-        .put("message", getMessage())
+        .put("message", needsCode ? message + " (" + OPENAI_TOO_LONG + ")" : message)
         .put("type", status < 500 ? "invalid_request_error" : "server_error")
         .put("param", param.isEmpty() ? null : param)
         .put("code", code);

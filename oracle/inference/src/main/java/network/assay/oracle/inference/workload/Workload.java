@@ -1,6 +1,8 @@
 package network.assay.oracle.inference.workload;
 
 import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.inference.manifest.LocalModel;
 
 /** A kind of model. Engines and auditors are in their roles' modules. */
@@ -19,6 +21,23 @@ public interface Workload {
 
   /** Shapes a verified output as OpenAI's clients expect it. Needs no model files. */
   ResponseFormat format(byte[] requestBody, ResponseFormat.Header header);
+
+  /**
+   * The same for a request that is signed under older rules. Refuses a request that they do not
+   * allow.
+   */
+  default ResponseFormat format(
+      byte[] requestBody, ResponseFormat.Header header, InferenceRules rules) {
+    return format(requestBody, header);
+  }
+
+  /**
+   * The body to sign for a client's request. {@code ignored} receives the names of the fields that
+   * were removed.
+   */
+  default byte[] clean(byte[] requestBody, Consumer<String> ignored) {
+    return requestBody;
+  }
 
   /**
    * A short, ordinary request with which a coordinator tests a provider. It differs with the seed,

@@ -12,6 +12,8 @@ import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 class ChatFormatTest {
@@ -56,17 +58,37 @@ class ChatFormatTest {
   }
 
   @Test
-  void toolCallsAreHeldBackAndSentWhole() {
-    ResponseFormat format = format(TOOLS);
+  void aStreamInAnyPiecesCarriesTraceTextAndCalls() {
+    String text = "<think>Hm <tool_call>.\n</think>\n\nI will <look>.\n" + CALL + "\n" + CALL;
+    for (int size : List.of(1, 2, 7, 1000)) {
+      ResponseFormat format = format("\"reasoning_effort\":\"low\"," + TOOLS);
+      ArrayNode events = JsonNodeFactory.instance.arrayNode();
+      for (int at = 0; at + size <= text.length(); at += size) {
+        format.delta(text.substring(at, at + size)).ifPresent(events::add);
+      }
+      assertThat(events.findValues("arguments").size() > 4).isEqualTo(size < 1000);
+      events.addAll(format.finish(output(text, Finish.STOP), USAGE));
+      assertThat(String.join("", events.findValuesAsString("reasoning_content")))
+          .isEqualTo("Hm <tool_call>.");
+      assertThat(String.join("", events.findValuesAsString("content"))).isEqualTo("I will <look>.");
+      assertThat(String.join("", events.findValuesAsString("arguments")))
+          .isEqualTo("{\"a\":\"}</tool_call>\"}".repeat(2));
+      assertThat(events.findValuesAsString("id")).containsOnlyOnce("call_ab0", "call_ab1");
+      assertThat(events.findValuesAsString("finish_reason")).endsWith("tool_calls");
+    }
+  }
 
-    assertThat(format.delta(CALL.substring(0, 4))).isEmpty();
-    assertThat(format.delta(CALL.substring(4))).isEmpty();
-    List<ObjectNode> last = format.finish(output(CALL + "\n" + CALL, Finish.STOP), USAGE);
-    JsonNode calls = last.getFirst().at("/choices/0/delta/tool_calls");
-    assertThat(calls.at("/1/index").asInt()).isEqualTo(1);
-    assertThat(calls.at("/1/id")).isNotEqualTo(calls.at("/0/id"));
-    assertThat(calls.at("/1/function/arguments").asString()).isEqualTo("{\"a\":\"}</tool_call>\"}");
-    assertThat(last.getLast().at("/choices/0/finish_reason").asString()).isEqualTo("tool_calls");
+  @Test
+  void aCallThatIsCutOffAnywhereShowsNoMarkup() {
+    for (int length = 1; length < CALL.lastIndexOf('}'); length++) {
+      JsonNode choice =
+          format(TOOLS)
+              .whole(output("So\n" + CALL.substring(0, length), Finish.LENGTH), USAGE)
+              .at("/choices/0");
+      assertThat(choice.path("message"))
+          .hasToString("{\"role\":\"assistant\",\"content\":\"So\",\"refusal\":null}");
+      assertThat(choice.path("finish_reason").asString()).isEqualTo("length");
+    }
   }
 
   @Test

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.Transcript;
@@ -32,6 +34,9 @@ public final class ChatCodec implements RequestCodec {
   /** Keeps the largest transcript below {@link Answer#BYTES_MAX}. */
   static final int ANSWER_TOKENS_MAX = 32_768;
 
+  /** The same for an output with log probabilities. */
+  private static final int LOGPROB_TOKENS_MAX = 4096;
+
   public static final int CONTEXT_TOKENS_MAX = 1 << 20;
 
   /** The limit in rules version 0, and of every manifest without reference weights. */
@@ -50,6 +55,7 @@ public final class ChatCodec implements RequestCodec {
   private final ChatTokenizer tokenizer;
   private final int contextTokens;
   private final List<Integer> endTokens;
+  private final Optional<TraceMarkers> markers;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private final ParsedRequests<Prompt> prompts = new ParsedRequests<>();
@@ -62,6 +68,7 @@ public final class ChatCodec implements RequestCodec {
             .results()
             .map(id -> Integer.valueOf(id.group()))
             .toList();
+    this.markers = TraceMarkers.of(model.manifest());
     this.tokenizer = ChatTokenizer.acquire(model.path(Manifest.TOKENIZER));
   }
 
@@ -74,6 +81,11 @@ public final class ChatCodec implements RequestCodec {
   public Usage usageMax(Call call) {
     Prompt prompt = prompt(call);
     return new Usage(prompt.tokens().length, prompt.maxTokens());
+  }
+
+  @Override
+  public long inputTokens(byte[] requestBody) {
+    return parse(requestBody, InferenceRules.VERSION).tokens().length;
   }
 
   @Override
@@ -91,6 +103,12 @@ public final class ChatCodec implements RequestCodec {
     try {
       return check(prompt(call), call, transcript, answer.output());
     } catch (RequestRefused refused) {
+      // Release 0.2.0 has no bound on cost, so its provider may be honest. The consumer is
+      // refunded.
+      if (refused.code().equals(RequestRefused.TOO_COSTLY)
+          && call.rules().version() < ChatRequest.EXTENDED) {
+        return Finding.inconclusive("The request is too costly to re-run. " + refused.getMessage());
+      }
       return Finding.rejected("INVALID_REQUEST", "an answer", "a refusal: " + refused.getMessage());
     } catch (ModelException failure) {
       return Finding.inconclusive("The tokenizer is not available. " + failure.getMessage());
@@ -113,12 +131,19 @@ public final class ChatCodec implements RequestCodec {
       return Finding.rejected(
           "WRONG_ENDING", tokens.length + " tokens", "an end after " + text.tokens());
     }
-    if (!Arrays.equals(output, text.output().encode())) {
+    if (!Arrays.equals(output, text.output(transcript, cachedTokens(output)).encode())) {
       return Finding.rejected(
           "WRONG_OUTPUT", "another text or finish reason", "those of the transcript's tokens");
     }
-    return checkLogitPositions(
-        Sampling.of(prompt.request(), call.nonce(), transcript.sampler()), transcript);
+    return checkLogitPositions(Sampling.of(prompt, call.nonce(), transcript.sampler()), transcript);
+  }
+
+  private static int cachedTokens(byte[] output) {
+    try {
+      return ChatOutput.decode(output).cachedTokens();
+    } catch (ModelException _) {
+      return 0;
+    }
   }
 
   /** The tokens alone determine which positions have logits, so a provider cannot withhold any. */
@@ -147,38 +172,82 @@ public final class ChatCodec implements RequestCodec {
 
   /** Parses a call, and applies the limits of its rules version. */
   public Prompt prompt(Call call) {
-    Prompt asked = prompts.get(call.body(), this::parse);
+    int version = call.rules().version();
+    Prompt asked = prompts.get(call.body(), version, body -> parse(body, version));
     int context =
-        call.rules().version() == 0
-            ? Math.min(contextTokens, UNVERSIONED_CONTEXT_TOKENS_MAX)
-            : contextTokens;
+        version == 0 ? Math.min(contextTokens, UNVERSIONED_CONTEXT_TOKENS_MAX) : contextTokens;
     int room = context - asked.tokens().length;
     if (room <= 0) {
       throw RequestRefused.tooLong(context, asked.tokens().length + " tokens");
     }
-    return new Prompt(asked.request(), asked.tokens(), Math.min(asked.maxTokens(), room));
+    return new Prompt(
+        asked.request(),
+        asked.tokens(),
+        Math.min(asked.maxTokens(), room),
+        asked.traceEnd(),
+        asked.extended());
   }
 
-  private Prompt parse(byte[] body) {
-    ChatRequest request = ChatRequest.parse(body);
-    long chars = request.messages().stream().mapToLong(turn -> turn.content().length()).sum();
+  private Prompt parse(byte[] body, int version) {
+    ChatRequest request = ChatWorkload.parse(body, version);
+    long chars =
+        request.rawPrompt().orElse("").length()
+            + request.messages().stream().mapToLong(turn -> turn.content().length()).sum();
     if (chars > CHARS_PER_TOKEN_MAX * contextTokens) {
       throw RequestRefused.tooLong(contextTokens, chars + " characters");
     }
-    int[] tokens = tokenizer.prompt(request.messages());
+    request
+        .options()
+        .bias()
+        .forEach((id, amount) -> checkBias(id, amount > 0 && !request.rules().grammar().isEmpty()));
+    boolean extended = version >= ChatRequest.EXTENDED;
+    String traceEnd = markers.filter(_ -> request.thinks()).map(TraceMarkers::end).orElse("");
+    int[] tokens =
+        request
+            .rawPrompt()
+            .map(tokenizer::raw)
+            .orElseGet(() ->
+                tokenizer.prompt(
+                    request.messages(), markers.filter(_ -> extended), !traceEnd.isEmpty()));
     if (tokens.length == 0) {
-      throw RequestRefused.invalid("messages", "The messages give the model nothing to read.");
+      throw RequestRefused.invalid("messages", "The request gives the model nothing to read.");
     }
+    int most = request.options().logprobs().isPresent() ? LOGPROB_TOKENS_MAX : ANSWER_TOKENS_MAX;
     return new Prompt(
         request,
         tokens,
-        Math.min(request.maxTokens().orElse(DEFAULT_MAX_TOKENS), ANSWER_TOKENS_MAX));
+        Math.min(request.maxTokens().orElse(DEFAULT_MAX_TOKENS), most),
+        traceEnd,
+        extended);
+  }
+
+  /**
+   * Engines disagree on whether a grammar allows some tokens, so favouring those could fail an
+   * honest provider.
+   */
+  private void checkBias(int id, boolean favouredInGrammar) {
+    if (!vocabulary().contains(id)) {
+      throw RequestRefused.invalid(
+          "logit_bias",
+          "\"logit_bias\" names token "
+              + id
+              + ", but this model has "
+              + vocabulary().size()
+              + " tokens.");
+    }
+    if (favouredInGrammar && vocabulary().masksDiffer(id)) {
+      throw RequestRefused.invalid(
+          "logit_bias",
+          "With tools or a schema, \"logit_bias\" cannot favour token "
+              + id
+              + ", which is a control token or part of a character.");
+    }
   }
 
   /** A question with a given answer, to be evaluated. */
   public Rerun exchange(String question, String answer) {
     return new Rerun(
-        tokenizer.prompt(List.of(new Message("user", question))),
+        tokenizer.prompt(List.of(new Message("user", question)), Optional.empty(), false),
         tokenizer.text(answer),
         "",
         false);

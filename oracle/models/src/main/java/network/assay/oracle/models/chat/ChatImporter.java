@@ -2,6 +2,7 @@ package network.assay.oracle.models.chat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,17 +53,24 @@ final class ChatImporter implements Importer {
             model.contextTokens(),
             isReference ? ChatCodec.CONTEXT_TOKENS_MAX : ChatCodec.UNVERSIONED_CONTEXT_TOKENS_MAX),
         model.files(),
-        isReference
-            ? Map.of(Manifest.REFERENCE, "1", ChatCodec.END_TOKENS, endTokens(model))
-            : Map.of());
+        isReference ? referenceSettings(model) : Map.of());
   }
 
-  private static String endTokens(Converted model) {
+  private static Map<String, String> referenceSettings(Converted model) {
     try {
       Path tokenizer = Objects.requireNonNull(model.files().get(Manifest.TOKENIZER));
-      return Vocabulary.of(GgufMetadata.read(tokenizer)).turnEnds().stream()
-          .map(String::valueOf)
-          .collect(Collectors.joining(" "));
+      GgufMetadata metadata = GgufMetadata.read(tokenizer);
+      String ends =
+          Vocabulary.of(metadata).turnEnds().stream()
+              .map(String::valueOf)
+              .collect(Collectors.joining(" "));
+      Map<String, String> settings =
+          new HashMap<>(Map.of(Manifest.REFERENCE, "1", ChatCodec.END_TOKENS, ends));
+      metadata
+          .string("tokenizer.chat_template")
+          .flatMap(TraceMarkers::settingFor)
+          .ifPresent(markers -> settings.put(TraceMarkers.SETTING, markers));
+      return settings;
     } catch (IOException e) {
       throw new ModelException("The tokenizer file cannot be read: " + e, e);
     }

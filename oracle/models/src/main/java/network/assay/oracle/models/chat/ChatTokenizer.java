@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import network.assay.oracle.inference.chat.request.Message;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -74,8 +75,20 @@ final class ChatTokenizer {
   }
 
   /** The tokens of a conversation, up to where the assistant's answer starts. */
-  int[] prompt(List<Message> messages) {
-    return tokenize(controlText.split(render(messages)), true);
+  int[] prompt(List<Message> messages, Optional<TraceMarkers> markers, boolean thinks) {
+    String rendered = render(messages, thinks);
+    return tokenize(
+        controlText.split(
+            markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered)),
+        true);
+  }
+
+  /**
+   * The tokens of a prompt without a template. It may name control tokens, such as those for
+   * filling in code.
+   */
+  int[] raw(String prompt) {
+    return tokenize(controlText.split(ControlText.keepingControls(prompt)), true);
   }
 
   /** The tokens of plain text. */
@@ -105,9 +118,9 @@ final class ChatTokenizer {
     return doubled ? Arrays.copyOfRange(tokens, 1, tokens.length) : tokens;
   }
 
-  private String render(List<Message> messages) {
+  private String render(List<Message> messages, boolean thinks) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
-    request.putObject("chat_template_kwargs").put("enable_thinking", false);
+    request.putObject("chat_template_kwargs").put("enable_thinking", thinks);
     ArrayNode turns = request.putArray("messages");
     for (Message message : messages) {
       turns

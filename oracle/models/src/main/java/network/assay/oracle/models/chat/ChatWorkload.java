@@ -3,10 +3,14 @@ package network.assay.oracle.models.chat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.inference.chat.ChatFormat;
 import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.chat.request.RequestCleaner;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.workload.Importer;
+import network.assay.oracle.inference.workload.ParsedRequests;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Workload;
@@ -15,6 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** Chat completions from a GGUF model. */
 public final class ChatWorkload implements Workload {
   public static final String KIND = "chat";
+
+  private static final ParsedRequests<ChatRequest> REQUESTS = new ParsedRequests<>();
 
   @Override
   public String kind() {
@@ -38,7 +44,22 @@ public final class ChatWorkload implements Workload {
 
   @Override
   public ResponseFormat format(byte[] requestBody, ResponseFormat.Header header) {
-    return new ChatFormat(ChatRequest.parse(requestBody), header);
+    return format(requestBody, header, InferenceRules.FULL);
+  }
+
+  @Override
+  public ResponseFormat format(
+      byte[] requestBody, ResponseFormat.Header header, InferenceRules rules) {
+    return new ChatFormat(parse(requestBody, rules.version()), header);
+  }
+
+  @Override
+  public byte[] clean(byte[] requestBody, Consumer<String> ignored) {
+    return RequestCleaner.clean(requestBody, ignored);
+  }
+
+  static ChatRequest parse(byte[] body, int version) {
+    return REQUESTS.get(body, version, _ -> ChatRequest.parse(body, version));
   }
 
   @Override

@@ -51,6 +51,11 @@ final class ControlText {
     return escaped.toString();
   }
 
+  /** Escapes only the escape character. */
+  static String keepingControls(String text) {
+    return text.replace(String.valueOf(ESCAPE), ESCAPE + HexFormat.of().toHexDigits(ESCAPE));
+  }
+
   /** A rendered prompt as unescaped texts and control token ids. It starts with a text. */
   ArrayNode split(String prompt) {
     ArrayNode parts = JsonNodeFactory.instance.arrayNode();

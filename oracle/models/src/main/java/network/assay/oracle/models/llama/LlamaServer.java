@@ -143,6 +143,11 @@ public final class LlamaServer implements AutoCloseable {
     }
   }
 
+  /** Ends the process, which fails its requests. Another one starts. */
+  public void kill() {
+    ServerProcess.kill(run.server().process());
+  }
+
   /** Where the server saves slots. */
   public Path folder() {
     return run.folder();

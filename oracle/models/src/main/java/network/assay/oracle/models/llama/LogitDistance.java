@@ -1,7 +1,9 @@
 package network.assay.oracle.models.llama;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 
@@ -17,6 +19,26 @@ public final class LogitDistance {
           of(one.get(position).all().first(Sampling.TOP_K), other.get(position).all(), 0);
     }
     return distances;
+  }
+
+  /** The same for whichever list differs most: with or without the grammar and the penalties. */
+  public static double[] largestBetween(List<Prediction> one, List<Prediction> other) {
+    List<Function<Prediction, TopLogits>> lists =
+        List.of(
+            Prediction::all,
+            Prediction::allowed,
+            row -> row.unpenalized().all(),
+            row -> row.unpenalized().allowed());
+    return IntStream.range(0, Math.min(one.size(), other.size()))
+        .mapToDouble(at ->
+            lists.stream()
+                .filter(list ->
+                    list.apply(one.get(at)).size() > 0 && list.apply(other.get(at)).size() > 0)
+                .mapToDouble(list ->
+                    of(list.apply(one.get(at)).first(Sampling.TOP_K), list.apply(other.get(at)), 0))
+                .max()
+                .orElse(0))
+        .toArray();
   }
 
   /**

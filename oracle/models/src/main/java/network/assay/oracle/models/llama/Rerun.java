@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
+import network.assay.oracle.inference.chat.Penalties;
 
 /**
  * A prompt and an answer to evaluate.
@@ -13,7 +14,12 @@ import java.io.IOException;
  * @param stepwise evaluates the answer a few tokens at a time, with the kernels that generation
  *     uses, instead of in large batches
  */
-public record Rerun(int[] prompt, int[] answer, String grammar, boolean stepwise) {
+public record Rerun(
+    int[] prompt, int[] answer, String grammar, boolean stepwise, Penalties penalties) {
+  public Rerun(int[] prompt, int[] answer, String grammar, boolean stepwise) {
+    this(prompt, answer, grammar, stepwise, Penalties.NONE);
+  }
+
   int length() {
     return prompt.length + answer.length;
   }
@@ -38,11 +44,16 @@ public record Rerun(int[] prompt, int[] answer, String grammar, boolean stepwise
     out.writeInt(text.length);
     out.write(text);
     out.writeBoolean(stepwise);
+    penalties.write(out);
   }
 
   static Rerun read(DataInputStream in) throws IOException {
     return new Rerun(
-        tokens(in), tokens(in), new String(in.readNBytes(in.readInt()), UTF_8), in.readBoolean());
+        tokens(in),
+        tokens(in),
+        new String(in.readNBytes(in.readInt()), UTF_8),
+        in.readBoolean(),
+        Penalties.read(in));
   }
 
   private static int[] tokens(DataInputStream in) throws IOException {

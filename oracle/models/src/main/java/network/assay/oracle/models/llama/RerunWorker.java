@@ -92,7 +92,7 @@ public final class RerunWorker {
         int end = batchEnd(rerun, start);
         decode(rerun, start, end);
         for (int position = Math.max(start, firstOutput); position < end; position++) {
-          Prediction prediction = predict(position - start, rerun.token(position + 1), grammar);
+          Prediction prediction = predict(position - start, rerun, predictions.size(), grammar);
           predictions.add(prediction);
           if (prediction.delivered() == Float.NEGATIVE_INFINITY) {
             return predictions;
@@ -144,18 +144,34 @@ public final class RerunWorker {
   }
 
   @SuppressWarnings("restricted")
-  private Prediction predict(int batchIndex, int delivered, @Nullable GrammarMask grammar) {
+  private Prediction predict(
+      int batchIndex, Rerun rerun, int position, @Nullable GrammarMask grammar) {
     MemorySegment logits =
         llama.pointer("llama_get_logits_ith", context, batchIndex).reinterpret(4L * row.length);
     MemorySegment.copy(logits, JAVA_FLOAT, 0, row, 0, row.length);
+    int delivered = rerun.answer()[position];
+    // The mask changes the row, so the penalties are applied first.
+    Prediction prediction =
+        rerun.penalties().isNeutral()
+            ? top(row, delivered, grammar)
+            : top(
+                    rerun.penalties().apply(row, rerun.prompt(), rerun.answer(), position),
+                    delivered,
+                    grammar)
+                .from(top(row, delivered, grammar));
+    if (grammar != null && prediction.delivered() != Float.NEGATIVE_INFINITY) {
+      grammar.accept(delivered);
+    }
+    return prediction;
+  }
+
+  private static Prediction top(float[] row, int delivered, @Nullable GrammarMask grammar) {
     TopLogits all = TopLogits.of(row, Prediction.TOKENS);
     if (grammar == null) {
       return new Prediction(all, all, row[delivered]);
     }
     grammar.apply(row, all, delivered);
-    if (row[delivered] != Float.NEGATIVE_INFINITY) {
-      grammar.accept(delivered);
-    }
+
     return new Prediction(all, TopLogits.of(row, Prediction.TOKENS), row[delivered]);
   }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.chat.Transcript;
@@ -98,7 +99,15 @@ final class Cheats {
   static Answer withRealLogits(Call asked, Answer answer, RerunProcess real) {
     Transcript written = Transcript.decode(answer.transcript()).orElseThrow();
     Sampling sampling =
-        Sampling.of(ChatRequest.parse(asked.body()), asked.nonce(), written.sampler());
+        Sampling.of(
+            new Prompt(
+                ChatRequest.parse(asked.body()),
+                written.prompt(),
+                written.answer().length,
+                "",
+                true),
+            asked.nonce(),
+            written.sampler());
     int tokens = written.answer().length;
     int needed = sampling.openingTokens() > 0 ? Math.min(tokens, sampling.openingTokens()) : tokens;
     List<Prediction> predictions =

@@ -4,31 +4,46 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A validated request to {@code /v1/chat/completions}.
  *
  * @param messages include the instructions of {@code rules}
+ * @param rawPrompt text to continue without the chat template; there are no messages then
+ * @param thinks whether a reasoning model writes a trace before its answer
  * @param includeUsage whether a stream ends with a chunk that holds only the usage
  */
 public record ChatRequest(
     List<Message> messages,
+    Optional<String> rawPrompt,
     OutputRules rules,
     float temperature,
     float topP,
+    SamplerOptions options,
+    boolean thinks,
     OptionalLong seed,
     List<String> stop,
     OptionalInt maxTokens,
     boolean stream,
     boolean includeUsage) {
+  /**
+   * The rules version that added sampler options, reasoning, raw prompts, calls after text and most
+   * of JSON Schema.
+   */
+  public static final int EXTENDED = 2;
+
   private static final int BYTES_MAX = 2 * 1024 * 1024;
   private static final int STOPS_MAX = 16;
   private static final int STOP_CHARS_MAX = 256;
@@ -64,7 +79,22 @@ public record ChatRequest(
           "prompt_cache_retention",
           "prediction");
 
-  /** Features that are not offered, and the value that switches each off. */
+  private static final Set<String> EXTENDED_FIELDS =
+      Set.of(
+          "top_k",
+          "min_p",
+          "frequency_penalty",
+          "presence_penalty",
+          "repetition_penalty",
+          "logit_bias",
+          "logprobs",
+          "top_logprobs",
+          "reasoning_effort",
+          "prompt");
+
+  static final Set<String> STREAM_FIELDS = Set.of("include_usage", "include_obfuscation");
+
+  /** Features that some or all rules versions lack, and the value that switches each off. */
   private static final JsonNode NEUTRAL =
       JSON.readTree(
           """
@@ -76,19 +106,35 @@ public record ChatRequest(
 
   /** Parses a request body, or throws {@link RequestRefused} that names the field at fault. */
   public static ChatRequest parse(byte[] body) {
+    return parse(body, InferenceRules.VERSION);
+  }
+
+  /** The same under the rules of a given version. */
+  public static ChatRequest parse(byte[] body, int version) {
+    boolean extended = version >= EXTENDED;
     Fields request = new Fields(read(body), "");
-    refuseUnsupported(request);
-    OutputRules rules = OutputRules.parse(request);
+    refuseUnsupported(request, extended);
+    OutputRules rules = OutputRules.parse(request, extended);
+    Optional<String> rawPrompt =
+        Optional.of(request.get("prompt"))
+            .filter(prompt -> !prompt.isAbsent() && request.get("messages").isAbsent())
+            .map(Fields::text);
+    Fields effort = request.get("reasoning_effort");
     Fields seed = request.get("seed");
     Fields streamOptions = request.get("stream_options");
     if (!streamOptions.isAbsent()) {
-      streamOptions.allowOnly(Set.of("include_usage", "include_obfuscation"));
+      streamOptions.allowOnly(STREAM_FIELDS);
     }
     return new ChatRequest(
-        Conversation.parse(request.get("messages"), rules.instructions()),
+        rawPrompt.isPresent()
+            ? List.of()
+            : Conversation.parse(request.get("messages"), rules.instructions()),
+        rawPrompt,
         rules,
         (float) request.get("temperature").number(0, 2, 1),
         (float) request.get("top_p").number(0, 1, 1),
+        extended ? SamplerOptions.parse(request) : SamplerOptions.DEFAULT,
+        rawPrompt.isEmpty() && !effort.isAbsent() && !effort.text().equals("none"),
         seed.isAbsent()
             ? OptionalLong.empty()
             : OptionalLong.of(seed.integer(Long.MIN_VALUE, Long.MAX_VALUE)),
@@ -98,15 +144,15 @@ public record ChatRequest(
         streamOptions.get("include_usage").flag(false));
   }
 
-  private static JsonNode read(byte[] body) {
+  static ObjectNode read(byte[] body) {
     if (body.length > BYTES_MAX) {
       throw new RequestRefused(
           413, "REQUEST_TOO_LARGE", "", "A chat request may have at most " + BYTES_MAX + " bytes.");
     }
     try {
       JsonNode request = JSON.readTree(body);
-      if (request.isObject()) {
-        return request;
+      if (request instanceof ObjectNode object) {
+        return object;
       }
     } catch (JacksonException malformed) {
       throw RequestRefused.invalid(
@@ -115,11 +161,16 @@ public record ChatRequest(
     throw RequestRefused.invalid("", "The request must be a JSON object.");
   }
 
-  private static void refuseUnsupported(Fields request) {
+  static Set<String> fields(boolean extended) {
     Set<String> known = new HashSet<>(SUPPORTED);
     known.addAll(IGNORED);
     known.addAll(NEUTRAL.propertyNames());
-    request.allowOnly(known);
+    known.addAll(extended ? EXTENDED_FIELDS : Set.of());
+    return known;
+  }
+
+  private static void refuseUnsupported(Fields request, boolean extended) {
+    request.allowOnly(fields(extended));
     for (Map.Entry<String, JsonNode> feature : NEUTRAL.properties()) {
       Fields field = request.get(feature.getKey());
       JsonNode off = feature.getValue();
@@ -127,7 +178,8 @@ public record ChatRequest(
           off.isNumber()
               && field.node().isNumber()
               && field.node().numberValue().doubleValue() == off.asDouble();
-      if (!field.isAbsent() && !sameNumber && !off.equals(field.node())) {
+      boolean offered = extended && EXTENDED_FIELDS.contains(feature.getKey());
+      if (!offered && !field.isAbsent() && !sameNumber && !off.equals(field.node())) {
         throw field.refuse("is supported only with the value " + off);
       }
     }

@@ -4,13 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
+import network.assay.oracle.inference.workload.Fields;
+import network.assay.oracle.inference.workload.RequestRefused;
 
 /** Reduces OpenAI's messages to the three roles and the plain text that every template knows. */
 final class Conversation {
   private static final int ITEMS_MAX = 4096;
 
+  /** The time to render a chat template grows faster than the number of turns. */
+  private static final int TURNS_MAX = 1024;
+
   // Clients send the assistant's earlier messages back with every field that they received.
-  private static final Set<String> MESSAGE_FIELDS =
+  static final Set<String> MESSAGE_FIELDS =
       Set.of(
           "role",
           "content",
@@ -31,9 +36,13 @@ final class Conversation {
     if (count == 0) {
       throw messages.refuse("must hold at least one message");
     }
-    List<Message> turns = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      append(turns, message(messages.get(i)));
+    List<Message> turns =
+        joined(messages.items(ITEMS_MAX).stream().map(Conversation::message).toList());
+    if (turns.size() > TURNS_MAX) {
+      throw RequestRefused.tooCostly(
+          "messages",
+          "The conversation has %s turns, and at most %s are served. Shorten it. (%s)"
+              .formatted(turns.size(), TURNS_MAX, RequestRefused.OPENAI_TOO_LONG));
     }
     if (!instructions.isEmpty()) {
       boolean hasSystem = turns.getFirst().role().equals("system");
@@ -44,10 +53,17 @@ final class Conversation {
   }
 
   /** Joins neighbours of one role, because many templates require the roles to alternate. */
-  private static void append(List<Message> turns, Message next) {
-    boolean continues = !turns.isEmpty() && turns.getLast().role().equals(next.role());
-    String start = continues ? turns.removeLast().content() + "\n\n" : "";
-    turns.add(new Message(next.role(), start + next.content()));
+  private static List<Message> joined(List<Message> messages) {
+    List<Message> turns = new ArrayList<>();
+    for (int at = 0; at < messages.size(); ) {
+      String role = messages.get(at).role();
+      StringJoiner content = new StringJoiner("\n\n");
+      for (; at < messages.size() && messages.get(at).role().equals(role); at++) {
+        content.add(messages.get(at).content());
+      }
+      turns.add(new Message(role, content.toString()));
+    }
+    return turns;
   }
 
   private static Message message(Fields message) {

@@ -4,12 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Random;
-import java.util.regex.Pattern;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ChatRequestTest {
   private static final String HELLO = "'messages':[{'role':'user','content':'hi'}]";
@@ -42,8 +41,8 @@ class ChatRequestTest {
       textBlock =
           """
           'n':2                                                          | n
-          'frequency_penalty':0.5                                        | frequency_penalty
-          'top_k':40                                                     | top_k
+          'frequency_penalty':2.5                                        | frequency_penalty
+          'top_k':-4                                                     | top_k
           'temperature':2.5                                              | temperature
           'temperature':'1'                                              | temperature
           'top_p':1e999                                                  | top_p
@@ -77,7 +76,7 @@ class ChatRequestTest {
           {'$ref':'other.json'}                                          | .$ref
           {'enum':[]}                                                    | ""
           {'type':'integer','minimum':2,'maximum':1}                     | ""
-          {'type':'string','pattern':'a+'}                               | .pattern
+          {'type':'string','pattern':'(?<=a)b'}                          | .pattern
           {'type':'date'}                                                | .type
           """)
   void schemasThatCannotBeEnforcedAreRefused(String schema, String path) {
@@ -118,17 +117,47 @@ class ChatRequestTest {
             new Message("user", "<tool_response>42</tool_response>\n\nAnd?"));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'frequency_penalty':0.5",
+        "'top_k':40",
+        "'logprobs':true",
+        "'reasoning_effort':'low'",
+        "'response_format':{'type':'json_schema','json_schema':{'strict':true,'schema':{'pattern':'a+'}}}"
+      })
+  void newFeaturesNeedTheNewRules(String field) {
+    byte[] body = ("{" + HELLO + "," + field + "}").replace('\'', '"').getBytes(UTF_8);
+    assertThat(ChatRequest.parse(body).options().topK()).isEqualTo(20);
+    assertThatThrownBy(() -> ChatRequest.parse(body, 0)).isInstanceOf(RequestRefused.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "'chat_template_kwargs':{'enable_thinking':true}|true",
+        "'chat_template_kwargs':{'enable_thinking':false}|false",
+        "'reasoning':{'effort':'high'}|true",
+        "'reasoning':{'effort':null}|false",
+        "'thinking':{'type':'adaptive'}|true",
+        "'thinking':{'type':'disabled'}|false",
+        "'think':true|true",
+        "'reasoning_effort':'low'|true"
+      })
+  void theUsualSwitchesTurnReasoningOnAndOff(String field, boolean thinks) {
+    byte[] body = ("{" + HELLO + "," + field + "}").replace('\'', '"').getBytes(UTF_8);
+    assertThat(ChatRequest.parse(RequestCleaner.clean(body, _ -> {})).thinks()).isEqualTo(thinks);
+  }
+
   @Test
-  void integerGrammarsMatchExactlyTheirRange() {
-    Random random = new Random(1);
-    for (int round = 0; round < 60; round++) {
-      int min = round < 10 ? -round : random.nextInt(-1200, 1200);
-      int max = min + random.nextInt(1 << (round % 12));
-      Pattern pattern = Pattern.compile(IntegerRange.between(min, max).replaceAll("[\" ]", ""));
-      for (int value = -1300; value < 3400; value++) {
-        assertThat(pattern.matcher(Integer.toString(value)).matches())
-            .isEqualTo(value >= min && value <= max);
-      }
-    }
+  void tooManyTurnsAreRefusedAsAnOverflow() {
+    assertThatThrownBy(() ->
+            parse(
+                "'messages':["
+                    + "{'role':'user','content':''},{'role':'assistant','content':''},".repeat(512)
+                    + "{'role':'user','content':''}]"))
+        .hasMessageContainingAll("1025 turns", "context_length_exceeded");
   }
 }

@@ -1,4 +1,4 @@
-package network.assay.oracle.inference.chat.request;
+package network.assay.oracle.inference.chat.grammar;
 
 import java.util.ArrayList;
 import java.util.List;

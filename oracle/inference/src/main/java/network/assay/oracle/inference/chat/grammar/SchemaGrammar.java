@@ -1,4 +1,4 @@
-package network.assay.oracle.inference.chat.request;
+package network.assay.oracle.inference.chat.grammar;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -6,16 +6,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import network.assay.oracle.inference.workload.Fields;
+import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * Derives a grammar from a JSON schema. The model also reads the schema, so a constraint that a
- * grammar cannot enforce is only a hint; a strict schema with such a constraint is refused.
+ * Derives a grammar from a subset of JSON Schema. Rules versions 0 and 1 pass it the request's
+ * schema, so what it allows must not change. Later versions pass it the result of {@link
+ * Simplifier}.
  */
 final class SchemaGrammar {
   private static final int DEPTH_MAX = 64;
-  private static final int ITEMS_MAX = 1000;
+  static final int ITEMS_MAX = 1000;
   private static final List<String> UNENFORCED =
       List.of(
           "pattern",
@@ -36,6 +40,8 @@ final class SchemaGrammar {
   private final Grammar grammar;
   private final Fields document;
   private final boolean strict;
+  private final boolean simplified;
+  private final Map<Extension.Scalar, String> scalars = new HashMap<>();
   private final Map<String, String> references = new HashMap<>();
 
   /** The references that each reference reaches before the answer has another character. */
@@ -43,7 +49,8 @@ final class SchemaGrammar {
 
   private int depth;
 
-  SchemaGrammar(Grammar grammar, Fields document, boolean strict) {
+  SchemaGrammar(Grammar grammar, Fields document, boolean strict, boolean simplified) {
+    this.simplified = simplified;
     this.grammar = grammar;
     this.document = document;
     this.strict = strict;
@@ -70,7 +77,11 @@ final class SchemaGrammar {
     if (schema.node().isBoolean() && schema.node().asBoolean()) {
       return "value";
     }
-    if (!schema.node().isObject() || ++depth > DEPTH_MAX) {
+    Extension extension = Extension.of(schema.node());
+    if (extension != null) {
+      return extended(extension);
+    }
+    if (!schema.node().isObject() || ++depth > (simplified ? 2 : 1) * DEPTH_MAX) {
       throw schema.refuse("must be a JSON schema of at most " + DEPTH_MAX + " levels");
     }
     UNENFORCED.forEach(keyword -> cannotEnforce(schema.get(keyword)));
@@ -80,6 +91,32 @@ final class SchemaGrammar {
     }
     depth--;
     return String.join(" | ", alternatives);
+  }
+
+  private String extended(Extension extension) {
+    Function<JsonNode, String> part = schema -> rule(new Fields(schema, document.path()));
+    return switch (extension) {
+      case Extension.Scalar scalar ->
+          scalars.computeIfAbsent(scalar, _ -> grammar.rule(scalar.body().apply(grammar)));
+      case Extension.Entries entries ->
+          list(
+              "{}",
+              grammar.rule(part.apply(entries.name()) + " colon " + part.apply(entries.value())),
+              new Count(entries.min(), entries.max()));
+      case Extension.Tuple tuple -> {
+        String rest = "\"]\"";
+        for (int at = tuple.items().size() - 1; at >= 0; at--) {
+          rest =
+              grammar.rule(
+                  (at == 0 ? "" : "comma ")
+                      + part.apply(tuple.items().get(at))
+                      + " "
+                      + rest
+                      + (at < tuple.min() ? "" : " | \"]\""));
+        }
+        yield "\"[\" " + rest;
+      }
+    };
   }
 
   private List<String> alternatives(Fields schema, Set<String> leadingReferences) {
@@ -151,7 +188,8 @@ final class SchemaGrammar {
     Fields properties = schema.get("properties");
     Set<String> required = new HashSet<>();
     List<String> names = new ArrayList<>(properties.node().propertyNames());
-    for (Fields name : items(schema.get("required"))) {
+    for (Fields name :
+        schema.get("required").items(simplified ? Constraints.ITEMS_MAX : ITEMS_MAX)) {
       if (required.add(name.text()) && !properties.node().has(name.text())) {
         names.add(name.text());
       }
@@ -190,18 +228,27 @@ final class SchemaGrammar {
       cannotEnforce(items);
     }
     String item = uniform ? rule(items) : "value";
-    Count count = count(schema.get("minItems"), schema.get("maxItems"));
+    return list("[]", item, count(schema.get("minItems"), schema.get("maxItems")));
+  }
+
+  private String list(String brackets, String item, Count count) {
     if (count.max() == 0) {
-      return "\"[]\"";
+      return Grammar.literal(brackets);
     }
-    String some = item + " " + count.withoutFirst().of(grammar.rule("comma " + item));
-    return "\"[\" (" + some + ")" + (count.min() == 0 ? "?" : "") + " \"]\"";
+    Count rest = count.withoutFirst();
+    return "\"%s\" (%s %s)%s \"%s\""
+        .formatted(
+            brackets.charAt(0),
+            item,
+            grammar.repeat(grammar.rule("comma " + item), rest.min(), rest.max()),
+            count.min() == 0 ? "?" : "",
+            brackets.charAt(1));
   }
 
   private String string(Fields schema) {
     String quote = Grammar.literal("\"");
     Count length = count(schema.get("minLength"), schema.get("maxLength"));
-    return quote + " " + length.of("character") + " " + quote;
+    return quote + " " + grammar.repeat("character", length.min(), length.max()) + quote;
   }
 
   private static String integer(Fields schema) {
@@ -234,10 +281,6 @@ final class SchemaGrammar {
     Count withoutFirst() {
       return new Count(Math.max(0, min - 1), max > ITEMS_MAX ? max : max - 1);
     }
-
-    String of(String rule) {
-      return max == 0 ? "" : rule + "{" + min + "," + (max > ITEMS_MAX ? "" : max) + "}";
-    }
   }
 
   private Count count(Fields least, Fields most) {
@@ -251,8 +294,12 @@ final class SchemaGrammar {
 
   private void cannotEnforce(Fields constraint) {
     if (strict && !constraint.isAbsent()) {
-      throw constraint.refuse("cannot be enforced. Remove it, or set \"strict\" to false");
+      throw unenforced(constraint);
     }
+  }
+
+  static RequestRefused unenforced(Fields constraint) {
+    return constraint.refuse("cannot be enforced. Remove it, or set \"strict\" to false");
   }
 
   private static String constant(JsonNode value) {
@@ -260,10 +307,6 @@ final class SchemaGrammar {
   }
 
   private static List<Fields> items(Fields array) {
-    List<Fields> items = new ArrayList<>();
-    for (int i = 0; i < array.length(ITEMS_MAX); i++) {
-      items.add(array.get(i));
-    }
-    return items;
+    return array.items(ITEMS_MAX);
   }
 }

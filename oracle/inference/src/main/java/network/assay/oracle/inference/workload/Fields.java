@@ -1,8 +1,9 @@
-package network.assay.oracle.inference.chat.request;
+package network.assay.oracle.inference.workload;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import network.assay.oracle.inference.workload.RequestRefused;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -10,26 +11,41 @@ import tools.jackson.databind.JsonNode;
  *
  * @param path such as {@code messages[0].content}; empty for the request itself
  */
-record Fields(JsonNode node, String path) {
-  Fields get(String name) {
+public record Fields(JsonNode node, String path) {
+  private static final int PATH_CHARS_MAX = 200;
+
+  public Fields {
+    path = path.length() > PATH_CHARS_MAX ? path.substring(0, PATH_CHARS_MAX) : path;
+  }
+
+  public Fields get(String name) {
     return new Fields(node.path(name), path.isEmpty() ? name : path + "." + name);
   }
 
-  Fields get(int index) {
+  public Fields get(int index) {
     return new Fields(node.path(index), path + "[" + index + "]");
   }
 
-  boolean isAbsent() {
+  public boolean isAbsent() {
     return node.isMissingNode() || node.isNull();
   }
 
-  RequestRefused refuse(String problem) {
-    String name = path.length() > 200 ? path.substring(0, 200) : path;
-    return RequestRefused.invalid(name, "\"" + name + "\" " + problem + ".");
+  public RequestRefused refuse(String problem) {
+    return RequestRefused.invalid(path, "\"" + path + "\" " + problem + ".");
+  }
+
+  /** Whether the value is this string. */
+  public boolean is(String word) {
+    return node.isString() && node.asString().equals(word);
+  }
+
+  /** The items of an array; none if it is absent. */
+  public List<Fields> items(int max) {
+    return IntStream.range(0, length(max)).mapToObj(this::get).toList();
   }
 
   /** Requires an object whose other fields are all null. */
-  void allowOnly(Set<String> names) {
+  public void allowOnly(Set<String> names) {
     if (!node.isObject()) {
       throw refuse("must be an object");
     }
@@ -40,7 +56,7 @@ record Fields(JsonNode node, String path) {
     }
   }
 
-  String text() {
+  public String text() {
     if (!node.isString()) {
       throw refuse("must be a string");
     }
@@ -51,25 +67,25 @@ record Fields(JsonNode node, String path) {
     return text;
   }
 
-  boolean flag(boolean fallback) {
+  public boolean flag(boolean fallback) {
     if (!isAbsent() && !node.isBoolean()) {
       throw refuse("must be true or false");
     }
     return isAbsent() ? fallback : node.asBoolean();
   }
 
-  double number(int min, int max, double fallback) {
+  public double number(double min, double max, double fallback) {
     if (isAbsent()) {
       return fallback;
     }
     double value = node.isNumber() ? node.numberValue().doubleValue() : Double.NaN;
     if (!(value >= min && value <= max)) {
-      throw refuse("must be a number from " + min + " to " + max);
+      throw refuse(("must be a number from " + min + " to " + max).replace(".0", ""));
     }
     return value;
   }
 
-  long integer(long min, long max) {
+  public long integer(long min, long max) {
     if (!node.isNumber()
         || !node.canConvertToLong()
         || node.asLong() < min
@@ -80,7 +96,7 @@ record Fields(JsonNode node, String path) {
   }
 
   /** The length of an array; 0 if it is absent. */
-  int length(int max) {
+  public int length(int max) {
     if (!isAbsent() && (!node.isArray() || node.size() > max)) {
       throw refuse("must be an array of at most " + max + " items");
     }
