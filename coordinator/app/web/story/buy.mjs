@@ -386,7 +386,7 @@ async function failsOnDelivery(page, wallet) {
 async function fromMarket(browser) {
   const { context, page } = await stranger(browser, SMALL);
   await page.goto(`${url}/market?work=embeddings`);
-  assert.equal(await page.locator(".market tbody tr").count(), 2);
+  assert.equal(await page.locator("[aria-label=Offers] tbody tr").count(), 2);
   await page.fill("#memory", "1");
   await page.click("text=Apply filters");
   await said(page, "1 of 2 devices");

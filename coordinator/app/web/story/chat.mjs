@@ -90,6 +90,16 @@ async function rejectsAForgedAnswer() {
   assert.equal(await turn.locator(".answer").textContent(), "");
 }
 
+async function pagesLeadWithTheModels() {
+  for (const [name, width] of [["", 1040], ["", 360], ["market", 1040], ["market", 360]]) {
+    await page.setViewportSize({ width, height: 740 });
+    await page.goto(`${url}/${name}`);
+    assert.match(await page.locator("h1 + #models tbody tr").first().innerText(), /SmolLM2.*\$0\.10.*\$0\.40.*8,192.*full.*[1-9]\d* passed/s);
+    assert.match(await page.locator("#models details[open] pre").textContent(), /^curl .*chat\/completions/);
+    await screenshot(`${name || "home"}-${width}`);
+  }
+}
+
 try {
   const session = await openSession();
   await auditedAnswerSurvivesAReload();
@@ -100,6 +110,7 @@ try {
   await page.click("#close");
   const refund = await page.getByText("was refunded to your wallet").textContent();
   assert.equal(wallet.asked.filter((method) => /sign|send/.test(method)).length, 1, "the wallet signs once");
+  await pagesLeadWithTheModels();
   process.stdout.write(JSON.stringify({ session, refund: /\$([\d.]+)/.exec(refund)[1] }));
 } catch (error) {
   await page.screenshot({ path: join(folder, "failure.png"), fullPage: true });

@@ -27,6 +27,7 @@ public final class InferenceModule implements AutoCloseable {
   private final SessionKeeper keeper;
   private final Sessions sessions;
   private final Probes probes;
+  private final AuditRecords auditRecords;
   private final Receipts receipts;
   private final InterruptedRequests interrupted;
   private final RequestRelay relay;
@@ -56,6 +57,7 @@ public final class InferenceModule implements AutoCloseable {
     ReceiptStore receiptStore = new ReceiptStore(with.jdbc());
     OracleAuditClient oracles = new OracleAuditClient(with.oracles(), executor);
     chain = with.chain();
+    auditRecords = new AuditRecords(with.jdbc(), with.clockMs());
     models =
         new ModelDirectory(chain, with.workloads(), with.tokenizers(), executor, with.clockMs());
     offers = new OfferBook(chain, models, with.clockMs());
@@ -117,6 +119,10 @@ public final class InferenceModule implements AutoCloseable {
 
   public Receipts receipts() {
     return receipts;
+  }
+
+  public AuditRecords auditRecords() {
+    return auditRecords;
   }
 
   public RequestRelay relay() {

@@ -88,7 +88,7 @@ public final class ModelDirectory implements AutoCloseable {
     return workloads.stream().map(Workload::route).collect(Collectors.toUnmodifiableSet());
   }
 
-  Optional<Loaded> loaded(Bytes32 model) {
+  public Optional<Loaded> loaded(Bytes32 model) {
     return Optional.ofNullable(loaded.get(model));
   }
 

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,11 +18,13 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.pay.ExactPayment;
 import network.assay.coordinator.pay.Requirements;
+import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 
@@ -74,7 +77,12 @@ final class PurchaseQuotes {
       throw Refusals.of(
           503, Refusals.DEVICE_UNAVAILABLE, "No device offers " + name + " at the moment.");
     }
-    Usage usage = offers.getFirst().model().codec().usageMax(ask.body());
+    Map<InferenceRules, Usage> usages = usages(offers, ask);
+    Usage usage =
+        new Usage(
+            usages.values().stream().mapToLong(Usage::inputTokens).max().orElseThrow(),
+            usages.values().stream().mapToLong(Usage::outputTokens).max().orElseThrow());
+    offers = offers.stream().filter(each -> usages.containsKey(each.offer().rules())).toList();
     if (offers.stream().noneMatch(each -> fits(each, usage))) {
       throw RequestRefused.tooLong(
           offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
@@ -107,6 +115,33 @@ final class PurchaseQuotes {
             expiry,
             random.nextLong(Long.MAX_VALUE));
     return requirements(new Quote(session, nowS + REFUNDABLE_S), ask);
+  }
+
+  /**
+   * The request's largest usage under each of the offered rules that allow it. Refuses it if none
+   * does.
+   */
+  private static Map<InferenceRules, Usage> usages(
+      List<OfferBook.Available> offers, Purchases.Ask ask) {
+    Map<InferenceRules, Usage> usages = new HashMap<>();
+    List<InferenceRules> offered =
+        offers.stream()
+            .map(each -> each.offer().rules())
+            .distinct()
+            .sorted(Comparator.comparing(InferenceRules::version))
+            .toList();
+    for (InferenceRules rules : offered) {
+      try {
+        usages.put(
+            rules,
+            offers.getFirst().model().codec().usageMax(new Call(ask.body(), Bytes32.ZERO, rules)));
+      } catch (RequestRefused refused) {
+        if (usages.isEmpty() && rules.equals(offered.getLast())) {
+          throw refused;
+        }
+      }
+    }
+    return usages;
   }
 
   /** A device that states no context serves whatever the codec accepts. */

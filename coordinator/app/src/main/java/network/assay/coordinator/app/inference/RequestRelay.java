@@ -33,6 +33,9 @@ public final class RequestRelay {
   /** The timeout of OpenAI's clients. A long prompt on a CPU can take minutes. */
   private static final Duration SILENCE_MAX = Duration.ofMinutes(10);
 
+  /** Only a write shows that the consumer has disconnected. */
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
   /** Other statuses, such as 402 or a redirect, would make clients act on a device's word. */
   private static final Set<Integer> DEVICE_STATUSES =
       Set.of(400, 404, 409, 410, 413, 422, 429, 503);
@@ -60,7 +63,7 @@ public final class RequestRelay {
   @FunctionalInterface
   public interface DeltaSink {
     /**
-     * Passes a delta on.
+     * Passes a delta on. An empty one means that the device is still silent.
      *
      * @throws IOException if the consumer has disconnected, which cancels the request
      */
@@ -162,12 +165,16 @@ public final class RequestRelay {
   private static InferenceResult stream(
       DeviceLink.Exchange exchange, Address device, DeltaSink sink, StringBuilder streamed) {
     boolean connected = true;
-    InferenceEvent event = exchange.next(SILENCE_MAX);
-    for (; event != null && event.hasDelta(); event = exchange.next(SILENCE_MAX)) {
+    InferenceEvent event = exchange.next(KEEP_ALIVE);
+    for (long silent = 0;
+        event == null ? silent < SILENCE_MAX.dividedBy(KEEP_ALIVE) : event.hasDelta();
+        event = exchange.next(KEEP_ALIVE)) {
+      ByteString delta = event == null ? ByteString.EMPTY : event.getDelta();
+      silent = event == null ? silent + 1 : 0;
       try {
         if (connected) {
-          sink.accept(event.getDelta());
-          streamed.append(event.getDelta().toStringUtf8());
+          sink.accept(delta);
+          streamed.append(delta.toStringUtf8());
         }
       } catch (IOException e) {
         connected = false;

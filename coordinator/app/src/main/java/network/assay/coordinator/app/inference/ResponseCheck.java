@@ -134,7 +134,8 @@ final class ResponseCheck {
               .workload()
               .format(
                   payload.body(),
-                  new ResponseFormat.Header(receipt.id().hex(), "", request.issuedAt()));
+                  new ResponseFormat.Header(receipt.id().hex(), "", request.issuedAt()),
+                  request.rules());
       var _ = format.delta(streamed);
       var _ = format.finish(result.getOutput().toByteArray(), usage());
       return Optional.empty();

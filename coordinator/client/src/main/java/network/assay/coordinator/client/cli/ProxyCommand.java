@@ -1,15 +1,23 @@
 package network.assay.coordinator.client.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -23,8 +31,11 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ModelOffer;
+import network.assay.coordinator.client.inference.ProxyAccess;
 import network.assay.coordinator.client.inference.ProxyServer;
+import network.assay.oracle.inference.files.CacheFiles;
 import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.verify.attest.wire.SavedFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,7 +48,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "proxy",
     description =
-        "Serve a local OpenAI endpoint that pays per token from your wallet, checks every response"
+        "Serve a local OpenAI and Anthropic endpoint that pays per token from your wallet, checks every response"
             + " and keeps the receipts.")
 final class ProxyCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -48,8 +59,29 @@ final class ProxyCommand implements Callable<Integer> {
       names = "--port",
       paramLabel = "N",
       defaultValue = "8484",
-      description = "Port on 127.0.0.1, or 0 for any free port. Default: ${DEFAULT-VALUE}.")
+      description = "Port, or 0 for any free port. Default: ${DEFAULT-VALUE}.")
   private int port;
+
+  @Option(
+      names = "--listen",
+      paramLabel = "ADDRESS",
+      description =
+          "IP address to listen on, such as 0.0.0.0. Needs an API key. Default: ${DEFAULT-VALUE}.")
+  private String listen = "127.0.0.1";
+
+  @Option(
+      names = "--allow-origin",
+      paramLabel = "ORIGIN",
+      split = ",",
+      description = "Web origin that may call the proxy, or * for any. Needs an API key.")
+  private Set<String> origins = new HashSet<>();
+
+  @Option(
+      names = "--api-key-file",
+      paramLabel = "FILE",
+      description =
+          "File with the API key that clients must send (or the key in $ASSAY_PROXY_API_KEY).")
+  private @Nullable Path apiKeyFile;
 
   @Option(
       names = "--budget",
@@ -99,19 +131,23 @@ final class ProxyCommand implements Callable<Integer> {
   public Integer call() {
     var stopRequested = new CountDownLatch(1);
     var stopped = new CountDownLatch(1);
+    Optional<String> apiKey = apiKey();
+    ProxyAccess access = access(apiKey);
     Deployment book = options.addressBook();
     InferenceClient.Builder settings = settings(book);
     try (RpcEndpoints endpoints = connect(book, settings);
         InferenceClient client = settings.open();
-        ProxyServer server = ProxyServer.start(client, port, audit)) {
+        ProxyServer server = ProxyServer.start(client, port, audit, access)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
-      announce(server, client, endpoints != null);
+      announce(server, client, endpoints != null, apiKey.isPresent());
       stopRequested.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (BindException e) {
       throw new ConsumerException(
-          "PORT_IN_USE", "Port " + port + " is not available. Choose another with --port.", e);
+          "PORT_IN_USE",
+          "Port " + port + " is not available on " + listen + ". Choose another with --port.",
+          e);
     } catch (IOException | IllegalArgumentException e) {
       throw new ConsumerException("CANNOT_START", String.valueOf(e.getMessage()), e);
     } catch (RequestRefused e) {
@@ -120,6 +156,29 @@ final class ProxyCommand implements Callable<Integer> {
       stopped.countDown();
     }
     return 0;
+  }
+
+  private Optional<String> apiKey() {
+    if (apiKeyFile == null) {
+      return CacheFiles.variable(System.getenv(), "ASSAY_PROXY_API_KEY");
+    }
+    try (InputStream in = Files.newInputStream(apiKeyFile)) {
+      return Optional.of(new String(SavedFile.content(in.readNBytes(4096)), UTF_8).strip());
+    } catch (IOException e) {
+      throw new ConsumerException("CANNOT_START", "The API key cannot be read: " + e, e);
+    }
+  }
+
+  private ProxyAccess access(Optional<String> apiKey) {
+    try {
+      return new ProxyAccess(
+          InetAddress.ofLiteral(listen.equals("localhost") ? "127.0.0.1" : listen),
+          origins,
+          apiKey);
+    } catch (IllegalArgumentException e) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(), String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Holds the exit back until the sessions are closed. */
@@ -172,7 +231,8 @@ final class ProxyCommand implements Callable<Integer> {
     return endpoints;
   }
 
-  private void announce(ProxyServer server, InferenceClient client, boolean hasChain) {
+  private void announce(
+      ProxyServer server, InferenceClient client, boolean hasChain, boolean needsKey) {
     List<String> models = client.offers().stream().map(ModelOffer::name).distinct().toList();
     Map<String, Object> started = new LinkedHashMap<>();
     started.put("baseUrl", server.baseUrl());
@@ -183,7 +243,7 @@ final class ProxyCommand implements Callable<Integer> {
     String text =
         """
         The proxy spends at most $%s from %s. Stop it with Ctrl-C.
-          export OPENAI_BASE_URL=%s OPENAI_API_KEY=unused
+          export OPENAI_BASE_URL=%s OPENAI_API_KEY=%s
         Models: %s
         Receipts: %s%s\
         """
@@ -191,6 +251,7 @@ final class ProxyCommand implements Callable<Integer> {
                 budget,
                 started.get("wallet"),
                 server.baseUrl(),
+                needsKey ? "YOUR_KEY" : "unused",
                 models.isEmpty()
                     ? "no acceptable offer yet"
                     : String.join(", ", models).replaceAll("\\p{Cntrl}", "?"),

@@ -14,6 +14,9 @@ final class EventReader {
 
   private static final long STREAM_BYTES_MAX = 4L * EVENT_BYTES_MAX;
 
+  /** The name of the event that stands for a keep-alive. */
+  static final String COMMENT = ":";
+
   record Event(String name, String data) {}
 
   private final InputStream in;
@@ -33,7 +36,9 @@ final class EventReader {
     StringBuilder data = new StringBuilder();
     while (true) {
       String text = readLine();
-      if (text.startsWith("event:")) {
+      if (text.startsWith(COMMENT) && name.isEmpty() && data.isEmpty()) {
+        return new Event(COMMENT, "");
+      } else if (text.startsWith("event:")) {
         name = text.substring("event:".length()).strip();
       } else if (text.startsWith("data:")) {
         data.append(text, "data:".length(), text.length()).append('\n');

@@ -72,7 +72,9 @@ final class Exchange {
           codec.isPresent()
               ? PayloadSealing.seal(session.offer.enclave().orElseThrow().sealKey(), id, payload)
               : payload.toBytes();
-      return check(api.request(request, sent, delta -> onText.accept(text(delta))));
+      return check(
+          api.request(
+              request, sent, delta -> onText.accept(delta.isMissingNode() ? "" : text(delta))));
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
       throw Errors.invalidResponse("It is malformed: " + e.getMessage());
     }

@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,10 @@ import tools.jackson.databind.node.ObjectNode;
  * }
  */
 public final class InferenceClient implements AutoCloseable {
+  private static final int WARNINGS_MAX = 256;
+  private static final int FIELD_CHARS_MAX = 80;
+
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Purchase.Context parts;
   private final DataFolder data;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -104,8 +110,43 @@ public final class InferenceClient implements AutoCloseable {
    * @throws RequestRefused with an HTTP status, a code and a message for the user
    */
   public Completion complete(ApiRequest request, Consumer<ObjectNode> listener) {
+    return buy(request, caller(listener));
+  }
+
+  /** The tokens that the model would read for a request. Counting costs nothing. */
+  public long inputTokens(ApiRequest request) {
+    return new Purchase(parts, request, caller(_ -> {})).inputTokens();
+  }
+
+  private Purchase.Caller caller(Consumer<ObjectNode> listener) {
+    return new Purchase.Caller(listener, () -> {}, () -> false, this::warnOfIgnored);
+  }
+
+  /**
+   * Warns once of each field, and returns its name in a form that is safe in a header and a
+   * terminal.
+   */
+  String warnOfIgnored(String field) {
+    String name =
+        field
+            .substring(0, Math.min(field.length(), FIELD_CHARS_MAX))
+            .replaceAll("[^\\w.\\[\\]-]", "_");
+    if (warned.size() < WARNINGS_MAX && warned.add(name)) {
+      parts
+          .settings()
+          .warnings
+          .accept("\"" + name + "\" is not supported, and is left out of requests.");
+    }
+    return name;
+  }
+
+  Builder settings() {
+    return parts.settings();
+  }
+
+  Completion buy(ApiRequest request, Purchase.Caller caller) {
     try {
-      return new Purchase(parts, request, listener).run();
+      return new Purchase(parts, request, caller).run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Errors.stopping();
@@ -181,6 +222,7 @@ public final class InferenceClient implements AutoCloseable {
     InferenceTier tier = InferenceTier.FULL;
     Duration idleMax = Duration.ofMinutes(10);
     Duration maintenancePeriod = Duration.ofSeconds(2);
+    Duration keepAlivePeriod = Duration.ofSeconds(10);
     Optional<ChainView> chain = Optional.empty();
     Optional<HardwareRules> enclaveRules = Optional.empty();
     Consumer<String> warnings = _ -> {};
@@ -228,7 +270,10 @@ public final class InferenceClient implements AutoCloseable {
       return this;
     }
 
-    /** Receives failed audits and problems of background work. */
+    /**
+     * Receives failed audits, fields that are left out of requests, and problems of background
+     * work.
+     */
     public Builder warnings(Consumer<String> sink) {
       warnings = sink;
       return this;

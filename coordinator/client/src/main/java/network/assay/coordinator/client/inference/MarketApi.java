@@ -51,7 +51,7 @@ final class MarketApi {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(3);
 
-  /** A tool call on a slow device arrives in one piece. */
+  /** A coordinator of release 0.2.0 sends nothing while the device reads a long prompt. */
   private static final Duration SILENCE_TIMEOUT = Duration.ofMinutes(10);
 
   private final URI base;
@@ -82,6 +82,15 @@ final class MarketApi {
     JsonNode _ = call("sessions/" + session.hex() + "/close", body, QUERY_TIMEOUT);
   }
 
+  long inputTokens(String model, byte[] request) {
+    return call(
+            "count",
+            JSON.createObjectNode().put("model", model).put("request", request),
+            QUERY_TIMEOUT)
+        .path("inputTokens")
+        .asLong(0);
+  }
+
   JsonNode receipt(Bytes32 request) {
     return call("receipts/" + request.hex(), null, QUERY_TIMEOUT);
   }
@@ -106,6 +115,7 @@ final class MarketApi {
     while (true) {
       EventReader.Event event = events.next();
       switch (event.name()) {
+        case EventReader.COMMENT -> onDelta.accept(JSON.missingNode());
         case "delta" -> onDelta.accept(JSON.readTree(event.data()));
         case "result" -> {
           drain(in);

@@ -1,171 +1,208 @@
 package network.assay.coordinator.client.inference;
 
-import com.sun.net.httpserver.Headers;
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.time.Duration;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
-import java.util.regex.Pattern;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.oracle.inference.workload.RequestRefused;
-import tools.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 
-/** An OpenAI endpoint on the loopback interface that pays through an {@link InferenceClient}. */
+/**
+ * An endpoint for OpenAI's and Anthropic's clients that pays through an {@link InferenceClient}.
+ */
 public final class ProxyServer implements AutoCloseable {
-  private static final String MODELS = "/v1/models";
   private static final int REQUESTS_MAX = 256;
-  private static final Pattern LOOPBACK_HOST =
-      Pattern.compile(
-          "(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]{1,5})?", Pattern.CASE_INSENSITIVE);
 
-  static {
-    // Nagle's algorithm would hold tokens back for 40 ms. The JDK reads this property once, so a
-    // program that starts another HttpServer first must set it on its command line.
-    System.setProperty("sun.net.httpserver.nodelay", "true");
-  }
+  /** Longer than the wait for any response that does not stream. */
+  private static final int IDLE_TIMEOUT_S = 4 * 3600;
+
+  private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(2);
 
   private final InferenceClient client;
   private final boolean auditAll;
+  private final ProxyAccess access;
+  private final ProxyRoutes routes;
+  private final Vertx vertx;
   private final HttpServer server;
   private final Semaphore slots = new Semaphore(REQUESTS_MAX);
-  private final ExecutorService executor =
-      Executors.newCachedThreadPool(Thread.ofPlatform().name("proxy-", 0).daemon().factory());
 
-  private ProxyServer(InferenceClient client, boolean auditAll, HttpServer server) {
+  private ProxyServer(InferenceClient client, boolean auditAll, ProxyAccess access)
+      throws IOException {
+    ResponseStore responses =
+        new ResponseStore(
+            client.settings().folder.resolve("responses"), client.settings().warnings);
     this.client = client;
     this.auditAll = auditAll;
-    this.server = server;
+    this.access = access;
+    this.routes = new ProxyRoutes(client, responses);
+    this.vertx =
+        Vertx.vertx(
+            new VertxOptions()
+                .setEventLoopPoolSize(1)
+                .setBlockedThreadCheckInterval(Duration.ofHours(1).toMillis())
+                .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
+    this.server =
+        vertx.createHttpServer(
+            new HttpServerOptions()
+                .setHttp2ClearTextEnabled(false)
+                .setHandle100ContinueAutomatically(true)
+                .setMaxHeaderSize(64 * 1024)
+                .setIdleTimeout(IDLE_TIMEOUT_S));
+    vertx.setPeriodic(
+        1, Duration.ofHours(1).toMillis(), _ -> Thread.startVirtualThread(responses::prune));
   }
 
   /**
-   * Starts to serve. The caller closes the client after the server.
+   * Starts to serve on the loopback interface. The caller closes the client after the server.
    *
    * @param port 0 for any free one
    * @param auditAll whether every request asks for an audit
    */
   public static ProxyServer start(InferenceClient client, int port, boolean auditAll)
       throws IOException {
-    var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
-    var proxy = new ProxyServer(client, auditAll, HttpServer.create(address, REQUESTS_MAX));
-    proxy.server.setExecutor(proxy.executor);
-    proxy.server.createContext("/", proxy::handle);
-    proxy.server.start();
-    return proxy;
+    return start(client, port, auditAll, ProxyAccess.LOCAL);
   }
 
-  /** The base URL for OpenAI's clients; it ends with {@code /v1}. */
+  /** The same with another address, allowed origins or an API key. */
+  public static ProxyServer start(
+      InferenceClient client, int port, boolean auditAll, ProxyAccess access) throws IOException {
+    if (port < 0 || port > 0xffff) {
+      throw new IllegalArgumentException("The port must be from 0 to 65535.");
+    }
+    var proxy = new ProxyServer(client, auditAll, access);
+    try {
+      var _ =
+          proxy
+              .server
+              .requestHandler(request -> proxy.new Upload(request).read())
+              .exceptionHandler(_ -> {})
+              .listen(port, access.address().getHostAddress())
+              .toCompletionStage()
+              .toCompletableFuture()
+              .join();
+      return proxy;
+    } catch (CompletionException e) {
+      proxy.close();
+      throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
+    }
+  }
+
+  /** The base URL for clients; it ends with {@code /v1}. */
   public URI baseUrl() {
-    return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + "/v1");
-  }
-
-  private void handle(HttpExchange exchange) throws IOException {
-    var reply = new Reply(exchange);
-    boolean admitted = slots.tryAcquire();
-    try (exchange) {
-      try {
-        if (!admitted) {
-          throw new RequestRefused(503, "BUSY", "", "The proxy has too many open requests.");
-        }
-        refuseWebPages(exchange.getRequestHeaders());
-        route(exchange, reply);
-      } catch (RequestRefused refused) {
-        reply.error(refused);
-      } catch (RuntimeException e) {
-        reply.error(new RequestRefused(500, "INTERNAL", "", "The proxy failed: " + e));
-      }
-    } finally {
-      if (admitted) {
-        slots.release();
-      }
-    }
-  }
-
-  /** Browsers send Origin with every POST, and DNS rebinding leaves the page's name in Host. */
-  private static void refuseWebPages(Headers headers) {
-    String host = Objects.requireNonNullElse(headers.getFirst("Host"), "");
-    if (headers.containsKey("Origin") || !LOOPBACK_HOST.matcher(host).matches()) {
-      throw new RequestRefused(
-          403,
-          "FORBIDDEN",
-          "",
-          "The proxy spends from a wallet, so it refuses web pages. Call it as 127.0.0.1 or"
-              + " localhost, without an Origin header.");
-    }
-  }
-
-  private void route(HttpExchange exchange, Reply reply) throws IOException {
-    String method = exchange.getRequestMethod();
-    String path = exchange.getRequestURI().getPath();
-    byte[] body = exchange.getRequestBody().readNBytes(Payload.BODY_BYTES_MAX + 1);
-    if (method.equals("POST") && client.routes().contains(path)) {
-      boolean audit = asksForAudit(exchange.getRequestHeaders()) || auditAll;
-      var request = new ApiRequest(path, body, audit, Optional.empty());
-      reply.finish(client.complete(request, reply::event));
-    } else if (method.equals("GET") && path.equals(MODELS)) {
-      ObjectNode list = MarketApi.JSON.createObjectNode().put("object", "list");
-      list.putArray("data").addAll(models().values());
-      reply.json(200, list);
-    } else if (method.equals("GET") && path.startsWith(MODELS + "/")) {
-      reply.json(200, model(path.substring(MODELS.length() + 1)));
-    } else {
-      throw new RequestRefused(
-          404,
-          "unknown_url",
-          "",
-          "The proxy does not serve %s %s. It serves GET %s and POST %s."
-              .formatted(method, path, MODELS, String.join(", ", client.routes())));
-    }
-  }
-
-  private static boolean asksForAudit(Headers headers) {
-    String value = headers.getFirst("Assay-Audit");
-    if (value != null && !value.equalsIgnoreCase("always")) {
-      throw RequestRefused.invalid("", "The only value of the Assay-Audit header is \"always\".");
-    }
-    return value != null;
-  }
-
-  private ObjectNode model(String name) {
-    ObjectNode model = models().get(name);
-    if (model == null) {
-      throw Errors.modelNotFound("There is no acceptable offer for the model \"" + name + "\".");
-    }
-    return model;
-  }
-
-  /** Each model with the prices of its cheapest offer. */
-  private Map<String, ObjectNode> models() {
-    Map<String, ObjectNode> models = new TreeMap<>();
-    client.offers().forEach(offer -> models.putIfAbsent(offer.name(), describe(offer)));
-    return models;
-  }
-
-  private static ObjectNode describe(ModelOffer offer) {
-    return MarketApi.JSON
-        .createObjectNode()
-        .put("id", offer.name())
-        .put("object", "model")
-        .put("created", 0)
-        .put("owned_by", "assay")
-        .put("kind", offer.kind())
-        .put("precision", offer.precision())
-        .put("contextTokens", offer.contextTokens())
-        .put("inputPrice", Long.toString(offer.prices().input()))
-        .put("outputPrice", Long.toString(offer.prices().output()));
+    return URI.create("http://" + access.host() + ":" + server.actualPort() + "/v1");
   }
 
   @Override
   public void close() {
-    server.stop(0);
-    executor.shutdownNow();
+    vertx.close().toCompletionStage().toCompletableFuture().join();
+  }
+
+  /**
+   * Reads one request on the event loop. A refused body is read and dropped, because most clients
+   * see only a reset if the connection closes while they write.
+   */
+  private final class Upload {
+    private final HttpServerRequest request;
+    private final Reply reply;
+    private final Buffer body = Buffer.buffer();
+    private @Nullable RequestRefused refusal;
+    private boolean admitted;
+
+    Upload(HttpServerRequest request) {
+      this.request = request;
+      this.reply = new Reply(request.response());
+    }
+
+    void read() {
+      long timeout = vertx.setTimer(UPLOAD_TIMEOUT.toMillis(), _ -> request.connection().close());
+      try {
+        admit();
+      } catch (RequestRefused refused) {
+        refusal = refused;
+      }
+      var _ =
+          request
+              .handler(this::append)
+              .end()
+              .onComplete(upload -> {
+                vertx.cancelTimer(timeout);
+                if (upload.succeeded()) {
+                  Thread.startVirtualThread(this::serve);
+                } else {
+                  leave();
+                }
+              });
+    }
+
+    private void admit() {
+      access.checkOrigin(request.headers(), request.response().headers());
+      if (isPreflight()) {
+        return;
+      }
+      access.checkKey(request.headers());
+      admitted = slots.tryAcquire();
+      if (!admitted) {
+        throw new RequestRefused(503, "BUSY", "", "The proxy has too many open requests.");
+      }
+    }
+
+    private boolean isPreflight() {
+      return request.method().name().equals("OPTIONS") && request.headers().contains("Origin");
+    }
+
+    private void append(Buffer piece) {
+      if (admitted && body.length() <= Payload.BODY_BYTES_MAX) {
+        body.appendBuffer(piece);
+      }
+    }
+
+    private void serve() {
+      ProxyRoutes.Route route =
+          routes.find(request.method().name(), String.valueOf(request.path()));
+      long keepAlive =
+          vertx.setPeriodic(client.settings().keepAlivePeriod.toMillis(), _ -> reply.keepAlive());
+      try {
+        if (refusal != null) {
+          throw refusal;
+        }
+        if (!isPreflight()) {
+          route
+              .action()
+              .accept(new ProxyCall(client, reply, body.getBytes(), asksForAudit() || auditAll));
+        }
+      } catch (RuntimeException e) {
+        RequestRefused refused =
+            e instanceof RequestRefused known
+                ? known
+                : new RequestRefused(500, "INTERNAL", "", "The proxy failed: " + e);
+        reply.error(refused.status(), route.error().apply(refused));
+      } finally {
+        vertx.cancelTimer(keepAlive);
+        leave();
+        reply.end();
+      }
+    }
+
+    private boolean asksForAudit() {
+      String value = request.getHeader("Assay-Audit");
+      if (value != null && !value.equalsIgnoreCase("always")) {
+        throw RequestRefused.invalid("", "The only value of the Assay-Audit header is \"always\".");
+      }
+      return value != null;
+    }
+
+    private void leave() {
+      slots.release(admitted ? 1 : 0);
+    }
   }
 }

@@ -4,6 +4,8 @@ import java.math.BigInteger;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import network.assay.contracts.protocol.Address;
@@ -11,6 +13,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -36,43 +39,74 @@ final class Purchase {
       ReceiptStore receipts,
       Codecs codecs) {}
 
+  /**
+   * Who waits for the response.
+   *
+   * @param onStream called once it is known that the response will be a stream
+   * @param ignored receives the fields that are removed from the request
+   */
+  record Caller(
+      Consumer<ObjectNode> listener,
+      Runnable onStream,
+      BooleanSupplier gone,
+      Consumer<String> ignored) {}
+
   private final Context client;
   private final ApiRequest request;
-  private final Consumer<ObjectNode> listener;
+  private final Caller caller;
   private final Workload workload;
   private final String model;
   private final Set<Address> failedOnce = new HashSet<>();
   private final Set<Address> excluded = new HashSet<>();
   private boolean eventSent;
 
-  Purchase(Context client, ApiRequest request, Consumer<ObjectNode> listener) {
+  Purchase(Context client, ApiRequest request, Caller caller) {
     this.client = client;
-    this.request = request;
-    this.listener = listener;
-    this.model = modelOf(request.body());
+
+    this.caller = caller;
+    this.model = parse(request.body()).path("model").stringValue();
     this.workload =
         client.settings().workloads.stream()
             .filter(each -> each.route().equals(request.route()))
             .findFirst()
             .orElseThrow(() -> RequestRefused.invalid("", "No workload serves this route."));
+    this.request =
+        new ApiRequest(
+            request.route(),
+            bounded(workload.clean(request.body(), caller.ignored)),
+            request.audit(),
+            request.device());
   }
 
-  private static String modelOf(byte[] body) {
+  private static byte[] bounded(byte[] body) {
     if (body.length > Payload.BODY_BYTES_MAX) {
       throw new RequestRefused(
           413, "TOO_LARGE", "", "The request exceeds " + Payload.BODY_BYTES_MAX + " bytes.");
     }
+    return body;
+  }
+
+  /** Parses a request that names a model. */
+  static JsonNode parse(byte[] body) {
     try {
-      JsonNode model = MarketApi.JSON.readTree(body).path("model");
+      JsonNode tree = MarketApi.JSON.readTree(bounded(body));
+      JsonNode model = tree.path("model");
       if (!model.isString()
           || model.stringValue().isBlank()
           || model.stringValue().length() > 256) {
         throw RequestRefused.invalid("model", "The field \"model\" must name a model.");
       }
-      return model.stringValue();
+      return tree;
     } catch (JacksonException e) {
       throw RequestRefused.invalid("", "The request is not valid JSON: " + e.getOriginalMessage());
     }
+  }
+
+  /** A sealed prompt must not reach the coordinator, so it is counted here. */
+  long inputTokens() {
+    return client.settings().enclaveRules.isPresent()
+        ? client.codecs().of(workload, nextOffer().model()).inputTokens(request.body())
+        : client.api().inputTokens(model, request.body());
   }
 
   Completion run() throws InterruptedException {
@@ -80,17 +114,17 @@ final class Purchase {
       throw RequestRefused.invalid(
           "", "A sealed request cannot be audited: no oracle can read it.");
     }
-    ResponseFormat _ = format(Bytes32.ZERO); // Refuses a malformed request before any payment.
+    // This also refuses a malformed request before any payment.
+    if (format(Bytes32.ZERO, InferenceRules.FULL).streams()) {
+      caller.onStream.run();
+    }
     ModelOffer offer = nextOffer();
     for (int attempt = 1; ; attempt++) {
       try {
         return buyFrom(offer);
       } catch (RequestRefused refused) {
-        boolean tooLong = refused.code().equals("CONTEXT_LENGTH_EXCEEDED");
-        if (tooLong) {
-          excludeContextsUpTo(offer);
-        }
-        if (!(tooLong || endsSession(refused)) || eventSent || attempt == ATTEMPTS_MAX) {
+        boolean unsuitable = excludeUnsuitable(offer, refused);
+        if (!(unsuitable || endsSession(refused)) || eventSent || attempt == ATTEMPTS_MAX) {
           throw refused;
         }
         offer = failOver(offer.device(), refused);
@@ -98,13 +132,42 @@ final class Purchase {
     }
   }
 
-  /** Devices size a model's context to their memory, so another one may have room. */
-  private void excludeContextsUpTo(ModelOffer tooSmall) {
+  /** Another device may have a longer context or newer rules. Returns whether that could help. */
+  private boolean excludeUnsuitable(ModelOffer tried, RequestRefused refused) {
+    boolean tooLong = refused.code().equals(RequestRefused.TOO_LONG);
+    if (!tooLong && !(refused.status() == 400 && refused.getCause() instanceof RequestRefused)) {
+      return false;
+    }
     client.offers().all().stream()
+        .filter(offer -> offer.model().equals(tried.model()))
         .filter(offer ->
-            offer.model().equals(tooSmall.model())
-                && offer.contextTokens() <= tooSmall.contextTokens())
+            tooLong
+                ? offer.contextTokens() <= tried.contextTokens()
+                : offer.rules().version() <= tried.rules().version())
         .forEach(offer -> excluded.add(offer.device()));
+    return true;
+  }
+
+  private void requireRules(ModelOffer offer) {
+    try {
+      ResponseFormat _ = format(Bytes32.ZERO, offer.rules());
+    } catch (RequestRefused older) {
+      throw (RequestRefused)
+          new RequestRefused(
+                  400,
+                  older.code(),
+                  older.param(),
+                  older.getMessage()
+                      + " A provider and oracles newer than release 0.2.0 could serve it.")
+              .initCause(older);
+    }
+  }
+
+  /** The exception closes the connection to the coordinator, which stops the generation. */
+  private void requireCaller() {
+    if (caller.gone.getAsBoolean()) {
+      throw new CancellationException("The client has disconnected.");
+    }
   }
 
   private static boolean endsSession(RequestRefused refused) {
@@ -141,6 +204,8 @@ final class Purchase {
   }
 
   private Completion buyFrom(ModelOffer offer) throws InterruptedException {
+    requireCaller();
+    requireRules(offer);
     Optional<RequestCodec> codec =
         client.settings().enclaveRules.map(_ -> client.codecs().of(workload, offer.model()));
     codec.ifPresent(exact -> exact.usageMax(request.body()));
@@ -151,6 +216,10 @@ final class Purchase {
             .reserve(offer, costMax, deposit -> client.sessions().draft(model, offer, deposit));
     try {
       open(reservation);
+      if (caller.gone.getAsBoolean()) {
+        client.budget().charge(reservation, BigInteger.ZERO);
+        requireCaller();
+      }
       return exchange(reservation, codec);
     } catch (RequestRefused refused) {
       if (Errors.TOO_EXPENSIVE.contains(refused.code())
@@ -178,7 +247,8 @@ final class Purchase {
 
   private Completion exchange(Budget.Reservation reservation, Optional<RequestCodec> codec) {
     var exchange = new Exchange(client.domain(), reservation, request, codec, nowS());
-    ResponseFormat format = format(exchange.id());
+    InferenceRules rules = reservation.session().offer.rules();
+    ResponseFormat format = format(exchange.id(), rules);
     InferenceReceipt receipt = receive(exchange, reservation, format);
     client.budget().charge(reservation, receipt.cost());
     client.receipts().add(receipt);
@@ -187,7 +257,7 @@ final class Purchase {
       if (format.streams()) {
         format.finish(output, Exchange.usage(receipt)).forEach(this::send);
       }
-      ObjectNode whole = format(exchange.id()).whole(output, Exchange.usage(receipt));
+      ObjectNode whole = format(exchange.id(), rules).whole(output, Exchange.usage(receipt));
       return new Completion(whole, format.streams(), receipt);
     } catch (ModelException | ProtocolException | JacksonException e) {
       throw Errors.invalidResponse(String.valueOf(e.getMessage()));
@@ -201,7 +271,8 @@ final class Purchase {
       return exchange.run(
           client.api(),
           text -> {
-            if (format.streams()) {
+            requireCaller();
+            if (format.streams() && !text.isEmpty()) {
               format.delta(text).ifPresent(this::send);
             }
           });
@@ -228,11 +299,12 @@ final class Purchase {
 
   private void send(ObjectNode event) {
     eventSent = true;
-    listener.accept(event);
+    caller.listener.accept(event);
   }
 
-  private ResponseFormat format(Bytes32 id) {
-    return workload.format(request.body(), new ResponseFormat.Header(id.hex(), model, nowS()));
+  private ResponseFormat format(Bytes32 id, InferenceRules rules) {
+    return workload.format(
+        request.body(), new ResponseFormat.Header(id.hex(), model, nowS()), rules);
   }
 
   private long nowS() {

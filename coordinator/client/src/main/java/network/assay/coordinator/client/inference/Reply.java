@@ -1,75 +1,106 @@
 package network.assay.coordinator.client.inference;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.sun.net.httpserver.HttpExchange;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import network.assay.oracle.inference.workload.RequestRefused;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One HTTP response in OpenAI's shape: a JSON object, or a stream of events. */
+/**
+ * One HTTP response: a JSON object, or a stream of events. Thread-safe, and no method waits for the
+ * client.
+ */
 final class Reply {
-  private final HttpExchange exchange;
-  private boolean streaming;
+  /** A client that leaves this much unread is disconnected. */
+  private static final long UNREAD_BYTES_MAX = 8L * 1024 * 1024;
 
-  Reply(HttpExchange exchange) {
-    this.exchange = exchange;
+  private static final int HEADER_CHARS_MAX = 9_000;
+
+  private final HttpServerResponse response;
+  private final AtomicLong unread = new AtomicLong();
+  private volatile boolean gone;
+  private volatile boolean wantsEvents;
+  private boolean streaming;
+  private boolean sentRecently;
+
+  Reply(HttpServerResponse response) {
+    this.response = response;
+    response.closeHandler(_ -> gone = true);
   }
 
-  void json(int status, JsonNode body) throws IOException {
-    byte[] bytes = MarketApi.JSON.writeValueAsBytes(body);
-    exchange.getResponseHeaders().set("Content-Type", "application/json");
-    exchange.sendResponseHeaders(status, bytes.length);
-    exchange.getResponseBody().write(bytes);
+  /** Whether the client has disconnected. */
+  boolean isGone() {
+    return gone;
+  }
+
+  synchronized boolean hasStarted() {
+    return streaming;
+  }
+
+  void expectEvents() {
+    wantsEvents = true;
+  }
+
+  /** Has no effect once the stream has started. */
+  synchronized void header(String name, String value) {
+    if (!streaming && value.length() <= HEADER_CHARS_MAX) {
+      response.putHeader(name, value);
+    }
+  }
+
+  synchronized void json(int status, JsonNode body) {
+    var _ =
+        response
+            .setStatusCode(status)
+            .putHeader("Content-Type", "application/json")
+            .end(Buffer.buffer(MarketApi.JSON.writeValueAsBytes(body)));
   }
 
   /** Sends an event at once. The headers wait for the first, so an early error has its status. */
-  void event(JsonNode data) {
-    try {
-      write(MarketApi.JSON.writeValueAsString(data));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  synchronized void event(String name, String data) {
+    write((name.isEmpty() ? "" : "event: " + name + "\n") + "data: " + data + "\n\n");
+    sentRecently = true;
   }
 
-  void finish(Completion completion) throws IOException {
-    if (completion.streamed()) {
-      write("[DONE]");
-      return;
+  /** Sends a comment if a stream has had no event since the last call. */
+  synchronized void keepAlive() {
+    if (wantsEvents && !sentRecently && !response.ended()) {
+      write(": keep-alive\n\n");
     }
-    exchange.getResponseHeaders().set("Assay-Receipt", completion.receipt().id().hex());
-    exchange.getResponseHeaders().set("Assay-Cost", completion.receipt().cost().toString());
-    json(200, completion.response());
+    sentRecently = false;
   }
 
-  void error(RequestRefused refused) throws IOException {
-    ObjectNode error = refused.toJson();
-    if (refused.code().equals(Errors.INSUFFICIENT_QUOTA)) {
-      error.put("type", Errors.INSUFFICIENT_QUOTA);
-    }
-    ObjectNode body = MarketApi.JSON.createObjectNode().set("error", error);
+  synchronized void error(int status, ObjectNode body) {
     if (streaming) {
-      write(MarketApi.JSON.writeValueAsString(body));
+      event(body.path("type").asString(""), body.toString());
       return;
     }
-    if (refused.status() == 503 || refused.status() == 429) {
-      exchange.getResponseHeaders().set("Retry-After", "1");
+    if (status == 503 || status == 429) {
+      header("Retry-After", "1");
     }
-    json(refused.status(), body);
+    json(status, body);
   }
 
-  private void write(String data) throws IOException {
+  synchronized void end() {
+    if (!response.ended()) {
+      var _ = response.end();
+    }
+  }
+
+  private void write(String text) {
     if (!streaming) {
       streaming = true;
-      exchange.getResponseHeaders().set("Content-Type", "text/event-stream; charset=utf-8");
-      exchange.getResponseHeaders().set("Cache-Control", "no-cache");
-      exchange.sendResponseHeaders(200, 0);
+      response
+          .setChunked(true)
+          .putHeader("Content-Type", "text/event-stream; charset=utf-8")
+          .putHeader("Cache-Control", "no-cache")
+          .putHeader("X-Accel-Buffering", "no");
     }
-    OutputStream out = exchange.getResponseBody();
-    out.write(("data: " + data + "\n\n").getBytes(UTF_8));
-    out.flush();
+    if (unread.getAndAdd(text.length()) > UNREAD_BYTES_MAX) {
+      gone = true;
+      var _ = response.reset();
+    } else if (!gone) {
+      var _ = response.write(text).onComplete(_ -> unread.addAndGet(-text.length()));
+    }
   }
 }

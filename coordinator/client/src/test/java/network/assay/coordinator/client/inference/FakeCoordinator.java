@@ -90,6 +90,7 @@ public final class FakeCoordinator implements AutoCloseable {
   volatile Consumer<ObjectNode> listingEdit = _ -> {};
   volatile Optional<RequestRefused> refusal = Optional.empty();
   volatile boolean refusesClose;
+  volatile boolean disconnected;
 
   /** Runs after each delta. */
   volatile Runnable pause = () -> {};
@@ -142,21 +143,27 @@ public final class FakeCoordinator implements AutoCloseable {
   private void handle(HttpExchange exchange) throws IOException {
     List<String> path = List.of(exchange.getRequestURI().getPath().split("/", -1));
     JsonNode body = MarketApi.JSON.readTree(exchange.getRequestBody().readAllBytes());
-    var reply = new Reply(exchange);
+
     try (exchange) {
       try {
         switch (path.get(3) + (path.size() > 4 ? "/id" : "")) {
-          case "offers" -> reply.json(200, listing(exchange.getRequestURI().getQuery()));
-          case "sessions" -> reply.json(200, open(body));
-          case "sessions/id" -> reply.json(200, end(Bytes32.fromHex(path.get(4)), body));
+          case "offers" -> json(exchange, 200, listing(exchange.getRequestURI().getQuery()));
+          case "sessions" -> json(exchange, 200, open(body));
+          case "sessions/id" -> json(exchange, 200, end(Bytes32.fromHex(path.get(4)), body));
           case "receipts/id" ->
-              reply.json(200, known(receipts, Bytes32.fromHex(path.get(4))).toTree());
+              json(exchange, 200, known(receipts, Bytes32.fromHex(path.get(4))).toTree());
           default -> serve(exchange, body);
         }
       } catch (RequestRefused refused) {
-        reply.error(refused);
+        json(exchange, refused.status(), refused.toJson());
       }
     }
+  }
+
+  private static void json(HttpExchange exchange, int status, JsonNode body) throws IOException {
+    byte[] bytes = MarketApi.JSON.writeValueAsBytes(body);
+    exchange.sendResponseHeaders(status, bytes.length);
+    exchange.getResponseBody().write(bytes);
   }
 
   private static <T> T known(Map<Bytes32, T> all, Bytes32 id) {
@@ -231,7 +238,11 @@ public final class FakeCoordinator implements AutoCloseable {
         device.answer(session, new SignedMessage<>(request, signature(body)), payload);
     receipts.put(id, receipt);
     exchange.sendResponseHeaders(200, 0);
-    stream(exchange.getResponseBody(), device, receipt, payload);
+    try {
+      stream(exchange.getResponseBody(), device, receipt, payload);
+    } catch (IOException _) {
+      disconnected = true;
+    }
   }
 
   private FakeDevice admit(InferenceSession session, InferenceRequest request) {
@@ -256,7 +267,7 @@ public final class FakeCoordinator implements AutoCloseable {
     boolean sealed = receipt.request().message().sealed();
     UnaryOperator<byte[]> seal =
         bytes -> sealed ? PayloadSealing.sealReply(payload, new byte[12], bytes) : bytes;
-    for (String piece : device.fault == Fault.OTHER_DELTAS ? List.of("Rome") : FakeDevice.PIECES) {
+    for (String piece : device.fault == Fault.OTHER_DELTAS ? List.of("Rome") : device.pieces) {
       ObjectNode delta = MarketApi.JSON.createObjectNode();
       send(
           out,
@@ -267,7 +278,7 @@ public final class FakeCoordinator implements AutoCloseable {
       pause.run();
     }
     ObjectNode result = MarketApi.JSON.createObjectNode().set("receipt", receipt.toTree());
-    result.put("output", seal.apply(FakeDevice.TEXT.getBytes(UTF_8)));
+    result.put("output", seal.apply(device.output));
     result.put("transcript", seal.apply(device.transcript()));
     if (device.fault != Fault.NO_RESULT) {
       send(out, "result", result);

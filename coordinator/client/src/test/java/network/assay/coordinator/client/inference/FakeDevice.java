@@ -50,6 +50,9 @@ final class FakeDevice {
   final long price;
   volatile Fault fault = Fault.NONE;
   volatile boolean inTee;
+  volatile String kind = "echo";
+  volatile List<String> pieces = PIECES;
+  volatile byte[] output = TEXT.getBytes(UTF_8);
   volatile String tier = "";
 
   FakeDevice(String name, long price) {
@@ -69,7 +72,7 @@ final class FakeDevice {
             .put("offer", Hex.encode(offer.words()))
             .put("signature", offer.sign(FakeCoordinator.DOMAIN, key).hex())
             .put("name", FakeCoordinator.NAME)
-            .put("kind", "echo")
+            .put("kind", kind)
             .put("precision", "Q8_0")
             .put("contextTokens", fault == Fault.SHORT_CONTEXT ? 20 : 100);
     if (!tier.isEmpty()) {
@@ -125,7 +128,7 @@ final class FakeDevice {
     return new InferenceResponse(
         fault == Fault.OTHER_REQUEST ? Bytes32.ZERO : request.digest(FakeCoordinator.DOMAIN),
         request.session(),
-        payload.commit((fault == Fault.OTHER_OUTPUT ? "London" : TEXT).getBytes(UTF_8)),
+        payload.commit(fault == Fault.OTHER_OUTPUT ? "London".getBytes(UTF_8) : this.output),
         payload.commit(transcript()),
         input,
         output,

@@ -2,24 +2,33 @@ package network.assay.coordinator.client.inference;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.oracle.inference.workload.RequestRefused;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class ProxyServerTest {
@@ -138,5 +147,88 @@ class ProxyServerTest {
       assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8)).contains(" 403 ");
     }
     assertThat(market.sessions).isEmpty();
+  }
+
+  private Socket write(String body) throws IOException {
+    var socket = new Socket(proxy.baseUrl().getHost(), proxy.baseUrl().getPort());
+    socket
+        .getOutputStream()
+        .write(
+            ("POST /echo HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
+                    + body.length()
+                    + "\r\n\r\n"
+                    + body)
+                .getBytes(UTF_8));
+    return socket;
+  }
+
+  @Test
+  void anOversizedBodyGetsItsRefusalAndNoReset() throws IOException {
+    try (Socket socket = write(" ".repeat(30 << 20))) {
+      assertThat(socket.getInputStream()).asString(UTF_8).contains(" 413 ", "TOO_LARGE");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BODY, STREAM})
+  void aDisconnectStopsTheGeneration(String body) throws IOException {
+    market.cheap.pieces = Collections.nCopies(100_000, "x");
+    market.pause = () -> LockSupport.parkNanos(5_000_000);
+    try (Socket _ = write(body)) {
+      Awaitility.await().until(() -> !market.receipts.isEmpty());
+    }
+    Awaitility.await("the coordinator's connection closes").until(() -> market.disconnected);
+  }
+
+  @Test
+  void aWaitingStreamSendsKeepAlives() throws Exception {
+    var read = new CompletableFuture<Void>();
+    client.settings().keepAlivePeriod = Duration.ofMillis(10);
+    market.listingEdit = _ -> read.join();
+    Iterator<String> lines =
+        http.send(post("/echo", STREAM).build(), HttpResponse.BodyHandlers.ofLines())
+            .body()
+            .iterator();
+    assertThat(lines.next()).isEqualTo(": keep-alive");
+    read.complete(null);
+    assertThat(lines).toIterable().contains("data: [DONE]");
+  }
+
+  @Test
+  void otherOriginsAndAddressesNeedTheKey() throws Exception {
+    String key = "a-key-for-this-test";
+    String origin = "app://notes.example";
+    assertThatThrownBy(
+            () -> new ProxyAccess(InetAddress.ofLiteral("0.0.0.0"), Set.of(), Optional.empty()))
+        .hasMessageContaining("--api-key-file");
+    assertThatThrownBy(() ->
+            new ProxyAccess(InetAddress.getLoopbackAddress(), Set.of(origin), Optional.empty()))
+        .hasMessageContaining("--api-key-file");
+    try (ProxyServer open =
+        ProxyServer.start(
+            client,
+            0,
+            false,
+            new ProxyAccess(InetAddress.getLoopbackAddress(), Set.of(origin), Optional.of(key)))) {
+      HttpRequest.Builder request =
+          post("", BODY).uri(open.baseUrl().resolve("/v1/echo")).header("Origin", origin);
+      assertThat(error(request.copy().header("Authorization", "Bearer wrong"), 401))
+          .contains("API key");
+      assertThat(
+              error(
+                  request
+                      .copy()
+                      .header("x-api-key", key)
+                      .setHeader("Origin", "https://other.example"),
+                  403))
+          .contains("--allow-origin");
+      HttpResponse<String> preflight =
+          send(request.copy().method("OPTIONS", HttpRequest.BodyPublishers.ofString(BODY)));
+      assertThat(preflight.statusCode()).isEqualTo(200);
+      assertThat(preflight.headers().firstValue("Access-Control-Allow-Origin")).hasValue(origin);
+      assertThat(market.sessions).isEmpty();
+      assertThat(json(request.copy().header("x-api-key", key), 200))
+          .isEqualTo(json(request.header("Authorization", "Bearer " + key), 200));
+    }
   }
 }

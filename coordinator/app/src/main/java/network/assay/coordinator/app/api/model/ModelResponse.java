@@ -18,12 +18,16 @@ public record ModelResponse(
     @Nullable String kind,
     @Nullable String precision,
     @Nullable Integer contextTokens,
+    @Schema(description = "The longest context on offer") @JsonProperty("context_length")
+        @Nullable Integer contextLength,
+    @Schema(description = "The same") @JsonProperty("max_model_len") @Nullable Integer maxModelLen,
     @Schema(description = "Token base units per million input tokens")
         @Nullable BigInteger inputPrice,
     @Schema(description = "Token base units per million output tokens")
         @Nullable BigInteger outputPrice) {
 
   public static ModelResponse builtIn(String id, Bytes32 hash) {
-    return new ModelResponse(id, "model", 0, "assay", hash, null, null, null, null, null, null);
+    return new ModelResponse(
+        id, "model", 0, "assay", hash, null, null, null, null, null, null, null, null);
   }
 }

@@ -9,7 +9,6 @@ import java.util.Map;
 import network.assay.coordinator.app.api.ProblemHandler;
 import network.assay.coordinator.app.json.ApiJson;
 import network.assay.oracle.inference.workload.RequestRefused;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes server-sent events and flushes each at once. The response starts with the first event, so
@@ -31,6 +30,10 @@ final class EventStream {
             + ApiJson.MAPPER.writeValueAsString(value));
   }
 
+  void keepAlive() throws IOException {
+    write(": keep-alive");
+  }
+
   /** Ends an OpenAI stream. */
   void done() throws IOException {
     write("data: [DONE]");
@@ -41,10 +44,9 @@ final class EventStream {
     if (!started) {
       throw failure;
     }
-    ObjectNode error =
-        (failure instanceof RequestRefused refused ? refused : ProblemHandler.internal(failure))
-            .toJson();
-    send(name, Map.of("error", error));
+    RequestRefused refused =
+        failure instanceof RequestRefused known ? known : ProblemHandler.internal(failure);
+    send(name, Map.of("error", refused.toJson(), "status", refused.status()));
   }
 
   private void write(String event) throws IOException {

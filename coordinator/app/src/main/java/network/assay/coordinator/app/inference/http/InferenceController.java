@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.inference.http;
 
+import com.google.protobuf.ByteString;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
@@ -23,6 +24,7 @@ import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.api.model.ExternalFormats;
 import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.inference.ModelDirectory;
 import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.StoredSession;
 import network.assay.coordinator.app.json.Decimal;
@@ -141,18 +143,43 @@ public class InferenceController {
           inference
               .relay()
               .serve(
-                  signed,
-                  payload(body),
-                  delta ->
-                      events.send(
-                          "delta",
-                          sealed
-                              ? Map.of("sealed", InferenceViews.base64(delta.toByteArray()))
-                              : Map.of("text", delta.toStringUtf8())));
+                  signed, base64(body.payload(), "payload"), delta -> pass(delta, sealed, events));
       events.send("result", InferenceViews.Result.of(delivery));
     } catch (RuntimeException e) {
       events.fail("error", e);
     }
+  }
+
+  private static void pass(ByteString delta, boolean sealed, EventStream events)
+      throws IOException {
+    if (delta.isEmpty()) {
+      events.keepAlive();
+    } else {
+      events.send(
+          "delta",
+          sealed
+              ? Map.of("sealed", InferenceViews.base64(delta.toByteArray()))
+              : Map.of("text", delta.toStringUtf8()));
+    }
+  }
+
+  public record CountRequest(
+      @Schema(description = "A name or id") String model,
+      @Schema(description = "Base64 of the OpenAI request") String request) {}
+
+  record TokenCount(long inputTokens) {}
+
+  @Operation(summary = "Counts the input tokens of a request, free of charge")
+  @PostMapping("/v1/inference/count")
+  TokenCount count(@JsonBody(bytesMax = REQUEST_BYTES_MAX) CountRequest body) {
+    ModelDirectory.Loaded model =
+        inference
+            .models()
+            .loaded(modelId(body.model()))
+            .orElseThrow(() ->
+                new RequestRefused(
+                    503, "DEVICE_UNAVAILABLE", "model", "No device has offered this model yet."));
+    return new TokenCount(model.codec().inputTokens(base64(body.request(), "request")));
   }
 
   @Operation(summary = "The receipt of a request")
@@ -183,11 +210,11 @@ public class InferenceController {
             () -> RequestRefused.invalid(field, field + " must be a Unix time in seconds."));
   }
 
-  private static byte[] payload(SignedRequest body) {
+  private static byte[] base64(String text, String field) {
     try {
-      return Base64.getDecoder().decode(body.payload());
+      return Base64.getDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw RequestRefused.invalid("payload", "The payload must be standard Base64.");
+      throw RequestRefused.invalid(field, "The " + field + " must be standard Base64.");
     }
   }
 }

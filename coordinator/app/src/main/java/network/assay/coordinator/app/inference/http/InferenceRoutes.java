@@ -54,6 +54,12 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
             .map(each -> each.offer().terms())
             .filter(offer -> offer.model().equals(model.id()))
             .findFirst();
+    int context =
+        offers.stream()
+            .filter(each -> each.offer().terms().model().equals(model.id()))
+            .mapToInt(OfferBook.Available::contextTokens)
+            .max()
+            .orElse(manifest.contextTokens());
     return new ModelResponse(
         ownsName ? manifest.name() : model.id().hex(),
         "model",
@@ -64,6 +70,8 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
         manifest.kind(),
         manifest.precision(),
         manifest.contextTokens(),
+        context,
+        context,
         cheapest.map(offer -> BigInteger.valueOf(offer.inputPrice())).orElse(null),
         cheapest.map(offer -> BigInteger.valueOf(offer.outputPrice())).orElse(null));
   }

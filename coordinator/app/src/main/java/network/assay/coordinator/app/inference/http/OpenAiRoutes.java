@@ -7,6 +7,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -46,7 +47,7 @@ final class OpenAiRoutes {
   private final Set<String> routes;
 
   /** A request for a manifest model, which the client called {@code name}. */
-  private record Target(String name, Workload workload, Purchases.Ask ask) {}
+  private record Target(String name, Workload workload, Purchases.Ask ask, Set<String> ignored) {}
 
   OpenAiRoutes(InferenceModule inference) {
     this.inference = inference;
@@ -72,11 +73,15 @@ final class OpenAiRoutes {
     // Anyone can register any name, so the built-in names are reserved.
     Optional<ListedModel> model =
         ModelNames.find(name).isPresent() ? Optional.empty() : inference.models().find(name);
-    return model.map(listed ->
-        new Target(
-            name,
-            workload(listed, request.getRequestURI()),
-            new Purchases.Ask(listed, body, wantsAudit(request))));
+    return model.map(listed -> {
+      Workload workload = workload(listed, request.getRequestURI());
+      Set<String> ignored = new TreeSet<>();
+      return new Target(
+          name,
+          workload,
+          new Purchases.Ask(listed, workload.clean(body, ignored::add), wantsAudit(request)),
+          ignored);
+    });
   }
 
   private Workload workload(ListedModel model, String route) {
@@ -108,6 +113,10 @@ final class OpenAiRoutes {
   private void serve(Target target, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     response.setHeader("Cache-Control", "no-store");
+    target.ignored().stream()
+        .filter(field -> field.matches("[\\w.\\[\\]-]{1,80}"))
+        .limit(32)
+        .forEach(field -> response.addHeader("Assay-Ignored", field));
     String header = request.getHeader(X402.SIGNATURE);
     if (header == null) {
       Address payer = PaidRequests.payerOf(request).orElseThrow(PaidRequests::noPayer);
@@ -165,7 +174,8 @@ final class OpenAiRoutes {
                   new ResponseFormat.Header(
                       signed.digest(inference.chain().terms().domain()).hex(),
                       target.name(),
-                      signed.issuedAt()));
+                      signed.issuedAt()),
+                  signed.rules());
       if (format.streams()) {
         stream(paid, format, request, events);
       } else {
@@ -200,6 +210,8 @@ final class OpenAiRoutes {
               Optional<ObjectNode> chunk = format.delta(delta.toStringUtf8());
               if (chunk.isPresent()) {
                 events.send("", chunk.get());
+              } else if (delta.isEmpty()) {
+                events.keepAlive();
               }
             });
     List<ObjectNode> last = format.finish(delivery.output(), usage(delivery));

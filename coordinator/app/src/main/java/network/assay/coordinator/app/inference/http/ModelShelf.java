@@ -1,0 +1,127 @@
+package network.assay.coordinator.app.inference.http;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.math.BigInteger;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
+import network.assay.coordinator.app.inference.AuditRecords;
+import network.assay.coordinator.app.inference.DeviceOffer;
+import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.inference.ModelDirectory;
+import network.assay.coordinator.app.inference.OfferBook;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.models.chat.ChatWorkload;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.ModelAndView;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/** Adds the models on offer to the home page and the market page. */
+public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(ModelShelf.class);
+  private static final int ROWS_MAX = 50;
+
+  private final InferenceModule inference;
+
+  /** A model at one tier. A model without tiers shows its precision instead. */
+  public record Row(
+      String name,
+      String kind,
+      String inputPrice,
+      String outputPrice,
+      int contextTokens,
+      String tier,
+      int devices,
+      AuditRecords.Counts audits,
+      String request) {}
+
+  ModelShelf(InferenceModule inference) {
+    this.inference = inference;
+  }
+
+  @Override
+  public void addInterceptors(InterceptorRegistry registry) {
+    registry.addInterceptor(this).addPathPatterns("/", "/market");
+  }
+
+  @Override
+  public void postHandle(
+      HttpServletRequest request,
+      HttpServletResponse response,
+      Object handler,
+      @Nullable ModelAndView page) {
+    try {
+      if (page != null) {
+        page.addObject("sold", rows());
+      }
+    } catch (ChainUnavailable e) {
+      LOG.debug("The page is shown without models. {}", e.getMessage());
+    }
+  }
+
+  private List<Row> rows() {
+    return inference.offers().ofEveryTier(inference.chain().nowS()).stream()
+        .collect(
+            Collectors.groupingBy(each ->
+                Map.entry(
+                    each.offer().terms().model(),
+                    each.offer().rules().tier() == InferenceTier.REDUCED)))
+        .values()
+        .stream()
+        .map(this::row)
+        .sorted(
+            Comparator.comparing(Row::kind)
+                .thenComparing(Row::devices, Comparator.reverseOrder())
+                .thenComparing(Row::name)
+                .thenComparing(Row::tier))
+        .limit(ROWS_MAX)
+        .toList();
+  }
+
+  /** A manifest's name has no character that a shell or JSON would interpret. */
+  private Row row(List<OfferBook.Available> offers) {
+    DeviceOffer cheapest = offers.getFirst().offer();
+    ModelDirectory.Loaded model = offers.getFirst().model();
+    Manifest manifest = model.listed().manifest();
+    Bytes32 id = model.listed().id();
+    String name =
+        inference.models().find(manifest.name()).filter(named -> named.id().equals(id)).isPresent()
+            ? manifest.name()
+            : id.hex();
+    boolean chats = manifest.kind().equals(ChatWorkload.KIND);
+    InferenceTier tier = cheapest.rules().tier();
+    String request =
+        (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")
+            + "curl http://127.0.0.1:8484%s \\\n  -d '{\"model\": \"%s\", %s}'"
+                .formatted(
+                    model.workload().route(),
+                    name,
+                    chats
+                        ? "\"messages\": [{\"role\": \"user\", \"content\": \"Hello\"}]"
+                        : "\"input\": \"Hello\"");
+    return new Row(
+        name,
+        manifest.kind(),
+        dollars(cheapest.terms().inputPrice()),
+        chats ? dollars(cheapest.terms().outputPrice()) : "none",
+        offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
+        tier == InferenceTier.NONE ? manifest.precision() : tier.label(),
+        offers.size(),
+        inference.auditRecords().of(id),
+        request);
+  }
+
+  private static String dollars(long baseUnits) {
+    return "$" + Units.withCents(BigInteger.valueOf(baseUnits));
+  }
+}

@@ -1,0 +1,103 @@
+package network.assay.coordinator.client.inference;
+
+import java.math.BigInteger;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import network.assay.coordinator.client.proxy.ApiCall;
+import network.assay.coordinator.client.proxy.Choices;
+import network.assay.oracle.inference.workload.Fields;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Connects one HTTP request to the client that pays. */
+final class ProxyCall implements ApiCall {
+  static final String CHAT = "/v1/chat/completions";
+  private static final int IGNORED_MAX = 32;
+
+  private final InferenceClient client;
+  private final Reply reply;
+  private final byte[] body;
+  private final boolean audit;
+  private final Set<String> ignored = new LinkedHashSet<>();
+  private final StringJoiner receipts = new StringJoiner(", ");
+  private BigInteger cost = BigInteger.ZERO;
+  private @Nullable Fields request;
+
+  ProxyCall(InferenceClient client, Reply reply, byte[] body, boolean audit) {
+    this.client = client;
+    this.reply = reply;
+    this.body = body;
+    this.audit = audit;
+  }
+
+  /** Buys the request as the client wrote it. */
+  void forward(String route) {
+    if (route.equals(CHAT) && request().node().path("n").asLong(1) != 1) {
+      new Choices(this, UnaryOperator.identity())
+          .serve(Choices.split((ObjectNode) request().node()));
+      return;
+    }
+    Completion completion = buy(route, body, chunk -> event("", chunk.toString()));
+    if (completion.streamed()) {
+      event("", "[DONE]");
+    } else {
+      json(completion.response());
+    }
+  }
+
+  @Override
+  public Fields request() {
+    if (request == null) {
+      request = new Fields(Purchase.parse(body), "");
+    }
+    return request;
+  }
+
+  @Override
+  public ObjectNode chat(ObjectNode chat, Consumer<ObjectNode> chunks) {
+    return buy(CHAT, MarketApi.JSON.writeValueAsBytes(chat), chunks).response();
+  }
+
+  private Completion buy(String route, byte[] json, Consumer<ObjectNode> chunks) {
+    Completion completion =
+        client.buy(
+            new ApiRequest(route, json, audit, Optional.empty()),
+            new Purchase.Caller(chunks, reply::expectEvents, reply::isGone, this::ignore));
+    cost = cost.add(completion.receipt().cost());
+    reply.header("Assay-Receipt", receipts.add(completion.receipt().id().hex()).toString());
+    reply.header("Assay-Cost", cost.toString());
+    return completion;
+  }
+
+  @Override
+  public long inputTokens(ObjectNode chat) {
+    return client.inputTokens(ApiRequest.of(CHAT, chat.toString()));
+  }
+
+  @Override
+  public void ignore(String field) {
+    if (ignored.size() < IGNORED_MAX && ignored.add(client.warnOfIgnored(field))) {
+      reply.header("Assay-Ignored", String.join(", ", ignored));
+    }
+  }
+
+  @Override
+  public void event(String name, String data) {
+    reply.event(name, data);
+  }
+
+  @Override
+  public void json(JsonNode response) {
+    reply.json(200, response);
+  }
+
+  @Override
+  public boolean hasStarted() {
+    return reply.hasStarted();
+  }
+}

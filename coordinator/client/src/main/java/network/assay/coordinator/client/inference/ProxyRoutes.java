@@ -1,0 +1,120 @@
+package network.assay.coordinator.client.inference;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import network.assay.coordinator.client.proxy.Api;
+import network.assay.coordinator.client.proxy.completions.CompletionsApi;
+import network.assay.coordinator.client.proxy.messages.MessagesApi;
+import network.assay.coordinator.client.proxy.responses.ResponseStore;
+import network.assay.coordinator.client.proxy.responses.ResponsesApi;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The proxy's routes. A new API is one package under {@code proxy}, and one entry here. */
+final class ProxyRoutes {
+  private static final String MODELS = "/v1/models";
+  private static final String RESPONSES = "/v1/responses";
+
+  /** What answers a request, and how its errors look. */
+  record Route(Consumer<ProxyCall> action, Function<RequestRefused, ObjectNode> error) {
+    static Route of(Api api) {
+      return new Route(api::serve, api::error);
+    }
+
+    /** The routes of release 0.2.0 keep Assay's error codes. */
+    static Route released(Consumer<ProxyCall> action) {
+      return new Route(action, Api::assayError);
+    }
+  }
+
+  private final InferenceClient client;
+  private final ResponseStore responses;
+  private final Map<String, Route> posts = new TreeMap<>();
+
+  ProxyRoutes(InferenceClient client, ResponseStore responses) {
+    this.client = client;
+    this.responses = responses;
+    client.routes().forEach(route -> posts.put(route, Route.released(call -> call.forward(route))));
+    if (posts.containsKey(ProxyCall.CHAT)) {
+      posts.put("/v1/completions", Route.of(new CompletionsApi()));
+      posts.put(RESPONSES, Route.of(new ResponsesApi(responses)));
+      posts.put("/v1/messages", Route.of(MessagesApi.CREATE));
+      posts.put("/v1/messages/count_tokens", Route.of(MessagesApi.COUNT_TOKENS));
+    }
+  }
+
+  /** Clients differ in whether they add /v1 to the base URL, so it may be missing or doubled. */
+  Route find(String method, String rawPath) {
+    String path = "/v1/" + rawPath.replaceFirst("^/*(v1/+){0,2}", "").replaceAll("(?i)%2F", "/");
+    Route post = method.equals("POST") ? posts.get(path) : null;
+    if (post != null) {
+      return post;
+    }
+    if (method.equals("GET") && path.equals(MODELS)) {
+      return Route.released(call ->
+          call.json(
+              MarketApi.JSON
+                  .createObjectNode()
+                  .put("object", "list")
+                  .put("has_more", false)
+                  .set("data", MarketApi.JSON.createArrayNode().addAll(models().values()))));
+    }
+    if (method.equals("GET") && path.startsWith(MODELS + "/")) {
+      return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
+    }
+    if ((method.equals("GET") || method.equals("DELETE")) && path.startsWith(RESPONSES + "/")) {
+      String id = path.substring(RESPONSES.length() + 1);
+      return Route.of(
+          call -> call.json(method.equals("GET") ? responses.get(id) : responses.delete(id)));
+    }
+    return Route.released(_ -> {
+      throw new RequestRefused(
+          404,
+          "unknown_url",
+          "",
+          "The proxy does not serve %s %s. It serves GET %s and POST %s."
+              .formatted(method, path, MODELS, String.join(", ", posts.keySet())));
+    });
+  }
+
+  private ObjectNode model(String name) {
+    return Optional.ofNullable(models().get(name))
+        .orElseThrow(() ->
+            Errors.modelNotFound("There is no acceptable offer for the model \"" + name + "\"."));
+  }
+
+  /** Each model with the prices of its cheapest offer, and the longest context of any. */
+  private Map<String, ObjectNode> models() {
+    Map<String, ObjectNode> models = new TreeMap<>();
+    for (ModelOffer offer : client.offers()) {
+      ObjectNode model = models.computeIfAbsent(offer.name(), _ -> describe(offer));
+      for (String field :
+          List.of("context_length", "max_model_len", "context_window", "max_input_tokens")) {
+        model.put(field, Math.max(model.path(field).asInt(0), offer.contextTokens()));
+      }
+    }
+    return models;
+  }
+
+  private static ObjectNode describe(ModelOffer offer) {
+    return MarketApi.JSON
+        .createObjectNode()
+        .put("id", offer.name())
+        .put("object", "model")
+        .put("created", 0)
+        .put("owned_by", "assay")
+        .put("type", "model")
+        .put("display_name", offer.name())
+        .put("created_at", Instant.EPOCH.toString())
+        .put("kind", offer.kind())
+        .put("precision", offer.precision())
+        .put("contextTokens", offer.contextTokens())
+        .put("inputPrice", Long.toString(offer.prices().input()))
+        .put("outputPrice", Long.toString(offer.prices().output()));
+  }
+}

@@ -1,0 +1,110 @@
+package network.assay.coordinator.client.proxy.messages;
+
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import network.assay.coordinator.client.proxy.ApiCall;
+import network.assay.coordinator.client.proxy.Turns;
+import network.assay.oracle.inference.workload.Fields;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Translates a request of the Messages API to a chat request. */
+final class MessagesRequest {
+  private static final Set<String> SAME =
+      Set.of("model", "stream", "temperature", "top_p", "top_k", "thinking");
+  private static final Set<String> TRANSLATED =
+      Set.of(
+          "messages",
+          "system",
+          "max_tokens",
+          "stop_sequences",
+          "tools",
+          "tool_choice",
+          "output_config",
+          "output_format",
+          "metadata",
+          "cache_control",
+          "service_tier");
+
+  private MessagesRequest() {}
+
+  static ObjectNode toChat(ApiCall call) {
+    Fields request = call.request();
+    ObjectNode chat = call.startChat(SAME, TRANSLATED);
+    Turns turns = new Turns(call, chat);
+    if (!request.get("system").isAbsent()) {
+      turns.add("system", Turns.text(request.get("system")));
+    }
+    for (Fields message : request.get("messages").items(ApiCall.ITEMS_MAX)) {
+      Fields content = message.get("content");
+      for (Fields block :
+          content.node().isArray() ? content.items(ApiCall.ITEMS_MAX) : List.of(content)) {
+        add(turns, message.get("role").text(), block);
+      }
+    }
+    request.node().optional("stop_sequences").ifPresent(stops -> chat.set("stop", stops));
+    request.get("tools").items(ApiCall.ITEMS_MAX).forEach(tool -> addTool(call, chat, tool));
+    if (chat.has("tools") && !request.get("tool_choice").isAbsent()) {
+      choose(chat, request.get("tool_choice"));
+    }
+    Stream.of("/output_config/format/schema", "/output_format/schema")
+        .map(request.node()::at)
+        .filter(JsonNode::isObject)
+        .findFirst()
+        .ifPresent(schema ->
+            chat.putObject("response_format")
+                .put("type", "json_schema")
+                .putObject("json_schema")
+                .put("strict", true)
+                .set("schema", schema));
+    return chat;
+  }
+
+  private static void add(Turns turns, String role, Fields block) {
+    switch (block.node().path("type").asString("")) {
+      case "tool_use" ->
+          turns
+              .addCall("function")
+              .put("name", block.get("name").text())
+              .put("arguments", block.get("input").node().toString());
+      case "tool_result" -> turns.addResult(block.get("content"));
+      case "thinking", "redacted_thinking", "server_tool_use", "web_search_tool_result" -> {}
+      default ->
+          turns.add(
+              role,
+              block.get("source").get("type").is("text")
+                  ? block.get("source").get("data").text()
+                  : Turns.text(block));
+    }
+  }
+
+  private static void addTool(ApiCall call, ObjectNode chat, Fields tool) {
+    if (!tool.get("type").isAbsent() && !tool.get("type").is("custom")) {
+      call.ignore("tools[]." + tool.get("type").text());
+      return;
+    }
+    ObjectNode function =
+        chat.withArrayProperty("tools")
+            .addObject()
+            .put("type", "function")
+            .putObject("function")
+            .put("name", tool.get("name").text())
+            .put("strict", tool.get("strict").flag(false));
+    tool.node().optional("description").ifPresent(text -> function.set("description", text));
+    tool.node().optional("input_schema").ifPresent(schema -> function.set("parameters", schema));
+  }
+
+  private static void choose(ObjectNode chat, Fields choice) {
+    chat.put("parallel_tool_calls", !choice.get("disable_parallel_tool_use").flag(false));
+    if (choice.get("type").is("tool")) {
+      chat.putObject("tool_choice")
+          .put("type", "function")
+          .putObject("function")
+          .put("name", choice.get("name").text());
+    } else {
+      chat.put(
+          "tool_choice", choice.get("type").is("any") ? "required" : choice.get("type").text());
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package network.assay.coordinator.client.proxy.responses;
+
+import network.assay.coordinator.client.proxy.Api;
+import network.assay.coordinator.client.proxy.ApiCall;
+import network.assay.coordinator.client.proxy.Blocks;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Creates a response. */
+public final class ResponsesApi implements Api {
+  private final ResponseStore store;
+
+  public ResponsesApi(ResponseStore store) {
+    this.store = store;
+  }
+
+  @Override
+  public void serve(ApiCall call) {
+    ResponsesRequest request = new ResponsesRequest(call, store);
+    ResponseWriter writer = new ResponseWriter(call, request);
+    boolean stores = call.request().get("store").flag(true);
+    try {
+      ObjectNode response = writer.complete(Blocks.buy(call, request.toChat(), writer));
+      response.put("store", stores && store.save(request.input(), response));
+      writer.finish();
+    } catch (RequestRefused refused) {
+      // OpenAI reports an overflow inside the stream, and Codex looks for it only there.
+      if (!call.hasStarted() && !(call.streams() && Api.isOverflow(refused))) {
+        throw refused;
+      }
+      writer.fail(refused);
+    }
+  }
+}

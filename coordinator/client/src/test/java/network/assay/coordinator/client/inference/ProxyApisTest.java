@@ -1,0 +1,274 @@
+package network.assay.coordinator.client.inference;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.chat.request.Message;
+import network.assay.oracle.inference.chat.request.ToolCall;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.models.Workloads;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/** The translations, with a device whose answers the test chooses. */
+class ProxyApisTest {
+  private static final String HELLO = "'messages':[{'role':'user','content':'hi'}]";
+
+  @AutoClose private final FakeCoordinator market = new FakeCoordinator();
+  @AutoClose private final HttpClient http = HttpClient.newHttpClient();
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private final InferenceClient client;
+  private ProxyServer proxy;
+
+  ProxyApisTest(@TempDir Path folder) throws IOException {
+    InferenceClient.Builder settings = market.client(folder).warnings(warnings::add);
+    settings.workloads = Workloads.all();
+    client = settings.open();
+    proxy = ProxyServer.start(client, 0, false);
+    answer("Hello.", ChatOutput.Finish.STOP);
+  }
+
+  @AfterEach
+  void stop() {
+    proxy.close();
+    client.close();
+  }
+
+  private void answer(String text, ChatOutput.Finish finish) {
+    for (FakeDevice device : market.devices) {
+      device.kind = "chat";
+      device.tier = "full";
+      device.pieces = text.chars().mapToObj(Character::toString).toList();
+      device.output = new ChatOutput(text, finish, "", 10, 0, List.of()).encode();
+    }
+  }
+
+  private HttpResponse<String> post(String path, String fields) throws Exception {
+    return http.send(
+        HttpRequest.newBuilder(proxy.baseUrl().resolve(path))
+            .POST(
+                HttpRequest.BodyPublishers.ofString(
+                    ("{'model':'acme/echo'," + fields + "}").replace('\'', '"')))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private JsonNode json(String path, String fields) throws Exception {
+    return MarketApi.JSON.readTree(post(path, fields).body());
+  }
+
+  private List<JsonNode> events(String path, String fields) throws Exception {
+    return post(path, "'stream':true," + fields)
+        .body()
+        .lines()
+        .filter(line -> line.startsWith("data: {"))
+        .map(line -> MarketApi.JSON.readTree(line.substring(6)))
+        .toList();
+  }
+
+  private static String joined(List<JsonNode> events, String pointer) {
+    return events.stream()
+        .map(event -> event.at(pointer).asString(""))
+        .collect(Collectors.joining());
+  }
+
+  private ChatRequest signed() {
+    String payload = market.payloads.getLast();
+    return ChatRequest.parse(payload.substring(payload.indexOf("{\"model\"")).getBytes(UTF_8));
+  }
+
+  @Test
+  void unknownFieldsAreRemovedBeforeSigningWithOneWarning() throws Exception {
+    for (String path : List.of("/chat/completions", "/v1/v1/chat/completions")) {
+      assertThat(
+              post(path, "'new\\r\\nfield':1,'tools':[{'type':'web_search'}]," + HELLO)
+                  .headers()
+                  .firstValue("Assay-Ignored"))
+          .hasValue("tools[].web_search, new__field");
+    }
+    assertThat(market.payloads).hasSize(2).noneMatch(payload -> payload.contains("field"));
+    assertThat(warnings).hasSize(2);
+  }
+
+  @Test
+  void aNewFeatureGoesToADeviceThatHasIt() throws Exception {
+    market.cheap.tier = "";
+    assertThat(post("/chat/completions", "'top_k':20," + HELLO).headers().firstValue("Assay-Cost"))
+        .hasValue("100");
+    assertThat(post("/chat/completions", "'min_p':0.1," + HELLO).headers().firstValue("Assay-Cost"))
+        .hasValue("200");
+  }
+
+  @Test
+  void eachChoiceIsPaidAndHasItsOwnSeed() throws Exception {
+    HttpResponse<String> response = post("/v1/chat/completions", "'n':3,'seed':5," + HELLO);
+    assertThat(MarketApi.JSON.readTree(response.body()).findValuesAsString("index"))
+        .containsExactly("0", "1", "2");
+    assertThat(response.headers().firstValue("Assay-Cost")).hasValue("300");
+    assertThat(signed().seed()).hasValue(7);
+    List<JsonNode> events =
+        events(
+            "/v1/completions",
+            "'prompt':['A','B'],'echo':true,'stream_options':{'include_usage':true}");
+    assertThat(joined(events, "/choices/0/text")).isEqualTo("AHello.BHello.");
+    assertThat(joined(events, "/usage/total_tokens")).isEqualTo("200");
+    assertThat(signed().rawPrompt()).hasValue("B");
+  }
+
+  @Test
+  void responsesCarryEveryKindOfItemAndContinueAfterARestart() throws Exception {
+    String calls =
+        new ToolCall("fs__read", "{}").text()
+            + "\n"
+            + new ToolCall("patch", "{\"input\": \"+ \\\"a\\\"\\n\"}").text();
+    answer("<think>Hm.</think>Sure.\n" + calls, ChatOutput.Finish.STOP);
+    List<JsonNode> events =
+        events(
+            "/v1/responses",
+            "'input':'Go.','instructions':'Once.','reasoning':{'effort':'low'},'tools':[{'type':'web_search'},{'type':'custom','name':'patch'},{'type':'namespace','name':'fs','tools':[{'type':'function','name':'read'}]}]");
+    JsonNode response = events.getLast().path("response");
+    assertThat(joined(events, "/delta")).isEqualTo("Hm.Sure.{}+ \"a\"\n");
+    assertThat(
+            Stream.of(
+                    "/status",
+                    "/output/0/summary/0/text",
+                    "/output/1/content/0/text",
+                    "/output/2/namespace",
+                    "/output/2/name",
+                    "/output/3/input")
+                .map(pointer -> response.at(pointer).asString()))
+        .containsExactly("completed", "Hm.", "Sure.", "fs", "read", "+ \"a\"\n");
+    proxy.close();
+    proxy = ProxyServer.start(client, 0, false);
+    post(
+        "/responses",
+        "'previous_response_id':"
+            + response.path("id")
+            + ",'input':[{'type':'function_call_output','output':'ok'},{'type':'item_reference','id':"
+            + response.at("/output/1/id")
+            + "}]");
+    assertThat(signed().messages())
+        .extracting(Message::content)
+        .containsExactly("Go.", "Sure.\n" + calls, "<tool_response>ok</tool_response>", "Sure.");
+  }
+
+  @Test
+  void onlyAStoredResponseCanBeContinued() throws Exception {
+    String deleted = json("/responses", "'input':'a'").path("id").asString();
+    assertThat(
+            http.send(
+                    HttpRequest.newBuilder(proxy.baseUrl().resolve("/v1/responses/" + deleted))
+                        .DELETE()
+                        .build(),
+                    HttpResponse.BodyHandlers.ofString())
+                .body())
+        .contains("\"deleted\":true");
+    for (String id :
+        List.of(
+            deleted,
+            json("/responses", "'input':'a','store':false").path("id").asString(),
+            "../lock")) {
+      assertThat(
+              json("/responses", "'input':'a','previous_response_id':'" + id + "'")
+                  .at("/error/code")
+                  .asString())
+          .isEqualTo("previous_response_not_found");
+    }
+  }
+
+  @Test
+  void aCallThatIsCutOffIsNeverDone() throws Exception {
+    answer("<tool_call>{\"name\": \"f\", \"arguments\": {\"a", ChatOutput.Finish.LENGTH);
+    assertThat(
+            joined(
+                events("/responses", "'input':'a','tools':[{'type':'function','name':'f'}]"),
+                "/type"))
+        .doesNotContain(".done")
+        .endsWith("response.incomplete");
+    assertThat(post("/messages", "'max_tokens':9,'tools':[{'name':'f'}]," + HELLO).body())
+        .contains("max_tokens")
+        .doesNotContain("tool_call", "\"tool_use\"");
+  }
+
+  @Test
+  void messagesCarryThinkingTextAndToolUse() throws Exception {
+    answer(
+        "<think>Hm.</think>Sure.\n" + new ToolCall("f", "{\"a\":1}").text(),
+        ChatOutput.Finish.STOP);
+    String settings =
+        "'max_tokens':9,'thinking':{'type':'enabled'},'tools':[{'name':'f','input_schema':{'type':'object'}},{'type':'web_search_20250305','name':'s'}],";
+    JsonNode message = json("/v1/messages?beta=true", settings + HELLO);
+    assertThat(
+            Stream.of(
+                    "/stop_reason",
+                    "/content/0/thinking",
+                    "/content/1/text",
+                    "/content/2/input/a",
+                    "/usage/input_tokens",
+                    "/usage/cache_read_input_tokens")
+                .map(pointer -> message.at(pointer).asString()))
+        .containsExactly("tool_use", "Hm.", "Sure.", "1", "20", "10");
+    List<JsonNode> events =
+        events(
+            "/v1/messages",
+            settings
+                + "'messages':[{'role':'assistant','content':"
+                + message.path("content")
+                + "},{'role':'user','content':[{'type':'tool_result','content':[{'type':'image'}]}]},{'role':'system','content':'Late.'}]");
+    assertThat(joined(events, "/delta/partial_json")).isEqualTo("{\"a\":1}");
+    assertThat(signed().messages())
+        .extracting(Message::role)
+        .containsExactly("system", "assistant", "user");
+    assertThat(signed().messages().getLast().content()).contains("Left out", "Late.");
+  }
+
+  @Test
+  void eachApiReportsAnOverflowInItsOwnWay() throws Exception {
+    market.refusal = Optional.of(RequestRefused.tooLong(20, "30 tokens"));
+    assertThat(post("/chat/completions", HELLO).body())
+        .contains("\"code\":\"CONTEXT_LENGTH_EXCEEDED\"", "(context_length_exceeded)");
+    assertThat(json("/completions", "'prompt':'a'").at("/error/code").asString())
+        .isEqualTo("context_length_exceeded");
+    assertThat(events("/responses", "'input':'a'").getLast().at("/response/error/code").asString())
+        .isEqualTo("context_length_exceeded");
+    assertThat(json("/messages", "'max_tokens':9," + HELLO).at("/error/message").asString())
+        .isEqualTo("prompt is too long: 30 tokens > 20 maximum");
+  }
+
+  @Test
+  void fieldsOfTheWrongTypeNeverCauseAServerError() throws Exception {
+    for (String path : List.of("/chat/completions", "/completions", "/responses", "/messages")) {
+      for (String field :
+          "messages input prompt system instructions tools tool_choice text reasoning thinking n stream logprobs include previous_response_id output_config"
+              .split(" ", -1)) {
+        for (String value :
+            List.of("7.5", "'x'", "[[]]", "{'type':[]}", "[{'type':'custom','content':[1]}]")) {
+          HttpResponse<String> response =
+              post(
+                  path,
+                  Stream.of(HELLO, "'input':'a'", "'prompt':'a'", "'max_tokens':9")
+                      .filter(given -> !given.startsWith("'" + field + "'"))
+                      .collect(Collectors.joining(",", "", ",'" + field + "':" + value)));
+          assertThat(response.statusCode())
+              .as("%s %s %s: %s", path, field, value, response.body())
+              .isIn(200, 400);
+        }
+      }
+    }
+  }
+}
