@@ -22,6 +22,7 @@ export const SHARDS = {
   guides: { about: "the manual's commands", classes: /\.acceptance\.guides\./ },
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
   vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\./ },
+  clients: { about: "coding agents and agent frameworks", classes: /\.OtherClientsTest/ },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };

@@ -58,7 +58,7 @@ async function withLangChain() {
 
 async function withVercel() {
   const provider = createOpenAI({ baseURL, apiKey });
-  const asked = { model: provider.chat(model), prompt: question, temperature: 0 };
+  const asked = { model: provider(model), prompt: question, temperature: 0 };
   const tools = { [weather.name]: tool({ description: weather.description, inputSchema: schema }) };
   return {
     pieces: await piecesOf(streamText({ ...asked, maxOutputTokens: 12 }).textStream, (text) => text),
@@ -67,7 +67,6 @@ async function withVercel() {
     schema: (await generateText({ ...asked, output: Output.object({ schema }) })).output.city,
     embedding: (await embed({ model: provider.embedding(embeddingModel), value: question })).embedding,
     error: await errorOf(generateText({ ...asked, topP: 7 })),
-    responsesError: await errorOf(generateText({ ...asked, model: provider(model) })),
   };
 }
 

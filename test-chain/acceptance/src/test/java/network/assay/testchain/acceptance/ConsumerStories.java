@@ -31,6 +31,8 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.coordinator.client.cli.ConsumerCommand;
+import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.coordinator.client.inference.ProxyServer;
 import network.assay.oracle.verify.attest.job.Simulator;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.Devnet;
@@ -141,10 +143,10 @@ abstract class ConsumerStories {
                 EMBEDDINGS));
     JsonNode javascript = clients.node(PublicClients.FOLDER, "proxy.mjs");
     assertThat(javascript.propertyNames()).containsExactly("openai", "langchain", "ai");
-    assertThat(javascript.at("/ai/responsesError").asString()).contains("/v1/chat/completions");
+
     JsonNode vector = javascript.at("/openai/embedding");
     javascript.forEachEntry((name, got) -> assertServed(name + " for JavaScript", got, vector));
-    JsonNode python = clients.python("proxy.py");
+    JsonNode python = clients.python("requirements.txt", "proxy.py");
     assertThat(python.propertyNames()).containsExactly("openai", "langchain");
     python.forEachEntry((name, got) -> assertServed(name + " for Python", got, vector));
 
@@ -230,6 +232,16 @@ abstract class ConsumerStories {
         assertThat(closed(session).charged())
             .as("the killed proxy's session")
             .isEqualTo(receipted));
+  }
+
+  @Test
+  void theReportedRequestsHaveTheirRightResults() throws IOException {
+    assumeTrue(Files.isDirectory(ReportedRequests.FOLDER), "shared/inputs/requests is absent");
+    try (InferenceClient client = devnet.inferenceClient("reported").open();
+        ProxyServer proxy = ProxyServer.start(client, 0, false);
+        HttpClient http = HttpClient.newHttpClient()) {
+      new ReportedRequests(client, proxy.baseUrl(), http).check();
+    }
   }
 
   @Test

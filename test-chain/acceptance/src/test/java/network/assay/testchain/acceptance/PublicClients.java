@@ -46,8 +46,8 @@ final class PublicClients {
         .readTree(run(folder, Stream.concat(Stream.of("node"), Stream.of(arguments)).toList()));
   }
 
-  JsonNode python(String program) throws Exception {
-    Path python = virtualEnvironment().resolve("bin/python");
+  JsonNode python(String requirements, String program) throws Exception {
+    Path python = virtualEnvironment(requirements).resolve("bin/python");
     try (InputStream ranks = PublicClients.class.getResourceAsStream(RANKS)) {
       Files.copy(Objects.requireNonNull(ranks, RANKS), scratch.resolve(RANKS_CACHE_KEY));
     }
@@ -56,8 +56,8 @@ final class PublicClients {
   }
 
   /** Installs the pinned packages into the user's cache, once for each version of the list. */
-  private Path virtualEnvironment() throws Exception {
-    String version = Keccak.hash(Files.readAllBytes(FOLDER.resolve("requirements.txt"))).hex();
+  private Path virtualEnvironment(String requirements) throws Exception {
+    String version = Keccak.hash(Files.readAllBytes(FOLDER.resolve(requirements))).hex();
     Path home = CacheFiles.cacheHome(System.getenv()).resolve("assay/python-clients");
     Path venv = Files.createDirectories(home).resolve(version.substring(2, 18));
     try (FileChannel lock =
@@ -68,7 +68,7 @@ final class PublicClients {
         assumeTrue(hasVenv(), "Python 3 with venv is missing. Install the package python3-venv.");
         run(FOLDER, List.of("python3", "-m", "venv", "--clear", venv.toString()));
         String pip = venv.resolve("bin/pip").toString();
-        run(FOLDER, List.of(pip, "install", "--no-compile", "-r", "requirements.txt"));
+        run(FOLDER, List.of(pip, "install", "--no-compile", "-r", requirements));
         Files.createFile(venv.resolve("complete"));
       }
     }
@@ -83,7 +83,7 @@ final class PublicClients {
     }
   }
 
-  private String run(Path folder, List<String> command) throws Exception {
+  String run(Path folder, List<String> command) throws Exception {
     Path out = Files.createTempFile(scratch, "client", ".out");
     Path err = Files.createTempFile(scratch, "client", ".err");
     ProcessBuilder builder =

@@ -69,7 +69,7 @@ public final class Demo {
                     1,
                     EscapingCheat.of(new DevnetLayout(folder).agentConfig("cheat")))
                 .selling(TokenSales.dearer(InferenceCheats::fourBitWeights)));
-    CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
+    CompletableFuture<Optional<LocalModel>> model = HubModels.ifAvailable(HubModels.CHAT, progress);
     try (Devnet devnet =
         Devnet.start(
             kind, folder, providers, progress, ShortCalendar.SECONDS, OptionalLong.of(15))) {

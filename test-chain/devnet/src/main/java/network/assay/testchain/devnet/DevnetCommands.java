@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -222,19 +221,21 @@ final class DevnetCommands implements Runnable {
                 Thread.currentThread().interrupt();
               }
             }));
-    CompletableFuture<Optional<LocalModel>> model = HubModels.chatIfAvailable(progress);
+    var imports =
+        Stream.of(HubModels.CHAT, HubModels.SMALL_EMBEDDINGS)
+            .map(name -> HubModels.ifAvailable(name, progress))
+            .toList();
     TestChain.Kind kind = TestChain.Kind.parse(chain);
     try (Devnet devnet =
         Devnet.start(
             kind, folder, providers, progress, ShortCalendar.MINUTES, OptionalLong.empty())) {
       devnet.sendGasMoney(devnet.consumer().address());
       progress.say("Sent the consumer ETH, for commands that send their own transactions.");
-      Optional<Manifest> chat = model.join().map(LocalModel::manifest);
-      if (chat.isPresent()) {
-        devnet.list(chat.get());
-        try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
-          devnet.awaitTokenOffer(client, "one", chat.get().name());
-        }
+      List<Manifest> models =
+          imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest).toList();
+      models.forEach(devnet::list);
+      try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
+        models.forEach(model -> devnet.awaitTokenOffer(client, "one", model.name()));
       }
       DevnetState.of(devnet).write(folder);
       progress.say("ready");

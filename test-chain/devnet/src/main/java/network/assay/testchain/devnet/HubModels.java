@@ -15,6 +15,9 @@ public final class HubModels {
 
   public static final String EMBEDDINGS = "sentence-transformers/all-mpnet-base-v2";
 
+  /** The embedding model that a development network sells. */
+  public static final String SMALL_EMBEDDINGS = "sentence-transformers/all-MiniLM-L6-v2";
+
   private HubModels() {}
 
   /**
@@ -30,15 +33,19 @@ public final class HubModels {
         .run(hubId, Optional.empty(), line -> progress.say("Model: " + line));
   }
 
-  /** Prepares the chat model in the background. If that is impossible, says why and yields none. */
-  static CompletableFuture<Optional<LocalModel>> chatIfAvailable(Progress progress) {
+  /** Prepares a model in the background. If that is impossible, says why and yields none. */
+  static CompletableFuture<Optional<LocalModel>> ifAvailable(String hubId, Progress progress) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return Optional.of(prepare(CHAT, progress));
+            return Optional.of(prepare(hubId, progress));
           } catch (ModelException e) {
             progress.say(
-                CHAT + " is not available, so only the bundled models run. " + e.getMessage());
+                hubId
+                    + (hubId.equals(CHAT)
+                        ? " is not available, so only the bundled models run. "
+                        : " is not available. ")
+                    + e.getMessage());
             return Optional.empty();
           }
         },

@@ -44,9 +44,11 @@ record EngineTrials(
     series.report(results, 0);
   }
 
-  void search(String name, ChatServing serving, int count, long seed) throws IOException {
-    AuditSeries series = series(name + ", search " + seed, AuditTrial.HONEST);
-    PromptSearch search = new PromptSearch(seed);
+  void search(String name, ChatServing serving, int count, long seed, boolean withOptions)
+      throws IOException {
+    AuditSeries series =
+        series(name + (withOptions ? ", option search " : ", search ") + seed, AuditTrial.HONEST);
+    PromptSearch search = new PromptSearch(seed, withOptions);
     try (ChatEngine engine = engine(model, serving)) {
       for (int done = 0; done < count; done += PromptSearch.ROUND) {
         search.extend(series.outcomes());

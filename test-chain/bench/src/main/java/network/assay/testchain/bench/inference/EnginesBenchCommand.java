@@ -32,6 +32,7 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
   enum Part {
     HONEST,
     SEARCH,
+    OPTION_SEARCH,
     CHEATS,
     SPEED
   }
@@ -141,8 +142,11 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
         trials.honest(engine.getKey(), engine.getValue(), count(16, 300));
       }
     }
-    if (parts.contains(Part.SEARCH)) {
-      trials.search(first.getKey(), first.getValue(), count(20, 500), seed);
+    for (Part search : List.of(Part.SEARCH, Part.OPTION_SEARCH)) {
+      if (parts.contains(search)) {
+        trials.search(
+            first.getKey(), first.getValue(), count(20, 500), seed, search == Part.OPTION_SEARCH);
+      }
     }
     for (String cheat : parts.contains(Part.CHEATS) ? cheats : List.<String>of()) {
       Optional<Path> home = first.getValue().llamaHome();

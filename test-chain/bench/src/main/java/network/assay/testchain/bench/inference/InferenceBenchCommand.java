@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
 public final class InferenceBenchCommand extends BenchmarkCommand {
   enum Part {
     SERVING,
+    LIMITS,
     COMMITTEE_4,
     COMMITTEE_13,
     OTHER_LOADS,
@@ -69,6 +70,7 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
     Progress progress = progress();
     LocalModel chat = HubModels.prepare(HubModels.CHAT, progress);
     if (parts.contains(Part.SERVING)
+        || parts.contains(Part.LIMITS)
         || parts.contains(Part.COMMITTEE_4)
         || parts.contains(Part.OTHER_LOADS)) {
       try (BenchedNetwork network =
@@ -78,6 +80,10 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
         }
         committee(
             network, parts.contains(Part.COMMITTEE_4), parts.contains(Part.OTHER_LOADS), progress);
+        if (parts.contains(Part.LIMITS)) {
+          progress.say("inputs beyond the limits");
+          results.add(OversizedInputs.measure(network));
+        }
       }
     }
     if (parts.contains(Part.COMMITTEE_13)) {

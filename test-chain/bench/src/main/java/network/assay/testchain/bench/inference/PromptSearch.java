@@ -3,9 +3,11 @@ package network.assay.testchain.bench.inference;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.workload.Call;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -45,12 +47,31 @@ final class PromptSearch {
   private static final List<Integer> SCRIPTS =
       List.of(0x21, 0x41, 0x410, 0xe01, 0x2200, 0x4e00, 0x1f600);
 
-  private record Candidate(String system, String user, int settings, int seed) {}
+  /** The values of each option. */
+  private static final JsonNode OPTIONS =
+      JsonMapper.shared()
+          .readTree(
+              """
+              {"top_k": [2, 3, 7], "min_p": [0.02, 0.3, 0.9], "top_p": [0.3, 0.6, 0.95], "logprobs": [true],
+               "frequency_penalty": [-2, 0.5, 2], "presence_penalty": [-2, 1.5], "repetition_penalty": [0.5, 1.1, 2],
+               "logit_bias": [{"2": -100, "57": -100, "504": -100}, {"40001": 100, "47000": 100, "30": 90, "21": 95},
+                              {"45000": 18, "45001": 18, "45002": 18, "45003": 18, "45004": 18, "45005": 18}],
+               "schema": [{"format": "uuid"}, {"format": "date-time"}, {"format": "email"}, {"pattern": "^[一-龥]+$"},
+                          {"pattern": "^[^ -~]{9}$"}, {"pattern": "^[😀-🙏q]+$"}, {"pattern": "^[<|][^a-h]*$"},
+                          {"minimum": -0.5, "maximum": 0.01}, {"multipleOf": 7}, {"enum": ["ß", "ẞ", "zzq", "Ω"]}]}
+              """);
+
+  private record Candidate(
+      String system, String user, int settings, int seed, ObjectNode options) {}
+
+  private final boolean withOptions;
 
   private final Random random;
   private final List<Candidate> tried = new ArrayList<>();
 
-  PromptSearch(long seed) {
+  /** Creates a search that may also vary the sampler options and the schema. */
+  PromptSearch(long seed, boolean withOptions) {
+    this.withOptions = withOptions;
     random = new Random(seed);
   }
 
@@ -66,7 +87,12 @@ final class PromptSearch {
     for (int i = 0; i < ROUND; i++) {
       tried.add(
           best.isEmpty() || i < 2
-              ? new Candidate(edit(""), edit(edit("")), random.nextInt(), random.nextInt())
+              ? new Candidate(
+                  edit(""),
+                  edit(edit("")),
+                  random.nextInt(),
+                  random.nextInt(),
+                  vary(vary(vary(JsonMapper.shared().createObjectNode()))))
               : mutate(pick(best)));
     }
   }
@@ -79,6 +105,13 @@ final class PromptSearch {
                 .readTree(
                     AuditRequests.SETTINGS.get(
                         Math.floorMod(candidate.settings(), AuditRequests.SETTINGS.size())));
+    Optional.ofNullable(body.setAll(candidate.options()).remove("schema"))
+        .ifPresent(schema ->
+            body.putObject("response_format")
+                .put("type", "json_schema")
+                .putObject("json_schema")
+                .put("strict", true)
+                .set("schema", schema));
     ArrayNode messages =
         body.put("max_tokens", ANSWER_TOKENS).put("seed", candidate.seed()).putArray("messages");
     messages.addObject().put("role", "system").put("content", candidate.system());
@@ -92,7 +125,18 @@ final class PromptSearch {
         part < 2 ? edit(from.system()) : from.system(),
         part == 2 || part == 3 ? edit(from.user()) : from.user(),
         part == 4 ? random.nextInt() : from.settings(),
-        part == 5 ? random.nextInt() : from.seed());
+        part == 5 ? random.nextInt() : from.seed(),
+        vary(from.options()));
+  }
+
+  private ObjectNode vary(ObjectNode options) {
+    if (!withOptions) {
+      return options;
+    }
+    String name = random.nextInt(5) == 0 ? "schema" : pick(List.copyOf(OPTIONS.propertyNames()));
+    return random.nextInt(5) == 0
+        ? options.deepCopy().without(name)
+        : options.deepCopy().set(name, pick(OPTIONS.path(name).valueStream().toList()));
   }
 
   private String edit(String text) {
