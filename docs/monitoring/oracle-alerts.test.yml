@@ -54,3 +54,11 @@ tests:
       - eval_time: 30h
         alertname: OracleGone
         exp_alerts: [{exp_labels: {severity: page}, exp_annotations: {summary: "An oracle does not respond on its health port"}}]
+  - interval: 1m
+    input_series:
+      - {series: 'assay_oracle_inference_backlog{instance="a"}', values: '400x20'}
+      - {series: 'assay_oracle_inference_backlog{instance="b"}', values: '400x10 0x10'}
+    alert_rule_test:
+      - eval_time: 18m
+        alertname: OracleAuditsBehind
+        exp_alerts: [{exp_labels: {severity: ticket, instance: a}, exp_annotations: {summary: "Re-runs are piling up, which delays providers' pay: raise inference.workers"}}]

@@ -81,3 +81,8 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations: {summary: "Less than 2 GB are free: a node that cannot write stops"}
+      - alert: OracleAuditsBehind
+        expr: assay_oracle_inference_backlog > 100
+        for: 15m
+        labels: {severity: ticket}
+        annotations: {summary: "Re-runs are piling up, which delays providers' pay: raise inference.workers"}

@@ -54,7 +54,7 @@ select_command() {
     oracle) module=oracle/node main=network.assay.oracle.node.OracleCommand archive=oracle heap=$server ;;
     coordinator) module=coordinator/app main=network.assay.coordinator.app.CoordinatorCommand archive=coordinator heap=$server ;;
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
-    proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap=$short ;;
+    proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
     job | run | models) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | device | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;

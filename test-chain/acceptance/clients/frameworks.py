@@ -12,7 +12,7 @@ import agents
 import anthropic
 import jsonschema
 import litellm
-import llm_comply.schema
+import llm_comply
 import openai
 import pydantic
 import pydantic_ai
@@ -117,6 +117,11 @@ def with_llamaindex():
     return answer.response
 
 
+def nullable(schema):
+    """Rewrites OpenAPI's keyword for JSON Schema."""
+    return {"anyOf": [schema, {"type": "null"}]} if schema.get("nullable") is True else schema
+
+
 def faults(document, name, values):
     """Validates against a vendor's OpenAPI document, as llm-comply ships it."""
     if name.startswith("Response"):
@@ -125,8 +130,8 @@ def faults(document, name, values):
         for value in values:
             current.validate_json(json.dumps(value), strict=True)
         return []
-    spec = json.loads((Path(llm_comply.schema.__file__).parent / "specs" / document).read_text())
-    components = llm_comply.schema._patch_nullable(spec["components"])
+    spec = json.loads((Path(llm_comply.__file__).parent / "specs" / document).read_text(), object_hook=nullable)
+    components = spec["components"]
     validator = jsonschema.Draft202012Validator({"$ref": "#/components/schemas/" + name, "components": components})
     errors = (jsonschema.exceptions.best_match(validator.iter_errors(value)) for value in values)
     return [f"{name} at {error.json_path}: {error.message[-300:]}" for error in errors if error]

@@ -96,6 +96,10 @@ async function pagesLeadWithTheModels() {
     await page.goto(`${url}/${name}`);
     assert.match(await page.locator("h1 + #models tbody tr").first().innerText(), /SmolLM2.*\$0\.10.*\$0\.40.*8,192.*full.*[1-9]\d* passed/s);
     assert.match(await page.locator("#models details[open] pre").textContent(), /^curl .*chat\/completions/);
+    if (name === "market") {
+      await page.locator(".sellers summary").first().click();
+      assert.match(await page.locator(".sellers tbody tr").first().innerText(), /\d of 4.*\d ms.*\d %/s);
+    }
     await screenshot(`${name || "home"}-${width}`);
   }
 }

@@ -55,22 +55,33 @@ public final class NewFiles {
   private static void replace(Path file, byte[] content, String permissions) throws IOException {
     Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
     Files.createDirectories(folder);
+    stage(file, content, permissions);
+    sync(folder);
+  }
+
+  /**
+   * Like {@link #replace} in a folder that exists, but the caller must {@link #sync} that folder.
+   */
+  public static void stage(Path file, byte[] content) throws IOException {
+    stage(file, content, "rw-------");
+  }
+
+  private static void stage(Path file, byte[] content, String permissions) throws IOException {
+    Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
     var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     Path part = Files.createTempFile(folder, ".assay-", ".part", mode);
     try {
       Files.write(part, content);
       sync(part);
       Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
+    } catch (IOException e) {
       Files.deleteIfExists(part);
+      throw e;
     }
-    sync(folder);
   }
 
-  /**
-   * Unlike a FileChannel, this channel also works in an interrupted thread that saves its state.
-   */
-  private static void sync(Path path) throws IOException {
+  /** Flushes a file or a folder. Unlike a FileChannel, this also works in an interrupted thread. */
+  public static void sync(Path path) throws IOException {
     try (var channel = AsynchronousFileChannel.open(path)) {
       channel.force(true);
     }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.coordinator.app.agents.OracleEntry;
+import network.assay.coordinator.app.api.HttpLimits;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -44,7 +45,9 @@ public record CoordinatorConfig(
     @DefaultValue("0") long sessionDepositMin,
     Optional<String> containerImage,
     @DefaultValue("20000000") long complaintBondsMax,
-    @DefaultValue List<String> walletFactories) {
+    @DefaultValue List<String> walletFactories,
+    Optional<Long> receiptRetentionS,
+    @DefaultValue HttpLimits limits) {
   private static final int PORT_MAX = 65_535;
 
   /** Records of sent transactions prevent duplicates, so they must outlive every retry. */
@@ -63,6 +66,8 @@ public record CoordinatorConfig(
     requireAtLeast("callbackGasMax", callbackGasMax, 0);
     requireAtLeast("deleteAfterS", deleteAfterS, 0);
     requireAtLeast("historyRetentionS", historyRetentionS, HISTORY_RETENTION_MIN_S);
+    receiptRetentionS.ifPresent(
+        seconds -> requireAtLeast("receiptRetentionS", seconds, Duration.ofDays(2).toSeconds()));
     requireAtLeast("sessionDepositMin", sessionDepositMin, 0);
     requireAtLeast("complaintBondsMax", complaintBondsMax, 0);
   }

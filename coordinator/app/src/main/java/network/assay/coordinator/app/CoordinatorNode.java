@@ -122,6 +122,8 @@ public final class CoordinatorNode implements AutoCloseable {
         Deposits.of(at).isPresent(),
         InferenceConfiguration.ENABLED,
         at.find(InferenceCalls.CONTRACT).isPresent(),
+        "server.tomcat.max-connections",
+        config.limits().connections(),
         MetricsConfiguration.ENABLED,
         metrics,
         "management.endpoints.web.exposure.include",

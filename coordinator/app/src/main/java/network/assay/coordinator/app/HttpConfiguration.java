@@ -16,6 +16,7 @@ import network.assay.coordinator.app.api.FiguresController;
 import network.assay.coordinator.app.api.InputKeyController;
 import network.assay.coordinator.app.api.JobController;
 import network.assay.coordinator.app.api.JobQueryService;
+import network.assay.coordinator.app.api.LimitFilter;
 import network.assay.coordinator.app.api.ModelsController;
 import network.assay.coordinator.app.api.NetworkController;
 import network.assay.coordinator.app.api.NetworkController.HealthView;
@@ -101,8 +102,10 @@ public class HttpConfiguration {
   /** The Spring properties of the web server. */
   public static final Map<String, Object> PROPERTIES =
       Map.ofEntries(
-          // Each connection may hold a whole request body: 512 of them are 200 MB.
-          Map.entry("server.tomcat.max-connections", 512),
+          Map.entry("server.tomcat.accept-count", 4_096),
+          Map.entry("server.tomcat.max-keep-alive-requests", 1_000),
+          // A client that is still writing an oversized body would see a reset instead of the 413.
+          Map.entry("server.tomcat.max-swallow-size", "64MB"),
           Map.entry("server.tomcat.connection-timeout", "10s"),
           Map.entry("server.max-http-request-header-size", "16KB"),
           // Three payment options, each with its Order, make a header of 9 KB.
@@ -124,6 +127,11 @@ public class HttpConfiguration {
   @Bean
   TomcatConnectorCustomizer encodedSlashes() {
     return connector -> connector.setEncodedSolidusHandling("passthrough");
+  }
+
+  @Bean
+  LimitFilter limitFilter(CoordinatorConfig config, LongSupplier clockMs) {
+    return new LimitFilter(config.limits(), clockMs);
   }
 
   @Bean

@@ -51,6 +51,7 @@ class InferenceConfiguration {
 
   @Bean
   InferenceModule inference(
+      CoordinatorConfig config,
       InferenceChain chain,
       Database database,
       Deployment at,
@@ -68,12 +69,28 @@ class InferenceConfiguration {
             hello ->
                 agents.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
             key,
-            clockMs));
+            clockMs,
+            config.limits().waiting()));
   }
 
   @Bean
   BindableService inferenceAgents(InferenceModule inference) {
     return inference.agents();
+  }
+
+  @Bean
+  PeriodicTask replicaTask(PeriodicTasks tasks, InferenceModule inference) {
+    return tasks.background(
+        "inference replicas", Duration.ofSeconds(2), inference::announceReplica);
+  }
+
+  @Bean
+  PeriodicTask receiptRetentionTask(
+      PeriodicTasks tasks, CoordinatorConfig config, Lease leader, InferenceModule inference) {
+    return tasks.background(
+        "inference retention",
+        Duration.ofMinutes(10),
+        leader.whileHeld(() -> config.receiptRetentionS().ifPresent(inference.receipts()::prune)));
   }
 
   @Bean

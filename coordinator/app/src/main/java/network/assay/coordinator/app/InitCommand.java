@@ -3,10 +3,12 @@ package network.assay.coordinator.app;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -113,6 +115,16 @@ final class InitCommand implements Runnable {
     config.put("grpcHost", http.bindHost());
     config.put("grpcPort", http.next().port());
     config.put("oracles", oracles(checked));
+    config.put("receiptRetentionS", Duration.ofDays(30).toSeconds());
+    // HTTP is reached only through a proxy on this machine or, in a cluster, at a private address.
+    config.put(
+        "limits",
+        new TreeMap<>(
+            Map.of(
+                "perMinute",
+                6_000,
+                "trustedProxies",
+                List.of("127.0.0.1", "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"))));
     return "// docs/reference/configuration.md lists every setting.\n" + Json.writePretty(config);
   }
 

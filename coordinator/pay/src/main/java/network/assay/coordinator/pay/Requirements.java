@@ -27,6 +27,12 @@ public record Requirements(
     Address payTo,
     long maxTimeoutSeconds,
     SortedMap<String, String> extra) {
+  /** The member of {@code extra} that says when a payment is settled. */
+  public static final String FLOW = "paymentFlow";
+
+  /** The payment is settled before the request is served. */
+  public static final String UPFRONT = "upfront";
+
   private static final int EXTRA_MAX = 16;
   private static final int TEXT_CHARS_MAX = 2_048;
   private static final long TIMEOUT_S_MAX = 1L << 32;

@@ -72,7 +72,7 @@ class InferenceConfiguration {
         new InferenceService.Host(
             config.deviceKey(),
             signer,
-            config.openCoordinator(channels),
+            () -> config.openCoordinator(channels),
             store.get(),
             tee,
             new SystemClock(),

@@ -8,6 +8,7 @@ import network.assay.testchain.bench.cheats.CheatsBenchCommand;
 import network.assay.testchain.bench.economics.EconomicsBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
+import network.assay.testchain.bench.gateway.GatewayBenchCommand;
 import network.assay.testchain.bench.inference.EnginesBenchCommand;
 import network.assay.testchain.bench.inference.InferenceBenchCommand;
 import network.assay.testchain.bench.jobs.JobsBenchCommand;
@@ -37,6 +38,7 @@ public final class BenchCommand {
         CheatsBenchCommand.class,
         InferenceBenchCommand.class,
         EnginesBenchCommand.class,
+        GatewayBenchCommand.class,
         JobsBenchCommand.class,
         OracleBenchCommand.class,
         PayBenchCommand.class,

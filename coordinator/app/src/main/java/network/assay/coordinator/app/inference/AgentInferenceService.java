@@ -8,11 +8,13 @@ import java.util.Map;
 import java.util.function.Function;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.AgentInferenceGrpc;
 import network.assay.contracts.wire.InferenceCommand;
 import network.assay.contracts.wire.InferenceEvent;
 import network.assay.contracts.wire.InferenceHello;
 import network.assay.contracts.wire.InferenceOfferMessage;
+import network.assay.contracts.wire.Replicas;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.coordinator.app.agents.AgentService;
 import network.assay.coordinator.app.problem.RefusedException;
@@ -48,6 +50,12 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
   @Override
   public StreamObserver<InferenceEvent> serve(StreamObserver<InferenceCommand> commands) {
     return new Connection(commands);
+  }
+
+  @Override
+  public void listReplicas(Accepted request, StreamObserver<Replicas> response) {
+    response.onNext(book.replicas().listing());
+    response.onCompleted();
   }
 
   /** Leaves out unlisted models, so that one revocation does not end a device's other offers. */
@@ -97,6 +105,10 @@ final class AgentInferenceService extends AgentInferenceGrpc.AgentInferenceImplB
     }
 
     private void greet(InferenceHello hello) {
+      if (!hello.getReplica().isEmpty() && !hello.getReplica().equals(book.replicas().id())) {
+        throw RefusedException.forbidden(
+            "OTHER_REPLICA", "The connection has moved to another replica.");
+      }
       Address device = authenticate.apply(hello.getHello());
       if (link != null && !link.device().equals(device)) {
         throw RefusedException.forbidden(

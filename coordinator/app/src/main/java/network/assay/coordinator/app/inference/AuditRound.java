@@ -146,7 +146,12 @@ final class AuditRound {
         selection == Selection.NOT_SELECTED && !tracked.complained()
             ? List.of()
             : results(receipt, reports, committee);
-    if (chain.failed(receipt.id())) {
+    // An oracle's word is reason to ask too, in case an endpoint has left the event out.
+    boolean suspect =
+        tracked.complained()
+            || has(results, AuditResult.FAILED)
+            || chain.mayHaveFailed(receipt.id(), window.onChain().committedAt());
+    if (suspect && chain.failed(receipt.id())) {
       return settled(AuditState.FAILED, results);
     }
     boolean holdOver = window.isHoldOver(nowS);

@@ -55,6 +55,7 @@ public final class ContractsInferenceChain implements InferenceChain {
   private final ModelCatalog catalog;
   private final TransactionSender sender;
   private final MarketTerms terms;
+  private final FailureEvents failures;
   private final Optional<InferenceChain> previous;
   private final ConcurrentLruCache<Address, Supplier<ClearingCalls.Coordinator>> payees;
   private final ConcurrentLruCache<Address, Supplier<Optional<InferenceState.Account>>> accounts;
@@ -82,6 +83,7 @@ public final class ContractsInferenceChain implements InferenceChain {
 
     this.market = markets.get(index);
     this.catalog = new ModelCatalog(contracts);
+    this.failures = new FailureEvents(contracts.rpc(), market.domain().verifyingContract());
     this.sender = sender;
     Deployment at = contracts.deployment();
     List<Address> sources = List.of(at.devices(), at.place(InferenceCalls.CONTRACT));
@@ -182,6 +184,11 @@ public final class ContractsInferenceChain implements InferenceChain {
   @Override
   public boolean failed(Bytes32 request) {
     return ask(() -> market.failure(request)) != 0;
+  }
+
+  @Override
+  public boolean mayHaveFailed(Bytes32 request, long sinceS) {
+    return ask(() -> failures.mayHaveFailed(request, sinceS));
   }
 
   @Override

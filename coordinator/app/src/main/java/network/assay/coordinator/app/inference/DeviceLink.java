@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The stream to one authenticated device, and the calls in progress on it. */
 final class DeviceLink {
-  /** Calls beyond a device's slots that it may queue or refuse itself. */
-  private static final int EXTRA_CALLS_MAX = 64;
 
   /** Counted for each delta, so that empty ones cannot fill the memory. */
   private static final int DELTA_OVERHEAD_BYTES = 32;
@@ -42,6 +41,7 @@ final class DeviceLink {
   private volatile Map<Bytes32, DeviceOffer> offers = Map.of();
   private volatile boolean selling = true;
   private volatile boolean settles;
+  private volatile Map<Bytes32, Integer> takenElsewhere = Map.of();
   private long lastId;
   private boolean closed;
 
@@ -72,10 +72,15 @@ final class DeviceLink {
   }
 
   int freeSlots(Bytes32 model) {
-    return Math.max(0, slots(model) - active(model));
+    return Math.max(0, slots(model) - active(model) - takenElsewhere(model));
   }
 
-  private int slots(Bytes32 model) {
+  /** The slots that the device says it uses for other replicas. */
+  int takenElsewhere(Bytes32 model) {
+    return takenElsewhere.getOrDefault(model, 0);
+  }
+
+  int slots(Bytes32 model) {
     DeviceOffer offer = offers.get(model);
     return offer == null ? 0 : offer.terms().slots();
   }
@@ -89,9 +94,7 @@ final class DeviceLink {
     if (closed) {
       throw Refusals.deviceUnavailable(device, "is not connected");
     }
-    if (active(model) >= slots(model) + EXTRA_CALLS_MAX) {
-      throw Refusals.busy("Device " + device + " has too many requests in progress.");
-    }
+
     return begin(model, InferenceCommand.newBuilder().setCall(call));
   }
 
@@ -137,6 +140,19 @@ final class DeviceLink {
 
   /** Hands an event to its call. Never blocks, so one slow consumer cannot delay the others. */
   void receive(InferenceEvent event) {
+    if (event.hasLoad()) {
+      takenElsewhere =
+          offers.keySet().stream()
+              .collect(
+                  Collectors.toMap(
+                      model -> model,
+                      model ->
+                          Math.clamp(
+                              event.getLoad().getElsewhereOrDefault(model.hex(), 0),
+                              0,
+                              slots(model))));
+      return;
+    }
     Exchange exchange = exchanges.get(event.getId());
     if (exchange != null) {
       exchange.receive(event);
@@ -202,6 +218,11 @@ final class DeviceLink {
         Thread.currentThread().interrupt();
         return null;
       }
+    }
+
+    /** Whether a delta is waiting. */
+    boolean hasDelta() {
+      return events.peek() instanceof InferenceEvent event && event.hasDelta();
     }
 
     /** Asks the device to stop. It still sends a result for what it generated. */

@@ -58,6 +58,14 @@ public interface InferenceChain {
   /** Whether the market has applied an audit failure to this request. */
   boolean failed(Bytes32 request);
 
+  /**
+   * False if the market has logged no failure of this request since that time. It costs no call for
+   * each request.
+   */
+  default boolean mayHaveFailed(Bytes32 request, long sinceS) {
+    return true;
+  }
+
   Committee committee(long epoch);
 
   BigInteger tokenBalance(Address account);

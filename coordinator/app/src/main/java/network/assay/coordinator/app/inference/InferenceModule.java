@@ -15,6 +15,7 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.Workload;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -50,7 +51,8 @@ public final class InferenceModule implements AutoCloseable {
       Supplier<Map<Bytes32, Channel>> oracles,
       Function<SignedStruct, Address> authenticate,
       Secp256k1.PrivateKey key,
-      LongSupplier clockMs) {}
+      LongSupplier clockMs,
+      int waitingMax) {}
 
   public InferenceModule(Dependencies with) {
     SessionStore sessionStore = new SessionStore(with.jdbc());
@@ -60,7 +62,16 @@ public final class InferenceModule implements AutoCloseable {
     auditRecords = new AuditRecords(with.jdbc(), with.clockMs());
     models =
         new ModelDirectory(chain, with.workloads(), with.tokenizers(), executor, with.clockMs());
-    offers = new OfferBook(chain, models, with.clockMs());
+    offers =
+        new OfferBook(
+            chain,
+            models,
+            with.clockMs(),
+            new ReplicaDirectory(with.jdbc()),
+            new Router(
+                new Router.Limits(
+                    with.waitingMax(), Math.ceilDiv(with.waitingMax(), 4), Router.PRICE_SPREAD),
+                with.clockMs()));
     keeper = new SessionKeeper(chain, sessionStore, offers, executor);
     sessions = new Sessions(chain, offers, sessionStore, keeper);
     probes = new Probes(this, with.key(), with.clockMs());
@@ -85,6 +96,10 @@ public final class InferenceModule implements AutoCloseable {
   public void refreshOffers() {
     offers.refresh();
     probes.startDue(executor);
+  }
+
+  public void announceReplica() {
+    offers.announceReplica();
   }
 
   public void sweepSessions() {

@@ -1,8 +1,10 @@
 package network.assay.coordinator.app.inference;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -13,6 +15,7 @@ import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.service.GroupCommit;
 import network.assay.contracts.wire.AuditStates;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -24,6 +27,9 @@ final class InterruptedRequests {
   private record Row(
       Bytes32 id, InferenceSession session, SignedMessage<InferenceRequest> request, long epoch) {}
 
+  private record Begun(Bytes32 id, SignedMessage<InferenceRequest> request) {}
+
+  private final GroupCommit<Begun, Boolean> commits = new GroupCommit<>(256, this::insert);
   private final InferenceChain chain;
   private final JdbcClient jdbc;
   private final ReceiptStore receipts;
@@ -39,14 +45,29 @@ final class InterruptedRequests {
 
   /** Records a request before its device sees it. Returns false if it is recorded already. */
   boolean begin(Bytes32 id, SignedMessage<InferenceRequest> request) {
-    return jdbc.sql("INSERT INTO inference_requests VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING")
-            .params(
-                id.toArray(),
-                request.message().session().toArray(),
-                request.message().words(),
-                request.signature().toArray())
-            .update()
-        == 1;
+    return commits.run(new Begun(id, request));
+  }
+
+  private List<Boolean> insert(List<Begun> rows) {
+    Set<Bytes32> added =
+        new HashSet<>(
+            jdbc.sql(
+                    "INSERT INTO inference_requests SELECT * FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::bytea[]) ON CONFLICT DO NOTHING RETURNING id")
+                .param(ReceiptStore.array(rows.stream().map(Begun::id).toList()))
+                .param(
+                    ReceiptStore.array(
+                        rows.stream().map(each -> each.request.message().session()).toList()))
+                .param(
+                    rows.stream()
+                        .map(each -> each.request.message().words())
+                        .toArray(byte[][]::new))
+                .param(
+                    rows.stream()
+                        .map(each -> each.request.signature().toArray())
+                        .toArray(byte[][]::new))
+                .query((row, _) -> Bytes32.of(row.getBytes(1)))
+                .list());
+    return rows.stream().map(each -> added.remove(each.id)).toList();
   }
 
   void forget(Bytes32 id) {
@@ -55,8 +76,7 @@ final class InterruptedRequests {
 
   /** Once a session is closed, any quorum of oracles knows every response that it paid for. */
   void sweep() {
-    jdbc.sql("DELETE FROM inference_requests q USING inference_receipts r WHERE r.id = q.id")
-        .update();
+
     List<Row> rows = ofClosedSessions();
     if (rows.isEmpty()) {
       return;

@@ -19,6 +19,7 @@ import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.routing.Router;
 
 /** The devices that are connected to this coordinator, and what they offer. */
 public final class OfferBook {
@@ -33,15 +34,18 @@ public final class OfferBook {
   private final Map<Address, DeviceLink> links = new ConcurrentHashMap<>();
   private final Map<Address, Long> hiddenUntilMs = new ConcurrentHashMap<>();
 
-  private final Map<Address, Long> unreliableUntilMs = new ConcurrentHashMap<>();
+  private final Set<Router.Target> paused = ConcurrentHashMap.newKeySet();
 
-  private final Set<Key> paused = ConcurrentHashMap.newKeySet();
-
-  /** Names an offer. */
-  record Key(Address device, Bytes32 model) {}
+  private final ReplicaDirectory replicas;
+  private final Router router;
 
   /** An offer that can be bought now. */
-  public record Available(DeviceOffer offer, ModelDirectory.Loaded model, int freeSlots) {
+  public record Available(
+      DeviceOffer offer, ModelDirectory.Loaded model, int freeSlots, Router.Figures measured) {
+    Router.Target target() {
+      return new Router.Target(offer.terms().device(), offer.terms().model());
+    }
+
     /** The context that this device serves. */
     public int contextTokens() {
       int listed = model.listed().manifest().contextTokens();
@@ -51,7 +55,14 @@ public final class OfferBook {
     }
   }
 
-  OfferBook(InferenceChain chain, ModelDirectory models, LongSupplier clockMs) {
+  OfferBook(
+      InferenceChain chain,
+      ModelDirectory models,
+      LongSupplier clockMs,
+      ReplicaDirectory replicas,
+      Router router) {
+    this.replicas = replicas;
+    this.router = router;
     this.chain = chain;
     this.models = models;
     this.clockMs = clockMs;
@@ -79,6 +90,7 @@ public final class OfferBook {
 
   /** The stream of a device that may serve requests. */
   DeviceLink link(Address device) {
+    replicas.catchUp(this::readyDevices);
     DeviceLink link = links.get(device);
     if (link == null || !link.isSelling()) {
       throw Refusals.deviceUnavailable(
@@ -96,12 +108,13 @@ public final class OfferBook {
   }
 
   /** See {@link Probes}. */
-  void setPaused(Key offer, boolean failed) {
+  void setPaused(Router.Target offer, boolean failed) {
     var _ = failed ? paused.add(offer) : paused.remove(offer);
   }
 
   boolean isPaused(Address device, Bytes32 model) {
-    return paused.contains(new Key(device, model));
+    Router.Target offer = new Router.Target(device, model);
+    return paused.contains(offer) || replicas.isPausedElsewhere(offer);
   }
 
   /** Keeps new sessions away from a device for a while. */
@@ -109,13 +122,26 @@ public final class OfferBook {
     hiddenUntilMs.put(device, clockMs.getAsLong() + PENALTY.toMillis());
   }
 
-  /** Notes that a device did not serve a valid, paid request. That happens to honest ones too. */
-  void noteFailure(Address device) {
-    unreliableUntilMs.put(device, clockMs.getAsLong() + PENALTY.toMillis());
+  Router router() {
+    return router;
   }
 
-  boolean failedRecently(Address device) {
-    return unreliableUntilMs.getOrDefault(device, 0L) > clockMs.getAsLong();
+  ReplicaDirectory replicas() {
+    return replicas;
+  }
+
+  void announceReplica() {
+    replicas.renew(readyDevices(), paused);
+  }
+
+  private int readyDevices() {
+    return (int)
+        links.values().stream()
+            .filter(link ->
+                !link.offers().isEmpty()
+                    && link.offers().keySet().stream()
+                        .allMatch(id -> models.loaded(id).isPresent()))
+            .count();
   }
 
   /** The offers for a consumer who has not asked for the reduced tier. */
@@ -139,6 +165,7 @@ public final class OfferBook {
 
   /** The offers that are valid at this chain time, cheapest first. */
   public List<Available> ofEveryTier(long nowS) {
+    replicas.catchUp(this::readyDevices);
     Set<Bytes32> listed = models.listed().stream().map(ListedModel::id).collect(Collectors.toSet());
     List<Available> all = new ArrayList<>();
     for (DeviceLink link : links.values()) {
@@ -150,7 +177,13 @@ public final class OfferBook {
                     .loaded(id)
                     .filter(_ -> !isPaused(link.device(), id))
                     .filter(_ -> listed.contains(id) && offer.terms().expiry() > nowS)
-                    .ifPresent(model -> all.add(new Available(offer, model, link.freeSlots(id)))));
+                    .ifPresent(model ->
+                        all.add(
+                            new Available(
+                                offer,
+                                model,
+                                link.freeSlots(id),
+                                router.figures(new Router.Target(link.device(), id))))));
       }
     }
     all.sort(
@@ -185,7 +218,7 @@ public final class OfferBook {
   /** Checks each provider's standing on chain, and retries tokenizers that did not load. */
   void refresh() {
     hiddenUntilMs.values().removeIf(untilMs -> untilMs <= clockMs.getAsLong());
-    unreliableUntilMs.values().removeIf(untilMs -> untilMs <= clockMs.getAsLong());
+
     for (DeviceLink link : links.values()) {
       link.setSelling(chain.sells(link.device()) && !chain.paysOther(link.device()));
       link.offers().keySet().forEach(models::prepare);

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.protocol.payment.PaymentMethods;
+import network.assay.oracle.inference.routing.Router;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,9 +50,9 @@ final class Probes {
   private final SecureRandom random = new SecureRandom();
 
   /** How many probes each suspected offer has had. */
-  private final Map<OfferBook.Key, Integer> suspected = new ConcurrentHashMap<>();
+  private final Map<Router.Target, Integer> suspected = new ConcurrentHashMap<>();
 
-  private final Map<OfferBook.Key, Long> notBeforeS = new ConcurrentHashMap<>();
+  private final Map<Router.Target, Long> notBeforeS = new ConcurrentHashMap<>();
 
   Probes(InferenceModule module, Secp256k1.PrivateKey key, LongSupplier clockMs) {
     this.module = module;
@@ -62,7 +63,7 @@ final class Probes {
 
   void onFailure(InferenceSession session) {
     if (chain.terms().params().clears() && !session.consumer().equals(key.address())) {
-      suspected.putIfAbsent(new OfferBook.Key(session.device(), session.model()), 0);
+      suspected.putIfAbsent(new Router.Target(session.device(), session.model()), 0);
     }
   }
 
@@ -76,7 +77,7 @@ final class Probes {
     }
     long nowS = chain.nowS();
     notBeforeS.values().removeIf(atS -> atS <= nowS);
-    for (OfferBook.Key offer : suspected.keySet()) {
+    for (Router.Target offer : suspected.keySet()) {
       long pauseS = chain.terms().params().holdS() << suspected.getOrDefault(offer, 0);
       if (notBeforeS.putIfAbsent(offer, nowS + pauseS) == null) {
         executor.execute(() -> probe(offer));
@@ -84,7 +85,7 @@ final class Probes {
     }
   }
 
-  private void probe(OfferBook.Key offer) {
+  private void probe(Router.Target offer) {
     try {
       buy(offer)
           .flatMap(this::outcome)
@@ -108,7 +109,7 @@ final class Probes {
     }
   }
 
-  private Optional<InferenceReceipt> buy(OfferBook.Key offer) {
+  private Optional<InferenceReceipt> buy(Router.Target offer) {
     DeviceOffer terms = module.offers().link(offer.device()).offers().get(offer.model());
     ModelDirectory.Loaded model = module.models().loaded(offer.model()).orElseThrow();
     Optional<byte[]> body =
@@ -138,7 +139,7 @@ final class Probes {
   private InferenceReceipt request(InferenceSession session, byte[] body, InferenceRules rules) {
     Eip712Domain domain = chain.terms().domain();
     Bytes32 id = module.sessions().openOwn(session, session.sign(domain, key)).id();
-    var offer = new OfferBook.Key(session.device(), session.model());
+    var offer = new Router.Target(session.device(), session.model());
     if (suspected.merge(offer, 1, Integer::sum) > UNANSWERED_MAX) {
       module.offers().setPaused(offer, true);
     }

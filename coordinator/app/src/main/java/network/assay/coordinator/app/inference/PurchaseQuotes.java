@@ -24,6 +24,8 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.pay.ExactPayment;
 import network.assay.coordinator.pay.Requirements;
+import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
@@ -42,6 +44,8 @@ final class PurchaseQuotes {
 
   /** The session ends when its request does. This limit applies if the coordinator crashes. */
   private static final long SESSION_S = 3_600;
+
+  private static final long DEPOSIT_S = 86_400;
 
   private static final int SESSION_BYTES = Bytes32.SIZE * InferenceSession.TYPE.fields().size();
 
@@ -63,8 +67,8 @@ final class PurchaseQuotes {
   }
 
   /**
-   * Validates the request, and quotes its maximum cost on the cheapest device with a free slot. A
-   * device that failed recently comes last, however cheap it is.
+   * Validates the request, and quotes its maximum cost on the best device, or the deposit if that
+   * is more.
    */
   Requirements quote(Purchases.Ask ask, Address payer) {
     long nowS = chain.nowS();
@@ -89,19 +93,17 @@ final class PurchaseQuotes {
           usage.inputTokens() + " tokens");
     }
     InferenceOffer offer =
-        offers.stream()
-            .filter(each -> each.freeSlots() > 0 && fits(each, usage))
-            .map(each -> each.offer().terms())
-            .min(
-                Comparator.comparing((InferenceOffer each) -> book.failedRecently(each.device()))
-                    .thenComparing(each -> market.cost(each.prices(), usage, false)))
-            .orElseThrow(() -> Refusals.busy("Every device that offers " + name + " is busy."));
+        choose(offers.stream().filter(each -> fits(each, usage)).toList(), ask, payer);
     BigInteger budget =
         market
             .cost(offer.prices(), usage, ask.audit())
+            .max(ask.deposit())
             .max(market.depositMin())
             .max(BigInteger.ONE);
-    long expiry = nowS + Math.min(SESSION_S, market.params().sessionMaxS());
+    long expiry =
+        nowS
+            + Math.min(
+                ask.deposit().signum() > 0 ? DEPOSIT_S : SESSION_S, market.params().sessionMaxS());
     InferenceSession session =
         new InferenceSession(
             payer,
@@ -144,6 +146,41 @@ final class PurchaseQuotes {
     return usages;
   }
 
+  /**
+   * A quote holds no slot, so a little noise spreads a burst of quotes over devices that rank
+   * alike.
+   */
+  private InferenceOffer choose(
+      List<OfferBook.Available> offers, Purchases.Ask ask, Address payer) {
+    RequestShape shape = ask.shape();
+    Router.Target best =
+        book.router()
+            .suggest(
+                payer,
+                shape,
+                offers.stream()
+                    .map(each -> {
+                      InferenceOffer terms = each.offer().terms();
+                      return new Router.Option(
+                          each.target(),
+                          terms.slots(),
+                          Math.max(0, terms.slots() - each.freeSlots() - each.measured().running()),
+                          shape.costAt(terms.prices()) * random.nextDouble(1, 1.1));
+                    })
+                    .toList());
+    return offers.stream()
+        .filter(each -> each.target().equals(best))
+        .findFirst()
+        .orElseThrow()
+        .offer()
+        .terms();
+  }
+
+  /** The secret that spends a session's deposit. */
+  Bytes32 secretOf(Bytes32 session) {
+    return Keccak.hash(secret.toArray(), "key".getBytes(UTF_8), session.toArray());
+  }
+
   /** A device that states no context serves whatever the codec accepts. */
   private static boolean fits(OfferBook.Available each, Usage usage) {
     return each.offer().service().contextTokens() == 0
@@ -161,11 +198,18 @@ final class PurchaseQuotes {
         SIGNATURE_S,
         new TreeMap<>(
             Map.of(
-                "name", token.name(),
-                "version", token.version(),
-                "session", Hex.encode(quote.session().words()),
-                "refundableAt", Long.toString(quote.refundableAt()),
-                "mac", mac(quote, ask).hex())));
+                Requirements.FLOW,
+                Requirements.UPFRONT,
+                "name",
+                token.name(),
+                "version",
+                token.version(),
+                "session",
+                Hex.encode(quote.session().words()),
+                "refundableAt",
+                Long.toString(quote.refundableAt()),
+                "mac",
+                mac(quote, ask).hex())));
   }
 
   /** The quote that a client returned, if this coordinator made it for this very request. */
@@ -205,6 +249,7 @@ final class PurchaseQuotes {
             .u64(quote.refundableAt())
             .u8(ask.audit() ? 1 : 0)
             .raw(Keccak.hash(ask.body()))
+            .utf8(ask.deposit().signum() > 0 ? "deposit" : "")
             .toArray());
   }
 }

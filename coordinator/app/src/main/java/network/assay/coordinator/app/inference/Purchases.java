@@ -1,19 +1,26 @@
 package network.assay.coordinator.app.inference;
 
+import java.math.BigInteger;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.BlockPace;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
@@ -24,15 +31,19 @@ import network.assay.coordinator.pay.Fault;
 import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Sells single requests to x402 clients. The coordinator signs the request and ends the session.
+ * Sells requests to x402 clients, singly or from a deposit. The coordinator signs the request and
+ * ends the session.
  */
 public final class Purchases {
-  /** A device refuses a request that is older than twice this. */
-  private static final Duration BUSY_TIMEOUT =
-      Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
+  private static final Pattern KEY =
+      Pattern.compile("Bearer assay-(0x[0-9a-f]{64})-(0x[0-9a-f]{64})");
 
   private static final Duration BUSY_PAUSE = Duration.ofMillis(250);
   private static final Duration DUPLICATE_TIMEOUT = Duration.ofMinutes(10);
@@ -57,12 +68,20 @@ public final class Purchases {
    * An OpenAI request.
    *
    * @param audit whether the client pays for an audit
+   * @param deposit what the client wants to pay in for later requests; zero for none
    */
-  public record Ask(ListedModel model, byte[] body, boolean audit) {}
+  public record Ask(ListedModel model, byte[] body, boolean audit, BigInteger deposit) {
+    RequestShape shape() {
+      return RequestShape.of(JsonMapper.shared().readTree(body), body.length);
+    }
+  }
 
   /** A request whose session is open. The same payment always leads to the same request. */
   public record Paid(
-      StoredSession session, SignedMessage<InferenceRequest> request, Payload payload) {}
+      StoredSession session,
+      SignedMessage<InferenceRequest> request,
+      Payload payload,
+      boolean endsSession) {}
 
   Purchases(
       InferenceChain chain,
@@ -172,8 +191,71 @@ public final class Purchases {
   public Paid open(Ask ask, StoredSession accepted) {
     StoredSession session = sessions.awaitOpen(accepted);
     Payload payload = quotes.payload(session.id(), ask);
-    SessionStore.Issued issued =
-        store.issue(session.id(), clockMs.getAsLong() / 1_000, book.rules(session.terms()));
+    book.router()
+        .keep(ask.shape(), new Router.Target(session.terms().device(), session.terms().model()));
+    return sign(
+        ask,
+        session,
+        payload,
+        store.issue(session.id(), clockMs.getAsLong() / 1_000, book.rules(session.terms())),
+        ask.deposit().signum() == 0);
+  }
+
+  /** The API key with which a deposit pays for later requests. Every replica derives the same. */
+  public String apiKey(StoredSession session) {
+    return "assay-" + session.id().hex() + "-" + quotes.secretOf(session.id()).hex();
+  }
+
+  /** Empty if the header does not have the form of such a key. */
+  public Optional<StoredSession> sessionOfKey(@Nullable String authorization) {
+    return Optional.ofNullable(authorization)
+        .map(KEY::matcher)
+        .filter(Matcher::matches)
+        .map(parts -> {
+          Bytes32 id = Bytes32.fromHex(parts.group(1));
+          if (!MessageDigest.isEqual(
+              quotes.secretOf(id).toArray(), Bytes32.fromHex(parts.group(2)).toArray())) {
+            throw wrongKey();
+          }
+          return store.find(id).orElseThrow(Purchases::wrongKey);
+        });
+  }
+
+  public static RequestRefused wrongKey() {
+    return Refusals.of(
+        401, "WRONG_API_KEY", "The API key is not one that a deposit has bought here.");
+  }
+
+  /** Signs a request against a deposit, if its session is open and for this model. */
+  public Optional<Paid> spend(Ask ask, StoredSession session) {
+    InferenceSession terms = session.terms();
+    if (session.state() != StoredSession.State.OPEN
+        || !terms.model().equals(ask.model().id())
+        || book.isPaused(terms.device(), terms.model())) {
+      return Optional.empty();
+    }
+    Payload payload = quotes.payload(Keccak.hashUtf8(UUID.randomUUID().toString()), ask);
+    return Optional.of(
+        sign(
+            ask,
+            session,
+            payload,
+            new SessionStore.Issued(clockMs.getAsLong() / 1_000, book.rules(terms).flags()),
+            false));
+  }
+
+  /** Has the rest of a session refunded. */
+  public StoredSession end(StoredSession session) {
+    store.requestEnd(session.id(), new SessionClose(session.id()).sign(market.domain(), key));
+    return sessions.get(session.id());
+  }
+
+  private Paid sign(
+      Ask ask,
+      StoredSession session,
+      Payload payload,
+      SessionStore.Issued issued,
+      boolean endsSession) {
     InferenceRequest request =
         new InferenceRequest(
             session.id(),
@@ -182,27 +264,27 @@ public final class Purchases {
             (ask.audit() ? InferenceRequest.AUDIT : 0) | issued.ruleFlags(),
             issued.atS());
     return new Paid(
-        session, new SignedMessage<>(request, request.sign(market.domain(), key)), payload);
+        session,
+        new SignedMessage<>(request, request.sign(market.domain(), key)),
+        payload,
+        endsSession);
   }
 
-  /** Serves the request, and then ends its session so that the rest is refunded. */
+  /** Serves the request, and then ends a session that holds no deposit. */
   public RequestRelay.Delivery serve(Paid paid, RequestRelay.DeltaSink sink) {
-    Bytes32 id = paid.session().id();
+    Bytes32 id = paid.request().message().payloadHash();
     CompletableFuture<Boolean> turn = takeTurn(id);
     try {
       return relayWhenFree(
           new RequestRelay.Submission(
               paid.session().terms(), paid.request(), paid.payload().toBytes()),
           sink);
-    } catch (RequestRefused e) {
-      if (paid.session().state() == StoredSession.State.OPEN) {
-        book.noteFailure(paid.session().terms().device());
-      }
-      throw e;
     } finally {
       serving.remove(id, turn);
       turn.complete(true);
-      store.requestEnd(id, new SessionClose(id).sign(market.domain(), key));
+      if (paid.endsSession()) {
+        var _ = end(paid.session());
+      }
     }
   }
 
@@ -222,7 +304,7 @@ public final class Purchases {
   /** The slot that was free at the quote may be taken by the time the payment is mined. */
   private RequestRelay.Delivery relayWhenFree(
       RequestRelay.Submission submission, RequestRelay.DeltaSink sink) {
-    long deadlineNs = System.nanoTime() + BUSY_TIMEOUT.toNanos();
+    long deadlineNs = System.nanoTime() + RequestRelay.QUEUE_TIME.toNanos();
     while (true) {
       try {
         return relay.relay(submission, sink);

@@ -4,22 +4,28 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.service.GroupCommit;
 import org.springframework.jdbc.core.simple.JdbcClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The table {@code inference_receipts}. */
 final class ReceiptStore {
   private static final String TRACKED =
       """
-      SELECT r.receipt, r.complained, s.epoch, s.ends_at_s, s.state = 'CLOSED' AS closed
+      SELECT r.receipt, r.due_s, r.complained, s.epoch, s.ends_at_s, s.state = 'CLOSED' AS closed
       FROM inference_receipts r JOIN inference_sessions s ON s.id = r.session
       """;
 
   private final JdbcClient jdbc;
+  private final GroupCommit<Row, Boolean> commits = new GroupCommit<>(256, this::insert);
 
   /**
    * A receipt whose audit state can still change.
@@ -32,7 +38,10 @@ final class ReceiptStore {
       boolean complained,
       long epoch,
       long sessionEndsAt,
-      boolean sessionClosed) {}
+      boolean sessionClosed,
+      long dueS) {}
+
+  private record Row(InferenceReceipt receipt, boolean complained) {}
 
   ReceiptStore(JdbcClient jdbc) {
     this.jdbc = jdbc;
@@ -40,19 +49,72 @@ final class ReceiptStore {
 
   /** Stores a request's first receipt, and returns the one that is stored. */
   InferenceReceipt add(InferenceReceipt receipt, boolean complained) {
-    int added =
+    return commits.run(new Row(receipt, complained)) ? receipt : find(receipt.id()).orElseThrow();
+  }
+
+  /** The same statement drops the requests from the list of those without a receipt. */
+  private List<Boolean> insert(List<Row> rows) {
+    List<InferenceReceipt> receipts = rows.stream().map(Row::receipt).toList();
+    List<Bytes32> ids = receipts.stream().map(InferenceReceipt::id).toList();
+    Set<Bytes32> added =
+        new HashSet<>(
+            jdbc.sql(
+                    """
+                    WITH answered AS (DELETE FROM inference_requests WHERE id = ANY (?::bytea[]))
+                    INSERT INTO inference_receipts (id, session, receipt, cost, complained, audit_state, due_s)
+                    SELECT *, 'PENDING', 0 FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::numeric[], ?::boolean[])
+                    ON CONFLICT DO NOTHING RETURNING id
+                    """)
+                .param(array(ids))
+                .param(array(ids))
+                .param(
+                    array(
+                        receipts.stream().map(each -> each.request().message().session()).toList()))
+                .param(receipts.stream().map(InferenceReceipt::toJson).toArray(byte[][]::new))
+                .param(receipts.stream().map(each -> each.cost().toString()).toArray(String[]::new))
+                .param(rows.stream().map(Row::complained).toArray(Boolean[]::new))
+                .query((row, _) -> Bytes32.of(row.getBytes(1)))
+                .list());
+    return ids.stream().map(added::remove).toList();
+  }
+
+  static byte[][] array(List<Bytes32> ids) {
+    return ids.stream().map(Bytes32::toArray).toArray(byte[][]::new);
+  }
+
+  List<JsonNode> findAll(List<Bytes32> decided, List<Bytes32> any) {
+    return jdbc.sql(
+            "SELECT receipt FROM inference_receipts WHERE (id = ANY (?::bytea[]) AND audit_state <> 'PENDING') OR id = ANY (?::bytea[])")
+        .param(array(decided))
+        .param(array(any))
+        .query((row, _) -> JsonMapper.shared().readTree(row.getBytes(1)))
+        .list();
+  }
+
+  /**
+   * Deletes the final receipts of closed sessions that ended before this chain time, and then those
+   * sessions.
+   */
+  void prune(long beforeS) {
+    var batch =
         jdbc.sql(
                 """
-                INSERT INTO inference_receipts (id, session, receipt, cost, audit_state, complained, due_s)
-                VALUES (?, ?, ?, ?, 'PENDING', ?, 0) ON CONFLICT DO NOTHING
+                DELETE FROM inference_receipts WHERE id IN (
+                  SELECT r.id FROM inference_sessions s JOIN inference_receipts r ON r.session = s.id
+                  WHERE s.state = 'CLOSED' AND s.ends_at_s < ? AND r.due_s IS NULL LIMIT 10000)
                 """)
-            .param(receipt.id().toArray())
-            .param(receipt.request().message().session().toArray())
-            .param(receipt.toJson())
-            .param(new BigDecimal(receipt.cost()))
-            .param(complained)
-            .update();
-    return added == 1 ? receipt : find(receipt.id()).orElseThrow();
+            .param(beforeS);
+    for (int deleted = 1; deleted > 0; ) {
+      deleted = batch.update();
+    }
+    jdbc.sql(
+            """
+            DELETE FROM inference_sessions s WHERE state = 'CLOSED' AND ends_at_s < ?
+              AND NOT EXISTS (SELECT FROM inference_receipts WHERE session = s.id)
+              AND NOT EXISTS (SELECT FROM inference_requests WHERE session = s.id)
+            """)
+        .param(beforeS)
+        .update();
   }
 
   Optional<InferenceReceipt> find(Bytes32 id) {
@@ -81,9 +143,16 @@ final class ReceiptStore {
         .single();
   }
 
-  List<Tracked> due(long nowS, int limit) {
-    return jdbc.sql(TRACKED + "WHERE r.due_s <= ? ORDER BY r.due_s LIMIT ?")
-        .params(nowS, limit)
+  /** A page of the receipts that are due, after the last one of the page before. */
+  List<Tracked> due(long nowS, Optional<Tracked> after, int limit) {
+    return jdbc.sql(
+            TRACKED
+                + "WHERE r.due_s <= ? AND (r.due_s, r.id) > (?, ?) ORDER BY r.due_s, r.id LIMIT ?")
+        .params(
+            nowS,
+            after.map(Tracked::dueS).orElse(-1L),
+            after.map(last -> last.receipt().id()).orElse(Bytes32.ZERO).toArray(),
+            limit)
         .query((row, _) -> tracked(row))
         .list();
   }
@@ -135,6 +204,7 @@ final class ReceiptStore {
         row.getBoolean("complained"),
         row.getLong("epoch"),
         row.getLong("ends_at_s"),
-        row.getBoolean("closed"));
+        row.getBoolean("closed"),
+        row.getLong("due_s"));
   }
 }

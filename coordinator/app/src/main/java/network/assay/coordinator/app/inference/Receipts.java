@@ -21,6 +21,7 @@ import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.ReceiptStore.Tracked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.JsonNode;
 
 /** Serves receipts and keeps their audit states current, with few queries to the oracles. */
 public final class Receipts {
@@ -77,6 +78,16 @@ public final class Receipts {
                 404, "RECEIPT_UNKNOWN", "This coordinator has no response to request " + id + "."));
   }
 
+  /** Stored receipts: the first ones unless they are pending, and the others in any state. */
+  public List<JsonNode> stored(List<Bytes32> decided, List<Bytes32> any) {
+    return store.findAll(decided, any);
+  }
+
+  /** Deletes the receipts of sessions that ended this long ago. */
+  public void prune(long ageS) {
+    store.prune(chain.nowS() - ageS);
+  }
+
   /** What the responses of a session cost, in token base units. */
   public BigInteger spent(Bytes32 session) {
     return store.spent(session);
@@ -89,7 +100,7 @@ public final class Receipts {
           store.staleWith(id, nowMs - STATE_AGE_MAX_MS, OracleAuditClient.BATCH_MAX);
       if (!batch.isEmpty()) {
         nextReadQueryMs = nowMs + READ_QUERY_PAUSE_MS;
-        refresh(batch, chain.nowS());
+        refresh(batch, chain.nowS(), true);
       }
     }
   }
@@ -102,10 +113,10 @@ public final class Receipts {
     long nowS = chain.nowS();
     querying.lock();
     try {
-      List<Tracked> batch = store.due(nowS, OracleAuditClient.BATCH_MAX);
+      List<Tracked> batch = store.due(nowS, Optional.empty(), OracleAuditClient.BATCH_MAX);
       while (!batch.isEmpty()) {
-        refresh(batch, nowS);
-        batch = store.due(nowS, OracleAuditClient.BATCH_MAX);
+        refresh(batch, nowS, false);
+        batch = store.due(nowS, Optional.of(batch.getLast()), OracleAuditClient.BATCH_MAX);
       }
     } finally {
       querying.unlock();
@@ -126,16 +137,17 @@ public final class Receipts {
     }
   }
 
-  private void refresh(List<Tracked> batch, long nowS) {
+  /** Only a reader's query stamps the receipts that have not changed. */
+  private void refresh(List<Tracked> batch, long nowS, boolean stamps) {
     batch.stream()
         .collect(
             Collectors.groupingBy(each ->
                 chain.marketOf(
                     each.receipt().session(), each.receipt().request().message().session())))
-        .forEach((market, part) -> refresh(market, part, nowS));
+        .forEach((market, part) -> refresh(market, part, nowS, stamps));
   }
 
-  private void refresh(InferenceChain market, List<Tracked> batch, long nowS) {
+  private void refresh(InferenceChain market, List<Tracked> batch, long nowS, boolean stamps) {
     List<Bytes32> ids = batch.stream().map(each -> each.receipt().id()).toList();
     AuditRound round = new AuditRound(market, oracles.audits(ids), id -> window(market, id), nowS);
     List<InferenceReceipt> updated = new ArrayList<>();
@@ -145,7 +157,11 @@ public final class Receipts {
       if (outcome.audit().state() == InferenceReceipt.AuditState.FAILED) {
         onFailure.accept(tracked.receipt().session());
       }
-      updated.add(tracked.receipt().withAudit(outcome.audit()));
+      if (stamps
+          || !outcome.equals(
+              new AuditRound.Outcome(tracked.receipt().audit(), Optional.of(nowS)))) {
+        updated.add(tracked.receipt().withAudit(outcome.audit()));
+      }
       outcome.dueS().ifPresent(due -> dueS.put(tracked.receipt().id(), Math.max(due, nowS + 1)));
     }
     store.update(updated, dueS, clockMs.getAsLong());

@@ -3,10 +3,12 @@ package network.assay.coordinator.app.inference;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.Enclave;
@@ -19,6 +21,8 @@ import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.InferenceError;
 import network.assay.contracts.wire.InferenceEvent;
 import network.assay.contracts.wire.InferenceResult;
+import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +39,9 @@ public final class RequestRelay {
 
   /** Only a write shows that the consumer has disconnected. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
+
+  /** A device refuses a request that is older than twice this. */
+  static final Duration QUEUE_TIME = Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
 
   /** Other statuses, such as 402 or a redirect, would make clients act on a device's word. */
   private static final Set<Integer> DEVICE_STATUSES =
@@ -68,6 +75,11 @@ public final class RequestRelay {
      * @throws IOException if the consumer has disconnected, which cancels the request
      */
     void accept(ByteString delta) throws IOException;
+
+    /**
+     * Called when no further delta is waiting, so that those which arrive together share one write.
+     */
+    default void flush() throws IOException {}
   }
 
   RequestRelay(
@@ -90,7 +102,8 @@ public final class RequestRelay {
   }
 
   /** Serves a consumer's signed request. The device validates its content and the budget. */
-  public Delivery serve(SignedMessage<InferenceRequest> signed, byte[] payload, DeltaSink sink) {
+  public Delivery serve(
+      SignedMessage<InferenceRequest> signed, byte[] payload, boolean waits, DeltaSink sink) {
     InferenceRequest request = signed.message();
     Eip712Domain domain = chain.terms().domain();
     StoredSession session = sessions.get(request.session());
@@ -117,11 +130,74 @@ public final class RequestRelay {
       throw Refusals.deviceUnavailable(
           session.terms().device(), "has failed an audit of this model");
     }
+    if (!waits && book.link(session.terms().device()).freeSlots(session.terms().model()) == 0) {
+      throw Refusals.busy("The device has no free slot.");
+    }
     return relay(new Submission(session.terms(), signed, payload), sink);
   }
 
   /** Returns once the response is checked and its receipt is stored, even after a disconnect. */
   Delivery relay(Submission submission, DeltaSink sink) {
+    try (Router.Slot slot = awaitSlot(submission, sink)) {
+      try {
+        Delivery delivery = exchange(submission, sink, slot);
+        slot.succeed(delivery.receipt().response().message().outputTokens());
+        return delivery;
+      } catch (RequestRefused refused) {
+        // A consumer can provoke a refusal of a sealed request, which must not count against the
+        // device.
+        if (refused.status() >= 500 && !submission.request().message().sealed()) {
+          slot.fail();
+        }
+        throw refused;
+      }
+    }
+  }
+
+  private Router.Slot awaitSlot(Submission submission, DeltaSink sink) {
+    InferenceSession session = submission.session();
+    AtomicLong waitedS = new AtomicLong();
+    Supplier<List<Router.Option>> device =
+        () -> {
+          if (waitedS.incrementAndGet() % KEEP_ALIVE.toSeconds() == 0
+              && !send(sink, ByteString.EMPTY, true)) {
+            throw Refusals.busy("The consumer left the queue.");
+          }
+          DeviceLink link = book.link(session.device());
+          return List.of(
+              new Router.Option(
+                  new Router.Target(session.device(), session.model()),
+                  Math.max(1, link.slots(session.model())),
+                  link.takenElsewhere(session.model()),
+                  1));
+        };
+    try {
+      return book.router()
+          .acquire(
+              session.consumer(),
+              RequestShape.ofSize(submission.payload().length),
+              device,
+              QUEUE_TIME);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Refusals.busy("The coordinator is stopping.");
+    }
+  }
+
+  /** False if the consumer has disconnected. */
+  private static boolean send(DeltaSink sink, ByteString delta, boolean flush) {
+    try {
+      sink.accept(delta);
+      if (flush) {
+        sink.flush();
+      }
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  private Delivery exchange(Submission submission, DeltaSink sink, Router.Slot slot) {
     InferenceSession session = submission.session();
     DeviceLink link = book.link(session.device());
     ModelDirectory.Loaded model =
@@ -142,7 +218,7 @@ public final class RequestRelay {
     Bytes32 id = submission.request().message().digest(chain.terms().domain());
     boolean first = interrupted.begin(id, submission.request());
     try (DeviceLink.Exchange exchange = link.start(session.model(), call)) {
-      result = stream(exchange, session.device(), sink, streamed);
+      result = stream(exchange, slot, sink, streamed);
     } catch (RequestRefused refused) {
       // A device that disconnects may still charge what it has generated.
       if (first && !refused.code().equals("DEVICE_UNAVAILABLE")) {
@@ -163,26 +239,26 @@ public final class RequestRelay {
   }
 
   private static InferenceResult stream(
-      DeviceLink.Exchange exchange, Address device, DeltaSink sink, StringBuilder streamed) {
+      DeviceLink.Exchange exchange, Router.Slot slot, DeltaSink sink, StringBuilder streamed) {
     boolean connected = true;
     InferenceEvent event = exchange.next(KEEP_ALIVE);
     for (long silent = 0;
         event == null ? silent < SILENCE_MAX.dividedBy(KEEP_ALIVE) : event.hasDelta();
         event = exchange.next(KEEP_ALIVE)) {
       ByteString delta = event == null ? ByteString.EMPTY : event.getDelta();
-      silent = event == null ? silent + 1 : 0;
-      try {
-        if (connected) {
-          sink.accept(delta);
-          streamed.append(delta.toStringUtf8());
-        }
-      } catch (IOException e) {
+      silent = delta.isEmpty() ? silent + 1 : 0;
+      if (!delta.isEmpty()) {
+        slot.token();
+      }
+      if (connected && send(sink, delta, !exchange.hasDelta())) {
+        streamed.append(delta.toStringUtf8());
+      } else if (connected) {
         connected = false;
         exchange.cancel();
       }
     }
     if (event == null) {
-      throw Refusals.deviceUnavailable(device, "stopped responding");
+      throw Refusals.deviceUnavailable(slot.target().device(), "stopped responding");
     }
     if (!event.hasResult()) {
       throw refusal(event.getError());

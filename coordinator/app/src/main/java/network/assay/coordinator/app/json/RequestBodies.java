@@ -2,9 +2,11 @@ package network.assay.coordinator.app.json;
 
 import com.fasterxml.jackson.annotation.Nulls;
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.problem.RefusedException;
@@ -24,6 +26,9 @@ public final class RequestBodies {
   /** The request attribute that holds a body once it has been read. */
   private static final String BODY = RequestBodies.class.getName();
 
+  private static final String METER = BODY + ".meter";
+  private static final int CHUNK_BYTES = 8 * 1024;
+
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -42,6 +47,24 @@ public final class RequestBodies {
 
   private RequestBodies() {}
 
+  /** Reports the size of each piece of the request's body as it is read. The meter may throw. */
+  public static void meter(HttpServletRequest request, IntConsumer meter) {
+    request.setAttribute(METER, meter);
+  }
+
+  private static byte[] read(HttpServletRequest request, InputStream in, int bytesMax)
+      throws IOException {
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
+    byte[] chunk = new byte[CHUNK_BYTES];
+    for (int count = 0; count >= 0; count = body.size() > bytesMax ? -1 : in.read(chunk)) {
+      if (request.getAttribute(METER) instanceof IntConsumer meter) {
+        meter.accept(count);
+      }
+      body.write(chunk, 0, count);
+    }
+    return body.toByteArray();
+  }
+
   /** The bounded body. It is kept with the request, so that a router can look at it first. */
   public static byte[] bytes(HttpServletRequest request, int bytesMax) {
     long declared = request.getContentLengthLong();
@@ -51,7 +74,7 @@ public final class RequestBodies {
     }
     if (request.getAttribute(BODY) == null) {
       try (InputStream in = request.getInputStream()) {
-        request.setAttribute(BODY, in.readNBytes(bytesMax + 1));
+        request.setAttribute(BODY, read(request, in, bytesMax));
       } catch (IOException e) {
         throw RefusedException.malformed("BODY_BROKE_OFF", "The request body ended early.");
       }

@@ -131,6 +131,7 @@ public final class PaymentService {
             work.resultKey().orElseGet(() -> ResultSealing.publicKey(resultSecret(keyless))));
     Requirements want = want(order, scheme);
     SortedMap<String, String> extra = new TreeMap<>(want.extra());
+    extra.put(Requirements.FLOW, Requirements.UPFRONT);
     extra.put("name", chain.deployment().tokenName());
     extra.put("version", chain.deployment().tokenVersion());
     extra.put("order", Hex.encode(order.words()));

@@ -126,6 +126,7 @@ public final class PaymentSessionService {
     Deployment at = chain.deployment();
     Order order = order(payer, model, standing, chain.nowS());
     SortedMap<String, String> extra = new TreeMap<>();
+    extra.put(Requirements.FLOW, "escrow");
     extra.put("name", at.tokenName());
     extra.put("version", at.tokenVersion());
     extra.put("vault", at.vault().hex());

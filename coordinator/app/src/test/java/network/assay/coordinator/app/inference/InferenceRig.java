@@ -95,7 +95,8 @@ final class InferenceRig implements AutoCloseable {
                 hello ->
                     door.greet(hello.getWords().toByteArray(), hello.getSignature().toByteArray()),
                 TestParties.COORDINATOR,
-                clockMs::get));
+                clockMs::get,
+                4));
     certificate = NodeCertificate.loadOrGenerate(folder.resolve("tls.pem"));
     agents = new AgentServer(List.of(module.agents()), certificate, "127.0.0.1", 0);
     FakeChain jobs = new FakeChain();

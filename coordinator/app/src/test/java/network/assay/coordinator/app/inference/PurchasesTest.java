@@ -14,9 +14,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
@@ -188,16 +190,83 @@ class PurchasesTest extends RigTest {
   }
 
   @Test
-  void aDeviceWithoutAFreeSlotIsBusyBeforeThePrice() throws Exception {
+  void aFullDeviceQueuesRequestsAndAFullQueueIsBusyBeforeThePrice() throws Exception {
     device.behaviour = Behaviour.ENDLESS;
     HttpRequest endless =
         request(STREAMED, X402.SIGNATURE, sign(quote(STREAMED), wallet, 1)).build();
+    CompletableFuture<Reply> queued;
     try (Stream<String> _ = rig.http.send(endless, HttpResponse.BodyHandlers.ofLines()).body()) {
+      queued = CompletableFuture.supplyAsync(() -> pay(WHOLE, sign(quote(WHOLE), wallet, 2)));
+      await("the queue").atMost(TIMEOUT).until(() -> rig.module.offers().router().waiting() == 1);
       Reply busy = rig.send(request(WHOLE));
       busy.assertError(503, "BUSY");
       assertThat(busy.header("Retry-After")).isEqualTo("2");
+      device.behaviour = Behaviour.HONEST;
     }
-    await("a free slot").atMost(TIMEOUT).until(() -> rig.send(request(WHOLE)).status() == 402);
+    assertThat(queued.join().json().path("text").asString()).isEqualTo("one two");
+  }
+
+  @Test
+  void aDepositPaysForLaterRequestsWithoutTransactions() {
+    JsonNode quote = quote(WHOLE, "Assay-Deposit", "5000");
+    assertThat(quote.path("amount").asString()).isEqualTo("5000");
+    assertThat(quote.at("/extra/paymentFlow").asString()).isEqualTo("upfront");
+    String key =
+        "Bearer "
+            + rig.send(
+                    request(WHOLE, "Assay-Deposit", "5000", X402.SIGNATURE, sign(quote, wallet, 1)))
+                .header("Assay-Api-Key");
+    for (int i = 0; i < 3; i++) {
+      assertThat(
+              rig.send(request(WHOLE).setHeader("Authorization", key))
+                  .json()
+                  .at("/assay/cost")
+                  .asString())
+          .isEqualTo("6");
+    }
+    assertThat(device.stored).hasSize(4);
+    rig.awaitTransactions(session(quote), "transfer", "open");
+    rig.send(
+            request(WHOLE)
+                .setHeader("Authorization", "Bearer assay-" + session(quote) + "-" + Bytes32.ZERO))
+        .assertError(401, "WRONG_API_KEY");
+    assertThat(
+            rig.send(
+                    rig.to("/v1/inference/keys/close")
+                        .header("Authorization", key)
+                        .POST(HttpRequest.BodyPublishers.noBody()))
+                .json()
+                .path("spent")
+                .asString())
+        .isEqualTo("24");
+    assertRefundedExcept(session(quote), 24);
+    rig.send(request(WHOLE).setHeader("Authorization", key)).assertError(402, "PAYMENT_REQUIRED");
+  }
+
+  @Test
+  void receiptsAreFetchedInBatchesAndExpireOnlyWhenFinal() {
+    JsonNode quote = quote(WHOLE);
+    List<String> id = List.of(pay(WHOLE, sign(quote, wallet, 1)).json().at("/assay/id").asString());
+    Supplier<JsonNode> decided =
+        () ->
+            rig.post("/v1/inference/receipts", Map.of("decided", id, "any", List.of()))
+                .json()
+                .path("receipts");
+    assertRefundedExcept(session(quote), 6);
+    rig.module.keeper().advance(session(quote)).join();
+    rig.module.receipts().prune(0);
+    assertThat(decided.get()).isEmpty();
+    assertThat(
+            rig.post("/v1/inference/receipts", Map.of("any", id, "decided", List.of()))
+                .json()
+                .path("receipts"))
+        .hasSize(1);
+    rig.module.sweepReceipts();
+    rig.module.receipts().prune(86_400);
+    assertThat(decided.get()).hasSize(1);
+    rig.module.receipts().prune(0);
+    assertThat(decided.get()).isEmpty();
+    rig.get("/v1/inference/sessions/" + session(quote)).assertError(404, "SESSION_UNKNOWN");
   }
 
   @Test

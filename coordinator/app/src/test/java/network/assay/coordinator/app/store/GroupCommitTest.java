@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.client.testing.Await;
+import network.assay.contracts.service.GroupCommit;
 import org.junit.jupiter.api.Test;
 
 class GroupCommitTest {

@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -127,6 +128,30 @@ final class ProxyCommand implements Callable<Integer> {
       description = "Folder for receipts and open sessions. Default: ${DEFAULT-VALUE}.")
   private Path data = Path.of("");
 
+  @Option(
+      names = "--keep-receipts",
+      paramLabel = "DAYS",
+      description = "Delete receipts after this many days. Default: keep all.")
+  private Optional<Integer> keepDays = Optional.empty();
+
+  @Option(
+      names = "--queue",
+      paramLabel = "N",
+      description = "Requests that may wait while every device is full. Default: ${DEFAULT-VALUE}.")
+  private int queue = 1_024;
+
+  @Option(
+      names = "--max-requests",
+      paramLabel = "N",
+      description = "Open requests, waiting or not. Default: ${DEFAULT-VALUE}.")
+  private int requestsMax = 4_096;
+
+  @Option(
+      names = "--max-buffered",
+      paramLabel = "MB",
+      description = "Size of the bodies of all open requests. Default: ${DEFAULT-VALUE}.")
+  private int bufferedMb = 64;
+
   @Override
   public Integer call() {
     var stopRequested = new CountDownLatch(1);
@@ -210,7 +235,22 @@ final class ProxyCommand implements Callable<Integer> {
                         new CommandLine.ParameterException(
                             spec.commandLine(), "--tier must be full or reduced.")))
             .warnings(spec.commandLine().getErr()::println);
+    settings
+        .queue(within("--queue", queue, 0, 1_000_000))
+        .serverLimits(
+            within("--max-requests", requestsMax, 1, 1_000_000),
+            1_000_000 * within("--max-buffered", bufferedMb, 3, 2_000));
+    keepDays.ifPresent(
+        days -> settings.keepReceipts(Duration.ofDays(within("--keep-receipts", days, 1, 36_500))));
     return sealed ? settings.sealed(attestation.rules().apply(book.chainId())) : settings;
+  }
+
+  private int within(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(), option + " must be from " + min + " to " + max + ".");
+    }
+    return value;
   }
 
   private long baseUnits(String option, String dollars) {

@@ -8,10 +8,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import network.assay.contracts.protocol.Address;
+import network.assay.oracle.inference.routing.Router;
 
 /**
  * Divides the consumer's budget among sessions and requests.
@@ -21,7 +23,7 @@ import network.assay.contracts.protocol.Address;
  * coordinator and the devices say.
  */
 final class Budget {
-  /** A session normally takes a quarter of the budget, and at most one dollar. */
+  /** The most that a first session takes, unless its requests need more. */
   private static final BigInteger DEPOSIT_USUAL_MAX = BigInteger.valueOf(1_000_000);
 
   private static final BigInteger REQUESTS_PER_DEPOSIT = BigInteger.valueOf(8);
@@ -50,43 +52,69 @@ final class Budget {
     return spent;
   }
 
-  /** The offer of a live session for this model, which saves asking the coordinator. */
-  synchronized Optional<ModelOffer> offerInUse(String model, Predicate<Address> allowed) {
-    retireIf(session -> clock.instant().isAfter(session.usableUntil));
-    return live()
-        .filter(session -> session.modelName.equals(model) && allowed.test(session.offer.device()))
-        .map(session -> session.offer)
-        .min(Comparator.comparing(offer -> offer.prices().amount(1_000_000, 1_000_000)));
+  /** The offers that have a session. */
+  synchronized Set<Router.Target> inUse() {
+    return live().map(session -> session.offer.target()).collect(Collectors.toSet());
+  }
+
+  /**
+   * Drafts the next session for an offer whose newest one is running low or old. The caller opens
+   * it.
+   */
+  synchronized Optional<PaidSession> prepareNext(
+      ModelOffer offer,
+      BigInteger costMax,
+      int devices,
+      Function<BigInteger, PaidSession> newSession) {
+    boolean lasts =
+        of(offer)
+            .anyMatch(session ->
+                session.room().compareTo(session.terms.budget().shiftRight(2)) > 0
+                    && clock.instant().isBefore(session.renewAt));
+    BigInteger deposit = lasts ? BigInteger.ZERO : deposit(offer, costMax, devices);
+    if (lasts || stopped || free().compareTo(deposit.shiftLeft(1)) < 0) {
+      return Optional.empty();
+    }
+    sessions.add(newSession.apply(deposit));
+    return Optional.of(sessions.getLast());
   }
 
   /**
    * Reserves {@code costMax} in a session for the offer, or all that is left if that is less. Waits
    * while running requests hold what is missing.
    *
+   * @param devices how many share the budget
    * @param newSession drafts a session with the given deposit; the caller opens it
    */
   synchronized Reservation reserve(
-      ModelOffer offer, BigInteger costMax, Function<BigInteger, PaidSession> newSession)
+      ModelOffer offer,
+      BigInteger costMax,
+      int devices,
+      Function<BigInteger, PaidSession> newSession)
       throws InterruptedException {
     if (total.compareTo(offer.terms().depositMin()) < 0) {
       throw Errors.budgetBelow(offer.terms().depositMin());
     }
     while (!stopped) {
+      retireIf(session -> clock.instant().isAfter(session.usableUntil));
+      Optional<PaidSession> oldest =
+          of(offer).filter(session -> session.room().compareTo(costMax) >= 0).findFirst();
+      if (oldest.isPresent()) {
+        return take(oldest.get(), costMax);
+      }
       BigInteger free = free();
       BigInteger left = live().map(PaidSession::room).reduce(free, BigInteger::add);
       BigInteger amount = costMax.min(left).max(BigInteger.ONE);
       BigInteger depositMin = amount.max(offer.terms().depositMin());
       boolean isShort = left.compareTo(costMax.max(depositMin)) < 0;
-      Optional<PaidSession> roomiest = roomiest(offer);
+      Optional<PaidSession> roomiest = of(offer).max(Comparator.comparing(PaidSession::room));
       BigInteger room = roomiest.map(PaidSession::room).orElse(BigInteger.ZERO);
-      if (room.compareTo(costMax) >= 0) {
-        return take(roomiest.orElseThrow(), costMax);
-      } else if (isShort && sessions.stream().anyMatch(session -> session.running > 0)) {
+      if (isShort && sessions.stream().anyMatch(session -> session.running > 0)) {
         wait();
       } else if (room.signum() > 0 && (room.equals(left) || left.compareTo(depositMin) < 0)) {
         return take(roomiest.orElseThrow(), room);
       } else if (free.compareTo(depositMin) >= 0) {
-        PaidSession session = newSession.apply(deposit(costMax).max(depositMin).min(free));
+        PaidSession session = newSession.apply(deposit(offer, costMax, devices).min(free));
         sessions.add(session);
         return take(session, amount);
       } else if (left.compareTo(depositMin) >= 0) {
@@ -98,13 +126,13 @@ final class Budget {
     throw Errors.stopping();
   }
 
-  private Optional<PaidSession> roomiest(ModelOffer offer) {
+  private Stream<PaidSession> of(ModelOffer offer) {
     return live()
         .filter(session -> session.offer.device().equals(offer.device()))
         .filter(session -> session.offer.model().equals(offer.model()))
         .filter(session -> session.offer.prices().equals(offer.prices()))
         .filter(session -> session.offer.enclave().equals(offer.enclave()))
-        .max(Comparator.comparing(PaidSession::room));
+        .filter(session -> session.offer.rules().equals(offer.rules()));
   }
 
   private BigInteger free() {
@@ -113,8 +141,21 @@ final class Budget {
         .reduce(total.subtract(settled), BigInteger::subtract);
   }
 
-  private BigInteger deposit(BigInteger costMax) {
-    return total.shiftRight(2).min(DEPOSIT_USUAL_MAX).max(costMax.multiply(REQUESTS_PER_DEPOSIT));
+  /**
+   * A deposit is twice what the offer's sessions have used, within each device's share of the
+   * budget.
+   */
+  private BigInteger deposit(ModelOffer offer, BigInteger costMax, int devices) {
+    BigInteger used =
+        of(offer).map(session -> session.used).reduce(BigInteger.ZERO, BigInteger::add);
+    BigInteger share = total.divide(BigInteger.valueOf(Math.max(4, 2L * devices)));
+    BigInteger concurrent =
+        costMax.multiply(REQUESTS_PER_DEPOSIT).min(share.add(BigInteger.ONE).shiftLeft(2));
+    return share
+        .min(DEPOSIT_USUAL_MAX.max(used.shiftLeft(1)))
+        .max(concurrent)
+        .max(costMax)
+        .max(offer.terms().depositMin());
   }
 
   private Reservation take(PaidSession session, BigInteger amount) {
@@ -137,6 +178,11 @@ final class Budget {
     session.used = session.used.subtract(reservation.amountMax()).add(cost);
     spent = spent.add(cost);
     notifyAll();
+  }
+
+  /** A request was charged although it was refused. Its session is already liable for it. */
+  synchronized void count(BigInteger cost) {
+    spent = spent.add(cost);
   }
 
   /** The coordinator says that the request was not served. */

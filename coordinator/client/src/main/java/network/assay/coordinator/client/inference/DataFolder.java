@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.inference;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -8,9 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.GroupCommit;
 import network.assay.contracts.service.NewFiles;
 
 /** The client's private files. One process uses a folder at a time. */
@@ -41,17 +44,63 @@ final class DataFolder implements AutoCloseable {
 
   /** A subfolder with one JSON file for each id. */
   Section section(String name) throws IOException {
-    return new Section(Files.createDirectories(root.resolve(name)));
+    Path folder = Files.createDirectories(root.resolve(name));
+    return new Section(
+        folder,
+        new GroupCommit<>(
+            Integer.MAX_VALUE,
+            waiting -> {
+              try {
+                NewFiles.sync(folder);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+              return waiting;
+            }));
   }
 
-  record Section(Path folder) {
+  record Section(Path folder, GroupCommit<Path, Path> syncs) {
     Path file(Bytes32 id) {
       return folder.resolve(id.hex() + ".json");
     }
 
     /** Replaces the file in one step. Only its owner can read it. */
     void write(Bytes32 id, byte[] content) throws IOException {
-      NewFiles.replace(file(id), content);
+      stage(id, content);
+      sync();
+    }
+
+    /** The same, but a power cut before the next {@link #sync} may bring the old file back. */
+    void stage(Bytes32 id, byte[] content) throws IOException {
+      NewFiles.stage(file(id), content);
+    }
+
+    /** Creates an empty file. */
+    void touch(Bytes32 id) throws IOException {
+      Files.createFile(file(id));
+      sync();
+    }
+
+    /** Concurrent requests share one flush of the folder. */
+    void sync() throws IOException {
+      try {
+        syncs.run(folder);
+      } catch (UncheckedIOException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+
+    void deleteOlder(Instant time, Predicate<Bytes32> mayGo) throws IOException {
+      try (var files =
+          Files.newDirectoryStream(
+              folder, file -> ID_FILE.matcher(file.getFileName().toString()).matches())) {
+        for (Path file : files) {
+          Bytes32 id = Bytes32.fromHex(file.getFileName().toString().replace(".json", ""));
+          if (mayGo.test(id) && modified(id).isBefore(time)) {
+            Files.delete(file);
+          }
+        }
+      }
     }
 
     List<Bytes32> ids() throws IOException {

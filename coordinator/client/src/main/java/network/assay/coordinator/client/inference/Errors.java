@@ -14,14 +14,41 @@ final class Errors {
   static final String DEVICE_UNAVAILABLE = "DEVICE_UNAVAILABLE";
   static final String COORDINATOR_UNREACHABLE = "COORDINATOR_UNREACHABLE";
 
+  static final String DEVICE_SILENT = "DEVICE_SILENT";
+
+  /** After these, the request's maximum stays reserved until its receipt arrives. */
+  static final Set<String> MAY_BE_CHARGED =
+      Set.of(COORDINATOR_UNREACHABLE, INVALID_RESPONSE, DEVICE_SILENT);
+
   /** After these, another session with the same device can serve the request. */
   static final Set<String> SESSION_OVER =
-      Set.of("SESSION_EXHAUSTED", "SESSION_ENDED", "SESSION_UNKNOWN");
+      Set.of("SESSION_EXHAUSTED", "SESSION_ENDED", "SESSION_UNKNOWN", "PRICE_TOO_LOW");
 
   /** The request could cost more than its signed maximum or the rest of its session. */
   static final Set<String> TOO_EXPENSIVE = Set.of("SESSION_EXHAUSTED", "AMOUNT_TOO_LOW");
 
   private Errors() {}
+
+  static boolean endsSession(RequestRefused refused) {
+    return SESSION_OVER.contains(refused.code())
+        || refused.code().equals(DEVICE_UNAVAILABLE)
+        || refused.code().equals(INVALID_RESPONSE);
+  }
+
+  /** A device chooses its own codes, so every status that does not blame the request counts. */
+  static boolean isDevicesFault(RequestRefused refused) {
+    return endsSession(refused)
+        || ((refused.status() > 500 || refused.status() == 429)
+            && !Set.of(
+                    COORDINATOR_UNREACHABLE,
+                    "STOPPING",
+                    "CHAIN_UNAVAILABLE",
+                    "DATABASE_UNAVAILABLE",
+                    "SESSION_OPENING",
+                    "OVERLOADED",
+                    "RATE_LIMITED")
+                .contains(refused.code()));
+  }
 
   /** The status is 402, because several OpenAI clients retry every 429. */
   static RequestRefused insufficientQuota() {

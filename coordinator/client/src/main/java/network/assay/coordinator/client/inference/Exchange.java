@@ -66,7 +66,7 @@ final class Exchange {
   }
 
   /** Sends the request, passes on its text, and returns the checked receipt with its content. */
-  InferenceReceipt run(MarketApi api, Consumer<String> onText) {
+  InferenceReceipt run(MarketApi api, boolean queues, Consumer<String> onText) {
     try {
       byte[] sent =
           codec.isPresent()
@@ -74,7 +74,10 @@ final class Exchange {
               : payload.toBytes();
       return check(
           api.request(
-              request, sent, delta -> onText.accept(delta.isMissingNode() ? "" : text(delta))));
+              request,
+              sent,
+              queues,
+              delta -> onText.accept(delta.isMissingNode() ? "" : text(delta))));
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
       throw Errors.invalidResponse("It is malformed: " + e.getMessage());
     }

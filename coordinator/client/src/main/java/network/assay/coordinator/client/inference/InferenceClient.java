@@ -29,6 +29,7 @@ import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.store.ModelStore;
@@ -46,6 +47,7 @@ import tools.jackson.databind.node.ObjectNode;
  * }
  */
 public final class InferenceClient implements AutoCloseable {
+
   private static final int WARNINGS_MAX = 256;
   private static final int FIELD_CHARS_MAX = 80;
 
@@ -71,13 +73,23 @@ public final class InferenceClient implements AutoCloseable {
   private InferenceClient(Builder settings, Eip712Domain domain, DataFolder data)
       throws IOException {
     var api = new MarketApi(settings.coordinator);
+    var router =
+        new Router(
+            new Router.Limits(
+                settings.waitingMax,
+                settings.waitingMax,
+                settings.priceMax == Long.MAX_VALUE
+                    ? Router.PRICE_SPREAD
+                    : Double.POSITIVE_INFINITY),
+            settings.clock::millis);
     this.data = data;
     this.parts =
         new Purchase.Context(
             settings,
             domain,
             api,
-            new OfferSelector(api, settings, domain),
+            new OfferSelector(api, settings, domain, router),
+            router,
             new Budget(settings.budget, settings.clock),
             new SessionManager(api, settings, domain, data),
             new ReceiptStore(api, settings, data),
@@ -85,6 +97,9 @@ public final class InferenceClient implements AutoCloseable {
     var _ =
         timer.scheduleWithFixedDelay(
             this::maintain, 0, settings.maintenancePeriod.toMillis(), TimeUnit.MILLISECONDS);
+    settings.receiptAgeMax.ifPresent(age -> {
+      var _ = timer.scheduleWithFixedDelay(() -> parts.receipts().prune(age), 0, 1, TimeUnit.HOURS);
+    });
   }
 
   /** The OpenAI routes that can be bought. */
@@ -220,6 +235,10 @@ public final class InferenceClient implements AutoCloseable {
     BigInteger budget = BigInteger.valueOf(1_000_000);
     long priceMax = Long.MAX_VALUE;
     InferenceTier tier = InferenceTier.FULL;
+    int waitingMax = 1_024;
+    int requestsMax = 4_096;
+    int bufferedBytesMax = 64_000_000;
+    Optional<Duration> receiptAgeMax = Optional.empty();
     Duration idleMax = Duration.ofMinutes(10);
     Duration maintenancePeriod = Duration.ofSeconds(2);
     Duration keepAlivePeriod = Duration.ofSeconds(10);
@@ -255,6 +274,27 @@ public final class InferenceClient implements AutoCloseable {
      */
     public Builder tier(InferenceTier lowest) {
       tier = lowest;
+      return this;
+    }
+
+    /** How many requests may wait while every device is full; 1,024 by default. */
+    public Builder queue(int requests) {
+      waitingMax = requests;
+      return this;
+    }
+
+    /** How many requests a {@link ProxyServer} keeps open, and how many bytes of their bodies. */
+    public Builder serverLimits(int requests, int bytes) {
+      requestsMax = requests;
+      bufferedBytesMax = bytes;
+      return this;
+    }
+
+    /**
+     * Deletes each receipt this long after its audit state became final. By default all are kept.
+     */
+    public Builder keepReceipts(Duration time) {
+      receiptAgeMax = Optional.of(time);
       return this;
     }
 

@@ -10,6 +10,8 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
@@ -91,6 +93,23 @@ final class MarketApi {
         .asLong(0);
   }
 
+  /**
+   * The receipts of the first requests that have an audit state, and those of the others in any
+   * state.
+   */
+  JsonNode receipts(List<Bytes32> decided, List<Bytes32> any) {
+    return call(
+            "receipts",
+            JSON.valueToTree(
+                Map.of(
+                    "decided",
+                    decided.stream().map(Bytes32::hex).toList(),
+                    "any",
+                    any.stream().map(Bytes32::hex).toList())),
+            QUERY_TIMEOUT)
+        .path("receipts");
+  }
+
   JsonNode receipt(Bytes32 request) {
     return call("receipts/" + request.hex(), null, QUERY_TIMEOUT);
   }
@@ -100,13 +119,20 @@ final class MarketApi {
    * the connection is closed, which stops the generation.
    */
   JsonNode request(
-      SignedMessage<InferenceRequest> request, byte[] payload, Consumer<JsonNode> onDelta) {
+      SignedMessage<InferenceRequest> request,
+      byte[] payload,
+      boolean queues,
+      Consumer<JsonNode> onDelta) {
     ObjectNode body =
         JSON.createObjectNode()
             .put("request", Hex.encode(request.message().words()))
             .put("signature", request.signature().hex())
             .put("payload", Base64.getEncoder().encodeToString(payload));
-    return exchange("requests", body, SILENCE_TIMEOUT, in -> readResult(in, onDelta));
+    return exchange(
+        queues ? "requests" : "requests?wait=false",
+        body,
+        SILENCE_TIMEOUT,
+        in -> readResult(in, onDelta));
   }
 
   private static JsonNode readResult(InputStream in, Consumer<JsonNode> onDelta)
@@ -176,8 +202,14 @@ final class MarketApi {
     if (body != null) {
       connection.setRequestProperty("Content-Type", "application/json");
       connection.setDoOutput(true);
+      byte[] bytes = JSON.writeValueAsBytes(body);
+      if (path.startsWith("requests")) {
+        // Otherwise the JDK repeats it on a broken connection, and gets the answer that the break
+        // has cut short.
+        connection.setFixedLengthStreamingMode(bytes.length);
+      }
       try (OutputStream out = connection.getOutputStream()) {
-        out.write(JSON.writeValueAsBytes(body));
+        out.write(bytes);
       }
     }
     return connection;
@@ -199,7 +231,10 @@ final class MarketApi {
         error.path("message").asString("The coordinator answered with HTTP " + status + ".");
     return new RequestRefused(
         status >= 400 && status < 600 ? status : 502,
-        error.path("code").asString("HTTP_" + status),
+        error
+            .path("code")
+            .asString(
+                status >= 502 && status <= 504 ? Errors.COORDINATOR_UNREACHABLE : "HTTP_" + status),
         error.path("param").isString() ? error.path("param").asString() : "",
         message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX)));
   }

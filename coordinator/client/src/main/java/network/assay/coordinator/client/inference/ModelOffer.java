@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.oracle.inference.routing.Router;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -94,6 +95,14 @@ public record ModelOffer(
 
   public Bytes32 model() {
     return signed.message().model();
+  }
+
+  Router.Target target() {
+    return new Router.Target(device(), model());
+  }
+
+  int slots() {
+    return Math.max(1, signed.message().slots());
   }
 
   public TokenPrices prices() {

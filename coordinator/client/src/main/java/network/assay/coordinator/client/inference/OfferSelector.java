@@ -1,15 +1,20 @@
 package network.assay.coordinator.client.inference;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -18,6 +23,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.attest.job.HardwareRules;
@@ -30,11 +36,29 @@ final class OfferSelector {
   private static final int OFFERS_MAX = 1_000;
   private static final Pattern MODEL_ID = Pattern.compile("0x[0-9a-fA-F]{64}");
 
+  private static final Duration LISTING_AGE_MAX = Duration.ofSeconds(2);
+
+  /** How long a model's id and an accepted enclave are not checked again. */
+  private static final Duration CHECK_AGE_MAX = Duration.ofMinutes(1);
+
+  /** An offer, with the slots that other consumers held when it was listed. */
+  record Listed(ModelOffer offer, int takenElsewhere) {}
+
+  /** A model's acceptable offers, and why the others are not. */
+  private record Listing(List<Listed> offers, Map<Address, String> objections, Instant readAt) {}
+
+  private final Map<String, Listing> listings = new ConcurrentHashMap<>();
+  private final Map<String, Bytes32> modelIds = new ConcurrentHashMap<>();
+  private final Set<Bytes32> acceptedEnclaves = ConcurrentHashMap.newKeySet();
+  private volatile Instant checkedAt = Instant.EPOCH;
+  private final Router router;
   private final MarketApi api;
   private final InferenceClient.Builder settings;
   private final Eip712Domain domain;
 
-  OfferSelector(MarketApi api, InferenceClient.Builder settings, Eip712Domain domain) {
+  OfferSelector(
+      MarketApi api, InferenceClient.Builder settings, Eip712Domain domain, Router router) {
+    this.router = router;
     this.api = api;
     this.settings = settings;
     this.domain = domain;
@@ -42,8 +66,10 @@ final class OfferSelector {
 
   /** Every acceptable offer, cheapest first. */
   List<ModelOffer> all() {
+    expireChecks();
     Map<String, Optional<Bytes32>> ids = new HashMap<>();
     return listed(Optional.empty()).stream()
+        .map(Listed::offer)
         .filter(offer ->
             settings.chain.isEmpty()
                 || ids.computeIfAbsent(offer.name(), this::catalogId)
@@ -52,33 +78,74 @@ final class OfferSelector {
         .toList();
   }
 
-  /** The cheapest acceptable offer of a model among the allowed devices. */
-  ModelOffer cheapest(String model, Predicate<Address> allowed) {
+  /**
+   * The acceptable offers of a model among the allowed devices, cheapest first. There is at least
+   * one.
+   */
+  List<Listed> of(String model, Predicate<Address> allowed) {
+    Listing listing =
+        listings.compute(
+            model,
+            (_, known) ->
+                known != null
+                        && isYounger(known.readAt, LISTING_AGE_MAX)
+                        && known.offers.stream().anyMatch(each -> allowed.test(each.offer.device()))
+                    ? known
+                    : read(model));
+    List<Listed> offers =
+        listing.offers.stream().filter(each -> allowed.test(each.offer.device())).toList();
+    if (offers.isEmpty()) {
+      throw new RequestRefused(
+          503,
+          "NO_OFFER",
+          "model",
+          listing.objections.entrySet().stream()
+              .filter(each -> allowed.test(each.getKey()))
+              .map(each -> " " + each.getValue())
+              .distinct()
+              .collect(
+                  Collectors.joining(
+                      "", "There is no acceptable offer for \"" + model + "\".", "")));
+    }
+    return offers;
+  }
+
+  /** The next request reads the model's offers again. */
+  void forget(String model) {
+    listings.remove(model);
+  }
+
+  private Listing read(String model) {
+    expireChecks();
     Optional<Bytes32> id = requiredId(model);
-    List<ModelOffer> offers = listed(Optional.of(model));
+    List<Listed> offers = listed(Optional.of(model));
     if (offers.isEmpty() && settings.chain.isEmpty()) {
       throw Errors.modelNotFound(
           "No provider offers the model \"" + model + "\". GET /v1/models lists the models.");
     }
-    Set<String> objections = new LinkedHashSet<>();
-    for (ModelOffer offer : offers) {
-      if (allowed.test(offer.device())) {
-        Optional<String> objection =
-            id.isPresent() && !id.get().equals(offer.model())
-                ? Optional.of("An offer is for another model than the one with this name.")
-                : objection(offer);
-        if (objection.isEmpty()) {
-          return offer;
-        }
-        objections.add(objection.get());
-      }
+    Listing listing =
+        new Listing(new ArrayList<>(), new LinkedHashMap<>(), settings.clock.instant());
+    for (Listed each : offers) {
+      id.filter(wanted -> !wanted.equals(each.offer.model()))
+          .map(_ -> "An offer is for another model than the one with this name.")
+          .or(() -> objection(each.offer))
+          .ifPresentOrElse(
+              why -> listing.objections.put(each.offer.device(), why),
+              () -> listing.offers.add(each));
     }
-    throw new RequestRefused(
-        503,
-        "NO_OFFER",
-        "model",
-        ("There is no acceptable offer for \"" + model + "\". " + String.join(" ", objections))
-            .strip());
+    return listing;
+  }
+
+  private void expireChecks() {
+    if (!isYounger(checkedAt, CHECK_AGE_MAX)) {
+      checkedAt = settings.clock.instant();
+      modelIds.clear();
+      acceptedEnclaves.clear();
+    }
+  }
+
+  private boolean isYounger(Instant time, Duration age) {
+    return Duration.between(time, settings.clock.instant()).abs().compareTo(age) < 0;
   }
 
   /** The model's id, where it is known without the coordinator. */
@@ -89,19 +156,22 @@ final class OfferSelector {
           .map(Bytes32::fromHex);
     }
     return Optional.of(
-        catalogId(model)
-            .orElseThrow(() ->
-                Errors.modelNotFound(
-                    "The model \""
-                        + model
-                        + "\" is not listed. GET /v1/models lists the models.")));
+        modelIds.computeIfAbsent(
+            model,
+            _ ->
+                catalogId(model)
+                    .orElseThrow(() ->
+                        Errors.modelNotFound(
+                            "The model \""
+                                + model
+                                + "\" is not listed. GET /v1/models lists the models."))));
   }
 
   private Optional<Bytes32> catalogId(String model) {
     return settings.chain.flatMap(chain -> chain.model(model)).map(ListedModel::id);
   }
 
-  private List<ModelOffer> listed(Optional<String> model) {
+  private List<Listed> listed(Optional<String> model) {
     JsonNode listing = api.offers(model, settings.tier == InferenceTier.REDUCED);
     try {
       requireOurNetwork(listing);
@@ -109,12 +179,24 @@ final class OfferSelector {
           .path("offers")
           .valueStream()
           .limit(OFFERS_MAX)
-          .map(offer -> ModelOffer.parse(offer, listing))
-          .sorted(Comparator.comparing(offer -> offer.prices().amount(1_000_000, 1_000_000)))
+          .map(offer ->
+              withLoad(
+                  ModelOffer.parse(offer, listing),
+                  offer.path("freeSlots").asInt(Integer.MAX_VALUE)))
+          .sorted(Comparator.comparing(each -> each.offer.prices().amount(1_000_000, 1_000_000)))
           .toList();
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
       throw Errors.invalidResponse("The coordinator's list of offers is malformed.");
     }
+  }
+
+  private Listed withLoad(ModelOffer offer, int freeSlots) {
+    return new Listed(
+        offer,
+        Math.clamp(
+            (long) offer.slots() - freeSlots - router.figures(offer.target()).running(),
+            0,
+            offer.slots()));
   }
 
   private void requireOurNetwork(JsonNode listing) {
@@ -162,8 +244,14 @@ final class OfferSelector {
     if (enclave.isEmpty()) {
       return Optional.of("An offer does not come from a TEE, which --sealed requires.");
     }
+    if (acceptedEnclaves.contains(offer.signed().message().attestation())) {
+      return Optional.empty();
+    }
     long nowS = settings.clock.instant().getEpochSecond();
     Finding finding = EnclaveCheck.check(domain, enclave.get(), offer.evidence(), rules, nowS);
+    if (finding.holds()) {
+      acceptedEnclaves.add(offer.signed().message().attestation());
+    }
     return finding.holds()
         ? Optional.empty()
         : Optional.of("Your attestation policy does not accept an offer's evidence: " + finding);

@@ -10,8 +10,6 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 
 /** A session with its key, which exists only in memory. {@link Budget} guards the mutable state. */
 final class PaidSession {
-  /** The model as the requests name it. */
-  final String modelName;
 
   final ModelOffer offer;
   final InferenceSession terms;
@@ -20,6 +18,9 @@ final class PaidSession {
 
   /** No request starts later. */
   final Instant usableUntil;
+
+  /** From then on, a request also opens the next session. */
+  final Instant renewAt;
 
   /** Completes when the session is open on chain, or with the reason why it is not. */
   final CompletableFuture<Void> opened = new CompletableFuture<>();
@@ -37,19 +38,16 @@ final class PaidSession {
   boolean retired;
 
   PaidSession(
-      String modelName,
-      ModelOffer offer,
-      InferenceSession terms,
-      Bytes32 id,
-      Secp256k1.PrivateKey key,
-      Instant now) {
-    this.modelName = modelName;
+      ModelOffer offer, InferenceSession terms, Bytes32 id, Secp256k1.PrivateKey key, Instant now) {
+
     this.offer = offer;
     this.terms = terms;
     this.id = id;
     this.key = key;
     this.lastUsed = now;
     this.usableUntil = now.plusSeconds((terms.expiry() - offer.terms().timeS()) * 9 / 10);
+    this.renewAt =
+        usableUntil.minusSeconds(Math.min(300, (terms.expiry() - offer.terms().timeS()) / 10));
   }
 
   BigInteger room() {

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * An endpoint for OpenAI's and Anthropic's clients that pays through an {@link InferenceClient}.
  */
 public final class ProxyServer implements AutoCloseable {
-  private static final int REQUESTS_MAX = 256;
 
   /** Longer than the wait for any response that does not stream. */
   private static final int IDLE_TIMEOUT_S = 4 * 3600;
@@ -34,7 +33,8 @@ public final class ProxyServer implements AutoCloseable {
   private final ProxyRoutes routes;
   private final Vertx vertx;
   private final HttpServer server;
-  private final Semaphore slots = new Semaphore(REQUESTS_MAX);
+  private final Semaphore slots;
+  private final Semaphore memory;
 
   private ProxyServer(InferenceClient client, boolean auditAll, ProxyAccess access)
       throws IOException {
@@ -44,6 +44,8 @@ public final class ProxyServer implements AutoCloseable {
     this.client = client;
     this.auditAll = auditAll;
     this.access = access;
+    this.slots = new Semaphore(client.settings().requestsMax);
+    this.memory = new Semaphore(client.settings().bufferedBytesMax);
     this.routes = new ProxyRoutes(client, responses);
     this.vertx =
         Vertx.vertx(
@@ -152,7 +154,8 @@ public final class ProxyServer implements AutoCloseable {
       access.checkKey(request.headers());
       admitted = slots.tryAcquire();
       if (!admitted) {
-        throw new RequestRefused(503, "BUSY", "", "The proxy has too many open requests.");
+        throw new RequestRefused(
+            503, "BUSY", "", "The proxy has too many open requests. See --max-requests.");
       }
     }
 
@@ -161,8 +164,15 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private void append(Buffer piece) {
-      if (admitted && body.length() <= Payload.BODY_BYTES_MAX) {
+      if (!admitted || refusal != null || body.length() > Payload.BODY_BYTES_MAX) {
+        return;
+      }
+      if (memory.tryAcquire(piece.length())) {
         body.appendBuffer(piece);
+      } else {
+        refusal =
+            new RequestRefused(
+                503, "BUSY", "", "The proxy holds too many large requests. See --max-buffered.");
       }
     }
 
@@ -203,6 +213,7 @@ public final class ProxyServer implements AutoCloseable {
 
     private void leave() {
       slots.release(admitted ? 1 : 0);
+      memory.release(body.length());
     }
   }
 }

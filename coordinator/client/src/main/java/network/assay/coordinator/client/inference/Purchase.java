@@ -1,21 +1,23 @@
 package network.assay.coordinator.client.inference;
 
-import java.math.BigInteger;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
-import network.assay.contracts.protocol.ProtocolException;
-import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.Payload;
-import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
@@ -26,7 +28,20 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Buys one response. Moves to another session or device while no event has been passed on. */
 final class Purchase {
-  private static final int ATTEMPTS_MAX = 4;
+  private static final int FAILURES_MAX = 6;
+  private static final long RETRY_PAUSE_MS = 100;
+
+  /** The timeout of OpenAI's clients. */
+  private static final Duration WAIT_MAX = Duration.ofMinutes(10);
+
+  /** A later refusal ends a wait in the device's queue, which is worth repeating. */
+  private static final long QUICK_REFUSAL_MS = 4_000;
+
+  /**
+   * A session costs a block of time and gas, so an equal device is added only once another is half
+   * full.
+   */
+  private static final double NEW_SESSION_FACTOR = 1.25;
 
   /** The parts of a client that every purchase uses. */
   record Context(
@@ -34,6 +49,7 @@ final class Purchase {
       Eip712Domain domain,
       MarketApi api,
       OfferSelector offers,
+      Router router,
       Budget budget,
       SessionManager sessions,
       ReceiptStore receipts,
@@ -58,13 +74,27 @@ final class Purchase {
   private final String model;
   private final Set<Address> failedOnce = new HashSet<>();
   private final Set<Address> excluded = new HashSet<>();
+  private final Set<Address> wasFull = new HashSet<>();
+  private final Map<Router.Target, ModelOffer> offers = new HashMap<>();
+  private final Map<InferenceRules, Boolean> allowedBy = new HashMap<>();
+  private final RequestShape shape;
+  private final long startNs = System.nanoTime();
+  private Optional<RequestRefused> lastFailure = Optional.empty();
+
+  /** The longest context that the request has exceeded. */
+  private int tooShort;
+
+  private int choices;
+  private boolean mayRetry;
   private boolean eventSent;
 
   Purchase(Context client, ApiRequest request, Caller caller) {
     this.client = client;
 
     this.caller = caller;
-    this.model = parse(request.body()).path("model").stringValue();
+    JsonNode tree = parse(request.body());
+    this.shape = RequestShape.of(tree, request.body().length);
+    this.model = tree.path("model").stringValue();
     this.workload =
         client.settings().workloads.stream()
             .filter(each -> each.route().equals(request.route()))
@@ -105,7 +135,10 @@ final class Purchase {
   /** A sealed prompt must not reach the coordinator, so it is counted here. */
   long inputTokens() {
     return client.settings().enclaveRules.isPresent()
-        ? client.codecs().of(workload, nextOffer().model()).inputTokens(request.body())
+        ? client
+            .codecs()
+            .of(workload, suitable().getFirst().offer().model())
+            .inputTokens(request.body())
         : client.api().inputTokens(model, request.body());
   }
 
@@ -118,196 +151,169 @@ final class Purchase {
     if (format(Bytes32.ZERO, InferenceRules.FULL).streams()) {
       caller.onStream.run();
     }
-    ModelOffer offer = nextOffer();
-    for (int attempt = 1; ; attempt++) {
+    for (int failures = 0; ; ) {
+      requireCaller();
       try {
-        return buyFrom(offer);
+        return attempt();
       } catch (RequestRefused refused) {
-        boolean unsuitable = excludeUnsuitable(offer, refused);
-        if (!(unsuitable || endsSession(refused)) || eventSent || attempt == ATTEMPTS_MAX) {
+        failures += refused.code().equals(Router.BUSY) ? 0 : 1;
+        boolean unreachable = refused.code().equals(Errors.COORDINATOR_UNREACHABLE);
+        if (!(mayRetry || unreachable)
+            || eventSent
+            || failures == FAILURES_MAX
+            || timeLeft().isNegative()) {
           throw refused;
         }
-        offer = failOver(offer.device(), refused);
+        // That the budget cannot pay a dearer device says less than why the cheaper one failed.
+        lastFailure =
+            lastFailure.filter(_ -> refused.status() == 402).or(() -> Optional.of(refused));
+        // A load balancer needs a moment to drop a replica that has died.
+        Thread.sleep(unreachable ? RETRY_PAUSE_MS << (failures - 1) : 0);
       }
     }
   }
 
-  /** Another device may have a longer context or newer rules. Returns whether that could help. */
-  private boolean excludeUnsuitable(ModelOffer tried, RequestRefused refused) {
-    boolean tooLong = refused.code().equals(RequestRefused.TOO_LONG);
-    if (!tooLong && !(refused.status() == 400 && refused.getCause() instanceof RequestRefused)) {
+  private Completion attempt() throws InterruptedException {
+    mayRetry = false;
+    try (Router.Slot slot = client.router().acquire(model, shape, this::options, timeLeft())) {
+      ModelOffer offer = Objects.requireNonNull(offers.get(slot.target()));
+      Attempt attempt =
+          new Attempt(
+              client,
+              this,
+              offer,
+              slot,
+              choices,
+              choices == 1 || slot.isContested() || wasFull.contains(offer.device()));
+      try {
+        return attempt.run();
+      } catch (RequestRefused refused) {
+        mayRetry = learn(attempt, refused);
+        throw refused;
+      }
+    }
+  }
+
+  /** Notes what a failure says about the device, and returns whether another attempt could help. */
+  private boolean learn(Attempt attempt, RequestRefused refused) {
+    Address device = attempt.offer().device();
+    if (refused.code().equals(RequestRefused.TOO_LONG)) {
+      tooShort = Math.max(tooShort, attempt.offer().contextTokens());
+    } else if (refused.code().equals(Router.BUSY) && !attempt.queues()) {
+      wasFull.add(device);
+      attempt.slot().full();
+    } else if (refused.code().equals(Router.BUSY)
+        && attempt.slot().elapsedMs() > QUICK_REFUSAL_MS) {
+      attempt.slot().fail();
+    } else if (Errors.SESSION_OVER.contains(refused.code()) && failedOnce.add(device)) {
+      client.offers().forget(model);
+    } else if (refused.code().equals(Errors.INSUFFICIENT_QUOTA)) {
+      excluded.add(device);
+    } else if (Errors.isDevicesFault(refused)) {
+      excluded.add(device);
+      client.offers().forget(model);
+      attempt.slot().fail();
+    } else {
       return false;
     }
-    client.offers().all().stream()
-        .filter(offer -> offer.model().equals(tried.model()))
-        .filter(offer ->
-            tooLong
-                ? offer.contextTokens() <= tried.contextTokens()
-                : offer.rules().version() <= tried.rules().version())
-        .forEach(offer -> excluded.add(offer.device()));
     return true;
   }
 
-  private void requireRules(ModelOffer offer) {
+  private List<Router.Option> options() {
+    requireCaller();
+    List<OfferSelector.Listed> suitable = suitable();
+    Set<Router.Target> inUse = client.budget().inUse();
+    choices = suitable.size();
+    suitable.forEach(each -> offers.put(each.offer().target(), each.offer()));
+    return suitable.stream()
+        .map(each ->
+            new Router.Option(
+                each.offer().target(),
+                each.offer().slots(),
+                each.takenElsewhere(),
+                shape.costAt(each.offer().prices())
+                    * (inUse.contains(each.offer().target()) ? 1 : NEW_SESSION_FACTOR)))
+        .toList();
+  }
+
+  /** If no offer is left, the last failure says more than that. */
+  private List<OfferSelector.Listed> suitable() {
+    List<OfferSelector.Listed> listed;
     try {
-      ResponseFormat _ = format(Bytes32.ZERO, offer.rules());
+      listed =
+          client
+              .offers()
+              .of(
+                  model,
+                  device ->
+                      !excluded.contains(device) && request.device().orElse(device).equals(device));
+    } catch (RequestRefused none) {
+      throw none.code().equals(Errors.COORDINATOR_UNREACHABLE) ? none : lastFailure.orElse(none);
+    }
+    if (!listed.getFirst().offer().kind().equals(workload.kind())) {
+      throw RequestRefused.invalid(
+          "model", "The model \"" + model + "\" does not serve " + request.route() + ".");
+    }
+    List<OfferSelector.Listed> suitable =
+        listed.stream()
+            .filter(each ->
+                each.offer().contextTokens() > tooShort
+                    && allowedBy.computeIfAbsent(each.offer().rules(), this::isAllowed))
+            .toList();
+    if (suitable.isEmpty()) {
+      throw lastFailure.orElseThrow();
+    }
+    return suitable;
+  }
+
+  private boolean isAllowed(InferenceRules rules) {
+    try {
+      ResponseFormat _ = format(Bytes32.ZERO, rules);
+      return true;
     } catch (RequestRefused older) {
-      throw (RequestRefused)
-          new RequestRefused(
-                  400,
-                  older.code(),
-                  older.param(),
-                  older.getMessage()
-                      + " A provider and oracles newer than release 0.2.0 could serve it.")
-              .initCause(older);
+      lastFailure =
+          lastFailure.or(() ->
+              Optional.of(
+                  new RequestRefused(
+                      400,
+                      older.code(),
+                      older.param(),
+                      older.getMessage()
+                          + " A provider and oracles newer than release 0.2.0 could serve it.")));
+      return false;
     }
   }
 
+  private Duration timeLeft() {
+    return WAIT_MAX.minusNanos(System.nanoTime() - startNs);
+  }
+
+  ApiRequest request() {
+    return request;
+  }
+
+  /** The tokenizer, which only a sealed request needs. */
+  Optional<RequestCodec> codec(ModelOffer offer) {
+    return client.settings().enclaveRules.map(_ -> client.codecs().of(workload, offer.model()));
+  }
+
   /** The exception closes the connection to the coordinator, which stops the generation. */
-  private void requireCaller() {
+  void requireCaller() {
     if (caller.gone.getAsBoolean()) {
       throw new CancellationException("The client has disconnected.");
     }
   }
 
-  private static boolean endsSession(RequestRefused refused) {
-    return Errors.SESSION_OVER.contains(refused.code())
-        || refused.code().equals(Errors.DEVICE_UNAVAILABLE)
-        || refused.code().equals(Errors.INVALID_RESPONSE);
-  }
-
-  private ModelOffer failOver(Address device, RequestRefused cause) {
-    if (!failedOnce.add(device) || !Errors.SESSION_OVER.contains(cause.code())) {
-      excluded.add(device);
-    }
-    try {
-      return nextOffer();
-    } catch (RequestRefused noOtherOffer) {
-      cause.addSuppressed(noOtherOffer);
-      throw cause;
-    }
-  }
-
-  private ModelOffer nextOffer() {
-    Predicate<Address> allowed =
-        device -> !excluded.contains(device) && request.device().orElse(device).equals(device);
-    ModelOffer offer =
-        client
-            .budget()
-            .offerInUse(model, allowed)
-            .orElseGet(() -> client.offers().cheapest(model, allowed));
-    if (!offer.kind().equals(workload.kind())) {
-      throw RequestRefused.invalid(
-          "model", "The model \"" + model + "\" does not serve " + request.route() + ".");
-    }
-    return offer;
-  }
-
-  private Completion buyFrom(ModelOffer offer) throws InterruptedException {
-    requireCaller();
-    requireRules(offer);
-    Optional<RequestCodec> codec =
-        client.settings().enclaveRules.map(_ -> client.codecs().of(workload, offer.model()));
-    codec.ifPresent(exact -> exact.usageMax(request.body()));
-    BigInteger costMax = offer.costMax(request);
-    Budget.Reservation reservation =
-        client
-            .budget()
-            .reserve(offer, costMax, deposit -> client.sessions().draft(model, offer, deposit));
-    try {
-      open(reservation);
-      if (caller.gone.getAsBoolean()) {
-        client.budget().charge(reservation, BigInteger.ZERO);
-        requireCaller();
-      }
-      return exchange(reservation, codec);
-    } catch (RequestRefused refused) {
-      if (Errors.TOO_EXPENSIVE.contains(refused.code())
-          && reservation.amountMax().compareTo(costMax) < 0) {
-        throw Errors.insufficientQuota();
-      }
-      if (endsSession(refused)) {
-        client.budget().retire(reservation.session());
-      }
-      throw refused;
-    } finally {
-      client.budget().finish(reservation);
-    }
-  }
-
-  private void open(Budget.Reservation reservation) {
-    try {
-      client.sessions().ensureOpen(reservation.session());
-    } catch (RuntimeException e) {
-      client.budget().retire(reservation.session());
-      client.budget().charge(reservation, BigInteger.ZERO);
-      throw e;
-    }
-  }
-
-  private Completion exchange(Budget.Reservation reservation, Optional<RequestCodec> codec) {
-    var exchange = new Exchange(client.domain(), reservation, request, codec, nowS());
-    InferenceRules rules = reservation.session().offer.rules();
-    ResponseFormat format = format(exchange.id(), rules);
-    InferenceReceipt receipt = receive(exchange, reservation, format);
-    client.budget().charge(reservation, receipt.cost());
-    client.receipts().add(receipt);
-    byte[] output = receipt.content().orElseThrow().output();
-    try {
-      if (format.streams()) {
-        format.finish(output, Exchange.usage(receipt)).forEach(this::send);
-      }
-      ObjectNode whole = format(exchange.id(), rules).whole(output, Exchange.usage(receipt));
-      return new Completion(whole, format.streams(), receipt);
-    } catch (ModelException | ProtocolException | JacksonException e) {
-      throw Errors.invalidResponse(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private InferenceReceipt receive(
-      Exchange exchange, Budget.Reservation reservation, ResponseFormat format) {
-    try {
-      client.receipts().begin(exchange.id());
-      return exchange.run(
-          client.api(),
-          text -> {
-            requireCaller();
-            if (format.streams() && !text.isEmpty()) {
-              format.delta(text).ifPresent(this::send);
-            }
-          });
-    } catch (RuntimeException e) {
-      if (e instanceof RequestRefused refused && !mayBeCharged(refused)) {
-        client.budget().refuse(reservation);
-        if (refused.code().equals(Errors.DEVICE_UNAVAILABLE)) {
-          // A device that disconnects may still charge what it has generated.
-          client.receipts().expect(exchange.id(), _ -> {});
-        } else {
-          client.receipts().cancel(exchange.id());
-        }
-      } else {
-        client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
-      }
-      throw e;
-    }
-  }
-
-  private static boolean mayBeCharged(RequestRefused refused) {
-    return refused.code().equals(Errors.COORDINATOR_UNREACHABLE)
-        || refused.code().equals(Errors.INVALID_RESPONSE);
-  }
-
-  private void send(ObjectNode event) {
+  void send(ObjectNode event) {
     eventSent = true;
     caller.listener.accept(event);
   }
 
-  private ResponseFormat format(Bytes32 id, InferenceRules rules) {
+  ResponseFormat format(Bytes32 id, InferenceRules rules) {
     return workload.format(
-        request.body(), new ResponseFormat.Header(id.hex(), model, nowS()), rules);
-  }
-
-  private long nowS() {
-    return client.settings().clock.instant().getEpochSecond();
+        request.body(),
+        new ResponseFormat.Header(
+            id.hex(), model, client.settings().clock.instant().getEpochSecond()),
+        rules);
   }
 }

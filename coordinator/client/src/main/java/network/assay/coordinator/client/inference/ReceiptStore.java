@@ -1,16 +1,21 @@
 package network.assay.coordinator.client.inference;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -22,7 +27,8 @@ import tools.jackson.databind.JsonNode;
 final class ReceiptStore {
   private static final Duration DELAY_MIN = Duration.ofSeconds(5);
   private static final Duration AGE_MAX = Duration.ofDays(2);
-  private static final int QUERIES_PER_PASS = 100;
+  private static final int BATCH_MAX = 500;
+  private static final int BATCHES_PER_PASS = 20;
 
   /**
    * A receipt to ask for.
@@ -60,7 +66,7 @@ final class ReceiptStore {
    */
   void begin(Bytes32 id) {
     try {
-      markers.write(id, new byte[0]);
+      markers.touch(id);
     } catch (IOException e) {
       throw new RequestRefused(
           500, "CANNOT_STORE", "", "The request was not sent, because it cannot be recorded: " + e);
@@ -95,32 +101,98 @@ final class ReceiptStore {
   /** Updates the receipts that are due. The delay grows with a receipt's age. */
   void updateDue() throws IOException {
     Instant now = settings.clock.instant();
-    List<Map.Entry<Bytes32, Pending>> due =
+    List<Bytes32> due =
         pending.entrySet().stream()
             .filter(entry -> !entry.getValue().due().isAfter(now))
-            .limit(QUERIES_PER_PASS)
+            .limit((long) BATCH_MAX * BATCHES_PER_PASS)
+            .map(Map.Entry::getKey)
             .toList();
-    for (Map.Entry<Bytes32, Pending> entry : due) {
-      Pending was = entry.getValue();
-      Duration age = Duration.between(was.since(), now);
-      Instant next = now.plus(DELAY_MIN).plus(age.dividedBy(2));
-      pending.replace(entry.getKey(), new Pending(was.since(), next, was.onCost()));
+    for (List<Bytes32> batch : due.stream().gather(Gatherers.windowFixed(BATCH_MAX)).toList()) {
       try {
-        InferenceReceipt _ = update(entry.getKey());
-      } catch (RequestRefused refused) {
-        if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {
-          return;
-        }
+        updateAll(batch);
+      } catch (RequestRefused _) {
+        return;
       }
-      if (age.compareTo(AGE_MAX) > 0) {
-        forget(entry.getKey());
+      for (Bytes32 id : batch) {
+        Pending next =
+            pending.computeIfPresent(
+                id,
+                (_, was) ->
+                    new Pending(
+                        was.since(),
+                        now.plus(DELAY_MIN).plus(Duration.between(was.since(), now).dividedBy(2)),
+                        was.onCost()));
+        if (next != null && next.since().plus(AGE_MAX).isBefore(now)) {
+          forget(id);
+        }
       }
     }
   }
 
+  private void updateAll(List<Bytes32> batch) throws IOException {
+    List<InferenceReceipt> merged = new ArrayList<>();
+    for (Supplier<JsonNode> source : fetch(batch)) {
+      try {
+        InferenceReceipt theirs = parse(source.get());
+        if (pending.containsKey(theirs.id())) {
+          merged.add(merge(theirs.id(), theirs));
+        }
+      } catch (RequestRefused refused) {
+        if (refused.code().equals(Errors.COORDINATOR_UNREACHABLE)) {
+          break;
+        }
+      }
+    }
+    finish(merged);
+  }
+
+  /** A coordinator of release 0.2.0 serves receipts only one by one. */
+  private List<Supplier<JsonNode>> fetch(List<Bytes32> batch) {
+    Map<Boolean, List<Bytes32>> stored =
+        batch.stream().collect(Collectors.groupingBy(id -> Files.exists(receipts.file(id))));
+    try {
+      return api.receipts(
+              stored.getOrDefault(true, List.of()), stored.getOrDefault(false, List.of()))
+          .valueStream()
+          .<Supplier<JsonNode>>map(receipt -> () -> receipt)
+          .toList();
+    } catch (RequestRefused refused) {
+      if (refused.status() != 404 && refused.status() != 405) {
+        throw refused;
+      }
+      return batch.stream().<Supplier<JsonNode>>map(id -> () -> api.receipt(id)).toList();
+    }
+  }
+
   /** Asks for a receipt's audit state, checks it and stores it. */
-  synchronized InferenceReceipt update(Bytes32 id) throws IOException {
-    InferenceReceipt theirs = parse(api.receipt(id));
+  InferenceReceipt update(Bytes32 id) throws IOException {
+    InferenceReceipt merged = merge(id, parse(api.receipt(id)));
+    finish(List.of(merged));
+    return merged;
+  }
+
+  /** A marker goes only after its receipt is on disk. */
+  private void finish(List<InferenceReceipt> merged) throws IOException {
+    receipts.sync();
+    for (InferenceReceipt receipt : merged) {
+      if (receipt.audit().state() != InferenceReceipt.AuditState.PENDING) {
+        forget(receipt.id());
+      }
+    }
+  }
+
+  /** Deletes the receipts whose audit state has been final for this long. */
+  void prune(Duration age) {
+    Instant oldest = settings.clock.instant().minus(age);
+    try {
+      receipts.deleteOlder(oldest, id -> !pending.containsKey(id));
+    } catch (IOException | UncheckedIOException e) {
+      settings.warnings.accept("Old receipts cannot be deleted: " + e);
+    }
+  }
+
+  private synchronized InferenceReceipt merge(Bytes32 id, InferenceReceipt theirs)
+      throws IOException {
     Optional<InferenceReceipt> ours = read(id);
     if (ours.isPresent() && ours.get().audit().equals(theirs.audit())) {
       return ours.get();
@@ -129,15 +201,13 @@ final class ReceiptStore {
     if (!merged.id().equals(id) || !InferenceReceiptCheck.problems(merged).isEmpty()) {
       throw Errors.invalidResponse("The coordinator's receipt for " + id + " is not valid.");
     }
-    receipts.write(id, merged.toJson());
+    receipts.stage(id, merged.toJson());
     Pending waiting = pending.get(id);
     if (ours.isEmpty() && waiting != null) {
       pending.put(id, new Pending(waiting.since(), waiting.due(), _ -> {}));
       waiting.onCost().accept(merged.cost());
     }
-    if (merged.audit().state() != InferenceReceipt.AuditState.PENDING) {
-      forget(id);
-    }
+
     if (merged.audit().state() == InferenceReceipt.AuditState.FAILED) {
       settings.warnings.accept("A response failed its audit. See " + receipts.file(id) + ".");
     }

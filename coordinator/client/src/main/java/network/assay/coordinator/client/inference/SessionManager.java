@@ -52,7 +52,7 @@ final class SessionManager {
   }
 
   /** A session with a fresh key, which is neither paid nor stored yet. */
-  PaidSession draft(String modelName, ModelOffer offer, BigInteger deposit) {
+  PaidSession draft(ModelOffer offer, BigInteger deposit) {
     Secp256k1.PrivateKey key = KeyFiles.random();
     // The margin allows for a chain whose next block is a little behind the coordinator's time.
     long lifeS = Math.clamp(offer.terms().sessionMaxS() * 9 / 10, 1, LIFE_MAX_S);
@@ -68,8 +68,7 @@ final class SessionManager {
             PaymentMethods.EIP3009,
             offer.terms().timeS() + lifeS,
             RANDOM.nextLong(Long.MAX_VALUE));
-    return new PaidSession(
-        modelName, offer, terms, terms.digest(domain), key, settings.clock.instant());
+    return new PaidSession(offer, terms, terms.digest(domain), key, settings.clock.instant());
   }
 
   /** Returns once the session is open. The first caller pays, and the others wait for it. */

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -90,6 +91,10 @@ public final class FakeCoordinator implements AutoCloseable {
   volatile Consumer<ObjectNode> listingEdit = _ -> {};
   volatile Optional<RequestRefused> refusal = Optional.empty();
   volatile boolean refusesClose;
+
+  /** Whether it lacks the routes that came after release 0.2.0. */
+  volatile boolean released;
+
   volatile boolean disconnected;
 
   /** Runs after each delta. */
@@ -152,6 +157,19 @@ public final class FakeCoordinator implements AutoCloseable {
           case "sessions/id" -> json(exchange, 200, end(Bytes32.fromHex(path.get(4)), body));
           case "receipts/id" ->
               json(exchange, 200, known(receipts, Bytes32.fromHex(path.get(4))).toTree());
+          case "receipts" ->
+              json(
+                  exchange,
+                  released ? 404 : 200,
+                  MarketApi.JSON.valueToTree(
+                      Map.of(
+                          "receipts",
+                          body.valueStream()
+                              .flatMap(JsonNode::valueStream)
+                              .map(id -> receipts.get(Bytes32.fromHex(id.asString())))
+                              .filter(Objects::nonNull)
+                              .map(InferenceReceipt::toTree)
+                              .toList())));
           default -> serve(exchange, body);
         }
       } catch (RequestRefused refused) {
@@ -251,6 +269,8 @@ public final class FakeCoordinator implements AutoCloseable {
       throw refusal.get();
     } else if (device.fault == Fault.UNAVAILABLE) {
       throw new RequestRefused(503, "DEVICE_UNAVAILABLE", "", "The device is gone.");
+    } else if (device.fault == Fault.BUSY) {
+      throw new RequestRefused(503, "BUSY", "", "The device is busy.");
     } else if (device.fault == Fault.SHORT_CONTEXT) {
       throw RequestRefused.tooLong(20, "30 tokens");
     } else if (ended.contains(request.session())) {
@@ -264,6 +284,11 @@ public final class FakeCoordinator implements AutoCloseable {
   private void stream(
       OutputStream out, FakeDevice device, InferenceReceipt receipt, Payload payload)
       throws IOException {
+    if (device.fault == Fault.SILENT) {
+      now = now.plusSeconds(50);
+      out.write(": keep-alive\n\n".getBytes(UTF_8));
+      return;
+    }
     boolean sealed = receipt.request().message().sealed();
     UnaryOperator<byte[]> seal =
         bytes -> sealed ? PayloadSealing.sealReply(payload, new byte[12], bytes) : bytes;

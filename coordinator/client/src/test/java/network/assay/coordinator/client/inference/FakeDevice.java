@@ -38,6 +38,8 @@ final class FakeDevice {
     OTHER_ENCLAVE,
     WRONG_TRANSCRIPT,
     NO_RESULT,
+    BUSY,
+    SILENT,
     SHORT_CONTEXT,
     UNAVAILABLE
   }

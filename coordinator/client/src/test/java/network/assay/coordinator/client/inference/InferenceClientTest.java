@@ -322,6 +322,7 @@ class InferenceClientTest {
   @Test
   void theNextStartClosesLeftoverSessionsAndUpdatesAudits() throws IOException {
     market.refusesClose = true;
+    market.released = true;
     InferenceReceipt receipt;
     try (InferenceClient client = market.client(folder).open()) {
       receipt = client.complete(WHOLE).receipt();

@@ -2,9 +2,7 @@ package network.assay.agent.app.inference;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.grpc.stub.ClientCallStreamObserver;
-import io.grpc.stub.ClientResponseObserver;
-import java.security.SecureRandom;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -14,237 +12,158 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import network.assay.agent.app.link.Wire;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.DeviceSigner;
 import network.assay.agent.execute.PortException;
-import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.AgentInferenceGrpc;
-import network.assay.contracts.wire.InferenceCall;
-import network.assay.contracts.wire.InferenceCommand;
-import network.assay.contracts.wire.InferenceError;
-import network.assay.contracts.wire.InferenceEvent;
-import network.assay.contracts.wire.InferenceHello;
-import network.assay.contracts.wire.InferenceResult;
-import network.assay.contracts.wire.SessionFinish;
-import network.assay.oracle.inference.workload.RequestRefused;
-import org.jspecify.annotations.Nullable;
+import network.assay.contracts.wire.Replicas;
 
-/** Keeps the stream to the coordinator open: sends the current offers and answers its calls. */
+/**
+ * Keeps a stream open to every replica of the coordinator. They share one address, so it connects
+ * again until the load balancer has led it to each of them.
+ */
 final class CoordinatorLink implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(200);
-  private static final int COMMAND_BYTES_MAX = Payload.BODY_BYTES_MAX + 64 * 1024;
-  private static final int MESSAGE_CHARS_MAX = 512;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final long LISTING_NS = 2_000_000_000L;
+  private static final int REPLICAS_MAX = 64;
+
+  /** After this many connections that found no new replica, it tries only with each listing. */
+  private static final int QUICK_MISSES_MAX = 150;
 
   /** Calls beyond the slots wait or are being checked; each holds its payload in memory. */
   private static final int CALLS_BEYOND_SLOTS = 128;
 
-  /** A coordinator does not confirm a hello, but it ends the stream at once after a bad one. */
-  private static final long ACCEPTED_AFTER_NS = 1_000_000_000;
-
-  private final ManagedChannel channel;
-  private final DeviceSigner signer;
-  private final Clock clock;
-  private final Offers offers;
-  private final RequestServer server;
-  private final CoordinatorTerms payments;
-  private final Semaphore calls;
-  private final SecureRandom random = new SecureRandom();
-
-  /** Platform threads, because an engine's native code would pin a virtual thread's carrier. */
-  private final ExecutorService workers =
-      Executors.newCachedThreadPool(
-          Thread.ofPlatform().daemon().name("inference-request-", 0).factory());
-
-  private volatile @Nullable Connection connection;
+  private final Supplier<ManagedChannel> channels;
+  private final ReplicaStream.Shared shared;
+  private final Map<String, ReplicaStream> streams = new ConcurrentHashMap<>();
+  private List<String> replicas = List.of();
+  private long listedNs = System.nanoTime();
+  private int misses;
   private volatile String failure = "";
-  private volatile boolean stopping;
 
   CoordinatorLink(
-      ManagedChannel channel,
+      Supplier<ManagedChannel> channels,
       DeviceSigner signer,
       Clock clock,
       Offers offers,
       RequestServer server,
       CoordinatorTerms payments,
       int slots) {
-    this.payments = payments;
-    this.channel = channel;
-    this.signer = signer;
-    this.clock = clock;
-    this.offers = offers;
-    this.server = server;
-    this.calls = new Semaphore(slots + CALLS_BEYOND_SLOTS);
+    this.channels = channels;
+    // Platform threads, because an engine's native code would pin a virtual thread's carrier.
+    ExecutorService workers =
+        Executors.newCachedThreadPool(
+            Thread.ofPlatform().daemon().name("inference-request-", 0).factory());
+    this.shared =
+        new ReplicaStream.Shared(
+            signer,
+            clock,
+            offers,
+            server,
+            payments,
+            new Semaphore(slots + CALLS_BEYOND_SLOTS),
+            workers,
+            new AtomicBoolean());
   }
 
   /** Connects once there is an offer, and sends the offers if they have changed. */
   Duration maintain() throws PortException {
-    Connection current = connection;
-    if (current == null) {
-      if (offers.terms().isEmpty()) {
-        // A coordinator refuses a provider that cannot sell.
-        failure = "";
-        return TICK;
-      }
-      channel.resetConnectBackoff();
-      current = new Connection();
-      connection = current;
-    }
-    Throwable ended = current.ended;
-    if (ended != null) {
-      connection = null;
-      failure =
-          String.valueOf(
-              Wire.failed("coordinator", Status.fromThrowable(ended).asException()).getMessage());
-      return Duration.ofSeconds(1);
-    }
-    current.announce();
-    if (current.isAccepted()) {
+    boolean lost = streams.values().removeIf(this::closeIfEnded);
+    if (streams.isEmpty() && shared.offers().terms().isEmpty()) {
+      // A coordinator refuses a provider that cannot sell.
       failure = "";
+      return TICK;
     }
-    return TICK;
+    try {
+      if (!lost) {
+        discover();
+      }
+    } catch (StatusRuntimeException e) {
+      note(e);
+    }
+    for (ReplicaStream stream : streams.values()) {
+      stream.announce();
+      stream.reportLoad(streams.values());
+      failure = stream.isAccepted() ? "" : failure;
+    }
+    return streams.isEmpty() ? Duration.ofSeconds(1) : TICK;
   }
 
-  /** Why the last stream ended, until a new one works. */
+  private boolean closeIfEnded(ReplicaStream stream) {
+    Optional<Throwable> cause = stream.ended();
+    if (cause.isPresent()) {
+      note(cause.get());
+      stream.channel.shutdownNow();
+    }
+    return cause.isPresent();
+  }
+
+  private void note(Throwable cause) {
+    failure =
+        String.valueOf(
+            Wire.failed("coordinator", Status.fromThrowable(cause).asException()).getMessage());
+  }
+
+  private void discover() {
+    boolean due = System.nanoTime() - listedNs > LISTING_NS;
+    boolean missing = streams.size() < REPLICAS_MAX && !streams.keySet().containsAll(replicas);
+    if (streams.isEmpty() || (missing && (due || misses++ < QUICK_MISSES_MAX))) {
+      connect();
+    } else if (due && !replicas.isEmpty()) {
+      String _ = list(streams.values().iterator().next().channel);
+    }
+  }
+
+  private void connect() {
+    ManagedChannel channel = channels.get();
+    try {
+      streams.computeIfAbsent(
+          list(channel), replica -> new ReplicaStream(shared, channel, replica));
+    } finally {
+      if (shared.workers().isShutdown()
+          || streams.values().stream().noneMatch(stream -> stream.channel.equals(channel))) {
+        channel.shutdownNow();
+      }
+    }
+  }
+
+  /** Returns the replica that answered. A coordinator of release 0.2.0 has an empty name. */
+  private String list(ManagedChannel channel) {
+    listedNs = System.nanoTime();
+    try {
+      Replicas listing =
+          AgentInferenceGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(TIMEOUT)
+              .listReplicas(Accepted.getDefaultInstance());
+      misses = listing.getAllList().equals(replicas) ? misses : 0;
+      replicas = listing.getAllList();
+      return listing.getAnswering();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      replicas = streams.isEmpty() ? List.of() : replicas;
+      return "";
+    }
+  }
+
+  /** Why the last stream ended, while no other works. */
   Optional<String> failure() {
     return Optional.of(failure).filter(text -> !text.isEmpty());
   }
 
   /** Ends running responses early; they are still signed and delivered. */
   void cancelAll() {
-    stopping = true;
+    shared.stopping().set(true);
   }
 
   @Override
   public void close() {
-    channel.shutdownNow();
-    workers.shutdownNow();
-  }
-
-  private final class Connection
-      implements ClientResponseObserver<InferenceEvent, InferenceCommand> {
-    private final Map<Long, AtomicBoolean> cancellations = new ConcurrentHashMap<>();
-    private final long openedNs = clock.monotonicNs();
-    private @Nullable ClientCallStreamObserver<InferenceEvent> out;
-    private volatile @Nullable Throwable ended;
-    private List<Offers.Terms> announced = List.of();
-    private long announcedPeriod = -1;
-
-    Connection() {
-      var _ =
-          AgentInferenceGrpc.newStub(channel)
-              .withMaxInboundMessageSize(COMMAND_BYTES_MAX)
-              .serve(this);
-    }
-
-    @Override
-    public synchronized void beforeStart(ClientCallStreamObserver<InferenceEvent> stream) {
-      out = stream;
-    }
-
-    synchronized boolean isAccepted() {
-      return out != null && out.isReady() && clock.monotonicNs() - openedNs > ACCEPTED_AFTER_NS;
-    }
-
-    void announce() {
-      List<Offers.Terms> terms = offers.terms();
-      long period = offers.period();
-      if (period == announcedPeriod && terms.equals(announced)) {
-        return;
-      }
-      byte[] nonce = new byte[Bytes32.SIZE];
-      random.nextBytes(nonce);
-      send(
-          InferenceEvent.newBuilder()
-              .setHello(
-                  InferenceHello.newBuilder()
-                      .setSettles(true)
-                      .setHello(Wire.signed(signer.hello(clock.wallMs(), Bytes32.of(nonce))))
-                      .addAllOffers(terms.stream().map(offers::sign).toList())));
-      announced = terms;
-      announcedPeriod = period;
-    }
-
-    private synchronized void send(InferenceEvent.Builder event) {
-      if (out != null && ended == null) {
-        out.onNext(event.build());
-      }
-    }
-
-    @Override
-    public void onNext(InferenceCommand command) {
-      long id = command.getId();
-      if (command.hasCancel()) {
-        Optional.ofNullable(cancellations.get(id)).ifPresent(flag -> flag.set(true));
-      } else if (command.hasCall() && calls.tryAcquire()) {
-        AtomicBoolean cancelled = new AtomicBoolean();
-        cancellations.put(id, cancelled);
-        workers.execute(() -> answer(id, command.getCall(), cancelled));
-      } else if (command.hasFinish() && calls.tryAcquire()) {
-        workers.execute(() -> finish(id, command.getFinish()));
-      } else if (command.hasCall() || command.hasFinish()) {
-        refuse(id, Refusals.busy());
-      } else if (command.getPayee().size() == Address.SIZE) {
-        payments.askForFee(Address.of(command.getPayee().toByteArray()));
-      }
-    }
-
-    private void finish(long id, SessionFinish command) {
-      try {
-        send(InferenceEvent.newBuilder().setId(id).setSessionFinal(payments.finish(command)));
-      } catch (RequestRefused refused) {
-        refuse(id, refused);
-      } catch (InterruptedException | RuntimeException e) {
-        refuse(id, Refusals.unavailable("The device cannot finish the session now."));
-      } finally {
-        calls.release();
-      }
-    }
-
-    private void answer(long id, InferenceCall call, AtomicBoolean cancelled) {
-      try {
-        InferenceResult result =
-            server.serve(
-                call,
-                delta -> send(InferenceEvent.newBuilder().setId(id).setDelta(delta)),
-                () -> cancelled.get() || ended != null || stopping);
-        send(InferenceEvent.newBuilder().setId(id).setResult(result));
-      } catch (RequestRefused refused) {
-        refuse(id, refused);
-      } catch (InterruptedException e) {
-        refuse(id, Refusals.unavailable("The device is shutting down."));
-      } finally {
-        cancellations.remove(id);
-        calls.release();
-      }
-    }
-
-    private void refuse(long id, RequestRefused refused) {
-      send(
-          InferenceEvent.newBuilder()
-              .setId(id)
-              .setError(
-                  InferenceError.newBuilder()
-                      .setStatus(refused.status())
-                      .setCode(refused.code())
-                      .setParam(shorten(refused.param()))
-                      .setMessage(shorten(String.valueOf(refused.getMessage())))));
-    }
-
-    @Override
-    public void onError(Throwable cause) {
-      ended = cause;
-    }
-
-    @Override
-    public void onCompleted() {
-      ended = Status.UNAVAILABLE.withDescription("The coordinator ended the stream.").asException();
-    }
-  }
-
-  private static String shorten(String text) {
-    return text.substring(0, Math.min(MESSAGE_CHARS_MAX, text.length()));
+    shared.workers().shutdownNow();
+    streams.values().forEach(stream -> stream.channel.shutdownNow());
   }
 }

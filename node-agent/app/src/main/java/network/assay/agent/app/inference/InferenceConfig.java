@@ -18,7 +18,7 @@ import network.assay.oracle.inference.workload.EngineOptions;
  */
 public record InferenceConfig(
     List<Model> models, EngineOptions engine, Optional<Long> windowS, BigInteger reserve) {
-  private static final int SLOTS_MAX = 256;
+  private static final int SLOTS_MAX = 1024;
   private static final long WINDOW_MAX_S = 3_600;
 
   /**

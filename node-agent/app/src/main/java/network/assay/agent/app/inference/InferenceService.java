@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.schedule.TaskGroup;
@@ -38,12 +39,12 @@ public final class InferenceService implements AutoCloseable {
   /**
    * What the service needs from the rest of the agent.
    *
-   * @param coordinator closed with the service
+   * @param coordinator opens a new connection each time
    */
   public record Host(
       Secp256k1.PrivateKey deviceKey,
       DeviceSigner signer,
-      ManagedChannel coordinator,
+      Supplier<ManagedChannel> coordinator,
       Store store,
       Tee tee,
       Clock clock,

@@ -59,9 +59,14 @@ final class RequestServer {
    *
    * @throws RequestRefused for every failure; nothing is charged then
    */
-  InferenceResult serve(InferenceCall wire, Consumer<ByteString> deltas, BooleanSupplier cancelled)
+  InferenceResult serve(
+      InferenceCall wire,
+      Consumer<Bytes32> onModel,
+      Consumer<ByteString> deltas,
+      BooleanSupplier cancelled)
       throws InterruptedException {
     SignedCall call = SignedCall.verify(wire, context.domain(), context.device());
+    onModel.accept(call.session().model());
     CountDownLatch done = new CountDownLatch(1);
     for (CountDownLatch other; (other = running.putIfAbsent(call.id(), done)) != null; ) {
       other.await();

@@ -190,9 +190,11 @@ final class SessionBudgets {
     }
     InferenceState.Session state = context.market().session(id);
     if (state.phase() != InferenceState.Phase.NONE) {
-      BigInteger spent = context.journal().spent(id).max(state.charged());
+
       synchronized (entries) {
-        Entry entry = entries.computeIfAbsent(id, _ -> new Entry(state, spent));
+        Entry entry =
+            entries.computeIfAbsent(
+                id, _ -> new Entry(state, context.journal().spent(id).max(state.charged())));
         entry.state = state;
         entry.readAtMs = nowMs;
       }

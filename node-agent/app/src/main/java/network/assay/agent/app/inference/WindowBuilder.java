@@ -15,6 +15,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.Windows;
+import network.assay.contracts.service.GroupCommit;
 import network.assay.contracts.wire.ResponseOpening;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,8 @@ final class WindowBuilder {
   private final Context context;
   private final SessionBudgets budgets;
   private final long windowMs;
+  private final GroupCommit<Map.Entry<ServedResponse, ResponseOpening>, ServedResponse> commits =
+      new GroupCommit<>(64, this::addAll);
   private final Map<Key, Batch> batches = new LinkedHashMap<>();
 
   WindowBuilder(Context context, SessionBudgets budgets, long windowS) {
@@ -45,9 +48,16 @@ final class WindowBuilder {
   }
 
   /** Stores a response durably. */
-  synchronized void add(ServedResponse served, ResponseOpening content) {
-    context.journal().add(served, content);
-    collect(served);
+  void add(ServedResponse served, ResponseOpening content) {
+    commits.run(Map.entry(served, content));
+  }
+
+  private synchronized List<ServedResponse> addAll(
+      List<Map.Entry<ServedResponse, ResponseOpening>> group) {
+    context.journal().add(group);
+    List<ServedResponse> stored = group.stream().map(Map.Entry::getKey).toList();
+    stored.forEach(this::collect);
+    return stored;
   }
 
   /** Takes back the responses of an attested window that oracles refuse. */

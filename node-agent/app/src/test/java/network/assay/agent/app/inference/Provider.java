@@ -152,7 +152,13 @@ final class Provider implements AutoCloseable {
                     Optional.of(windowS),
                     BigInteger.valueOf(reserve)),
                 new InferenceService.Host(
-                    DEVICE, signer, connect(coordinatorPort), store, tee, market, () -> draining),
+                    DEVICE,
+                    signer,
+                    () -> connect(coordinatorPort),
+                    store,
+                    tee,
+                    market,
+                    () -> draining),
                 market,
                 (_, oracle) -> Objects.requireNonNull(channels.get(oracle)),
                 source)

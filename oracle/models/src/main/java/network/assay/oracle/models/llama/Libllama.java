@@ -50,6 +50,7 @@ final class Libllama {
     symbols = SymbolLookup.libraryLookup(library, Arena.global());
     declare("ggml_backend_reg_count", JAVA_LONG);
     declare("ggml_backend_load_all_from_path", null, ADDRESS);
+    declare("ggml_backend_dev_by_name", ADDRESS, ADDRESS);
     declare("llama_backend_init", null);
     declare("llama_model_default_params", PARAMS);
     declare("llama_context_default_params", PARAMS);
@@ -69,7 +70,7 @@ final class Libllama {
   }
 
   /** Loads a model, with all layers on the GPUs if there are any and {@code gpu} is true. */
-  MemorySegment loadModel(Path weights, Path backends, boolean gpu) {
+  MemorySegment loadModel(Path weights, Path backends, boolean gpu, List<String> devices) {
     Arena arena = Arena.global();
     var _ = threadsField(pointer("llama_context_default_params", arena));
     if (number("ggml_backend_reg_count") == 0) {
@@ -77,8 +78,13 @@ final class Libllama {
     }
     call("llama_backend_init");
     MemorySegment defaults = pointer("llama_model_default_params", arena);
-    if (!gpu) {
-      defaults.set(ADDRESS, 0, arena.allocate(ADDRESS)); // an empty list of devices
+    if (!gpu || !devices.isEmpty()) {
+      MemorySegment list = arena.allocate(ADDRESS, devices.size() + 1L);
+      for (int i = 0; i < devices.size(); i++) {
+        list.setAtIndex(
+            ADDRESS, i, pointer("ggml_backend_dev_by_name", arena.allocateFrom(devices.get(i))));
+      }
+      defaults.set(ADDRESS, 0, list);
     }
     return pointer("llama_model_load_from_file", arena.allocateFrom(weights.toString()), defaults);
   }

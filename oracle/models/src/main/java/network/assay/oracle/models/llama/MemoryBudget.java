@@ -1,6 +1,7 @@
 package network.assay.oracle.models.llama;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -10,6 +11,8 @@ import network.assay.oracle.inference.manifest.ModelException;
 public final class MemoryBudget {
   private final Optional<Long> limitBytes;
   private final Map<Runnable, Long> loaded = new LinkedHashMap<>();
+  private final List<String> gpus;
+  private final int sharers;
   private long defaultBytes;
 
   /**
@@ -17,7 +20,28 @@ public final class MemoryBudget {
    * alone.
    */
   public MemoryBudget(Optional<Long> limitBytes) {
+    this(limitBytes, List.of(), 1);
+  }
+
+  /**
+   * The budget of one of several workers.
+   *
+   * @param gpus the names or positions of those that it uses; empty for all
+   * @param sharers how many workers use them
+   */
+  public MemoryBudget(Optional<Long> limitBytes, List<String> gpus, int sharers) {
     this.limitBytes = limitBytes;
+    this.gpus = gpus;
+    this.sharers = sharers;
+  }
+
+  /** The names of the chosen GPUs, if any were chosen. */
+  List<String> chosenGpus() {
+    return gpus.isEmpty() ? gpus : devices().stream().map(Devices.Gpu::name).toList();
+  }
+
+  private List<Devices.Gpu> devices() {
+    return Devices.select(Devices.gpus(LlamaInstallation.require()), gpus);
   }
 
   /**
@@ -47,8 +71,7 @@ public final class MemoryBudget {
 
   private long defaultBytes() {
     if (defaultBytes == 0) {
-      defaultBytes =
-          (Devices.freeBytes(Devices.gpus(LlamaInstallation.require())) + loadedBytes()) / 4 * 3;
+      defaultBytes = (Devices.freeBytes(devices()) / sharers + loadedBytes()) / 4 * 3;
     }
     return defaultBytes;
   }

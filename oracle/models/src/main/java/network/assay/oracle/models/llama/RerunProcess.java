@@ -140,6 +140,7 @@ public final class RerunProcess implements AutoCloseable {
     command.add(installation.server().resolveSibling("").toString());
     command.addAll(
         List.of(weights.toString(), Integer.toString(threads), Boolean.toString(options.gpu())));
+    command.addAll(options.memory().chosenGpus());
     return command;
   }
 }

@@ -41,17 +41,18 @@ public final class RerunWorker {
   private MemorySegment context = MemorySegment.NULL;
   private int contextTokens;
 
-  private RerunWorker(Path library, Path backends, Path weights, int threads, boolean gpu) {
+  private RerunWorker(
+      Path library, Path backends, Path weights, int threads, boolean gpu, List<String> devices) {
     this.llama = new Libllama(library);
-    this.model = llama.loadModel(weights, backends, gpu);
+    this.model = llama.loadModel(weights, backends, gpu, devices);
     this.vocabulary = llama.pointer("llama_model_get_vocab", model);
     this.row = new float[(int) llama.number("llama_vocab_n_tokens", vocabulary)];
     this.threads = threads;
   }
 
   /**
-   * Takes the library, the folder of its backends, the weights, the threads and whether to use
-   * GPUs.
+   * Takes the library, the folder of its backends, the weights, the threads, whether to use GPUs,
+   * and optionally which.
    */
   @SuppressWarnings("SystemOut")
   public static void main(String[] args) {
@@ -63,7 +64,8 @@ public final class RerunWorker {
               Path.of(args[1]),
               Path.of(args[2]),
               Integer.parseInt(args[3]),
-              Boolean.parseBoolean(args[4]));
+              Boolean.parseBoolean(args[4]),
+              List.of(args).subList(5, args.length));
       worker.serve(new DataInputStream(System.in), out);
     } catch (IOException | RuntimeException failure) {
       System.err.println(failure.getMessage());

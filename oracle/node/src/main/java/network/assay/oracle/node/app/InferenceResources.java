@@ -23,7 +23,8 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
       OracleConfig config,
       AssayContracts contracts,
       TransactionSender sender,
-      AccountMonitor account) {
+      AccountMonitor account,
+      ModelLoader.Opener auditors) {
     if (config.inference().isEmpty()) {
       return Optional.empty();
     }
@@ -31,7 +32,7 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
       LOG.warn("The address book has no InferenceMarket, so this oracle audits no inference.");
       return Optional.empty();
     }
-    ModelLoader models = ModelLoader.of(contracts, config.inference().get());
+    ModelLoader models = ModelLoader.of(contracts, config.inference().get(), auditors);
     InferenceAudits.Parts audits =
         new InferenceAudits.Parts(
             contracts.inferenceMarkets().stream()

@@ -21,12 +21,14 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.contracts.service.dispute.Retries;
+import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.config.ConfiguredFiles;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.Disputes;
 import network.assay.oracle.node.engine.OracleParts;
 import network.assay.oracle.node.evidence.Judge;
+import network.assay.oracle.node.inference.ModelLoader;
 import network.assay.oracle.node.keeper.Keeper;
 import network.assay.oracle.node.operate.AccountMonitor;
 import network.assay.oracle.node.operate.AppealMonitor;
@@ -60,17 +62,18 @@ public record NodeResources(
     implements AutoCloseable {
   /** Opens it all; throws {@link ConfigProblem} with a sentence where something is not as named. */
   public static NodeResources open(OracleConfig config) {
-    return open(config, UnaryOperator.identity());
+    return open(config, UnaryOperator.identity(), AuditorFactory::open);
   }
 
-  /** The same with a wrapper around the verifier. */
-  public static NodeResources open(OracleConfig config, UnaryOperator<Judge> judge) {
+  /** The same with a wrapper around the verifier, and other auditors. */
+  public static NodeResources open(
+      OracleConfig config, UnaryOperator<Judge> judge, ModelLoader.Opener auditors) {
     EcdsaSigner key = ConfiguredFiles.key(config);
     NodeCertificate tls = NodeCertificate.load(config.tlsFile());
     Deployment deployment = ConfiguredFiles.deployment(config);
     RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), deployment.chainId()));
     try {
-      return open(config, key, tls, deployment, rpc, judge);
+      return open(config, key, tls, deployment, rpc, judge, auditors);
     } catch (RuntimeException e) {
       rpc.close();
       throw e;
@@ -83,7 +86,8 @@ public record NodeResources(
       NodeCertificate tls,
       Deployment deployment,
       RpcEndpoints rpc,
-      UnaryOperator<Judge> judge) {
+      UnaryOperator<Judge> judge,
+      ModelLoader.Opener auditors) {
     Store store = store(config);
     try {
       TxSigner payer = payer(config, key);
@@ -137,7 +141,7 @@ public record NodeResources(
           calls,
           watch,
           appeals,
-          InferenceResources.open(config, contracts, sender, watch),
+          InferenceResources.open(config, contracts, sender, watch, auditors),
           deployment.find("DisputeCourt").map(_ -> new Disputes(parts, disputes)),
           TelemetryParts.open(config, contracts, new Retries(sender), watch),
           Keeper.open(

@@ -8,9 +8,11 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.spring.ServiceApplication;
 import network.assay.contracts.wire.JobView;
 import network.assay.contracts.wire.OracleStatus;
+import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.evidence.Judge;
+import network.assay.oracle.node.inference.ModelLoader;
 import network.assay.oracle.node.operate.OperatorFile;
 import network.assay.oracle.node.operate.OperatorToken;
 import network.assay.oracle.node.read.JsonResponses;
@@ -39,8 +41,14 @@ public final class OracleNode implements AutoCloseable {
 
   /** The same with a wrapper around its verifier, as a test network's dishonest oracles need. */
   public static OracleNode start(OracleConfig config, UnaryOperator<Judge> judge) {
+    return start(config, judge, AuditorFactory::open);
+  }
+
+  /** The same with other auditors for inference. */
+  public static OracleNode start(
+      OracleConfig config, UnaryOperator<Judge> judge, ModelLoader.Opener auditors) {
     // Opened before the context, so that the standby of a pair waits here for its turn.
-    NodeResources resources = NodeResources.open(config, judge);
+    NodeResources resources = NodeResources.open(config, judge, auditors);
     try {
       return new OracleNode(
           application(config, OracleApplication.class)

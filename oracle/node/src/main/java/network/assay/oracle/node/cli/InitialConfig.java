@@ -62,7 +62,9 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
     values.put("peerListen", Json.write(host + ":" + at.next().port()));
     values.put("healthListen", Json.write("127.0.0.1:" + at.next().next().port()));
     int telemetryPort = at.port() + Oracle.TELEMETRY_PORT_OFFSET;
-    values.put("telemetry", "{\"listen\": " + Json.write(host + ":" + telemetryPort) + "}");
+    values.put(
+        "telemetry",
+        "{\"listen\": " + Json.write(host + ":" + telemetryPort) + ", \"perMinute\": 30000}");
     return values;
   }
 

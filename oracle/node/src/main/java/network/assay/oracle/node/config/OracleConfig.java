@@ -2,7 +2,6 @@ package network.assay.oracle.node.config;
 
 import com.fasterxml.jackson.annotation.JsonClassDescription;
 import com.fasterxml.jackson.annotation.JsonCreator;
-import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -18,9 +17,9 @@ import network.assay.contracts.protocol.work.MatrixDraw;
 import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.contracts.service.dispute.EvidenceClient;
+import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.oracle.report.Timings;
 import network.assay.oracle.verify.opening.OpeningWindow;
-import org.apache.catalina.util.NetMask;
 import org.hibernate.validator.constraints.Range;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -217,19 +216,7 @@ public record OracleConfig(
           @DefaultValue
           List<String> trustedProxies) {
     public Api {
-      trustedProxies.forEach(Api::network);
-    }
-
-    /** An address or CIDR. A name is refused, because its address could change unnoticed. */
-    public static NetMask network(String text) {
-      try {
-        InetAddress _ = InetAddress.ofLiteral(text.replaceFirst("/.*", ""));
-        return new NetMask(text);
-      } catch (IllegalArgumentException _) {
-        throw new IllegalArgumentException(
-            "'trustedProxies' must list addresses such as 127.0.0.1 or 10.0.0.0/8, not %s."
-                .formatted(text));
-      }
+      var _ = ClientAddressResolver.trusting(trustedProxies);
     }
   }
 
@@ -258,7 +245,15 @@ public record OracleConfig(
       @Help("hub ids or model ids; `\"*\"` is every listed model") List<String> models,
       @Help("CPU threads of one re-run") @DefaultValue("1") @Range(min = 1, max = 256) int threads,
       @Help("megabytes for loaded chat models; by default three quarters of the free memory")
-          Optional<Integer> memoryMb) {
+          Optional<Integer> memoryMb,
+      @Help("re-runs at once, on each of `gpus` if there are any; they share `memoryMb` equally")
+          @DefaultValue("1")
+          @Range(min = 1, max = 64)
+          int workers,
+      @Help(
+              "llama.cpp's names or positions of the GPUs that get their own workers; by default a worker uses all")
+          @DefaultValue
+          List<String> gpus) {
     public Inference {
       require(memoryMb.orElse(1) > 0, "'memoryMb' must be positive.");
       require(
@@ -313,8 +308,16 @@ public record OracleConfig(
       @Help("how long readings are served for recomputation")
           @DefaultValue("35")
           @Range(min = 15, max = 3_650)
-          int retentionDays) {
+          int retentionDays,
+      @Help("requests a minute from one network address; 0 for no limit")
+          @DefaultValue("0")
+          @Range(min = 0, max = 60_000)
+          int perMinute,
+      @Help("addresses or CIDRs of reverse proxies whose forwarding headers are trusted")
+          @DefaultValue
+          List<String> trustedProxies) {
     public Telemetry {
+      var _ = ClientAddressResolver.trusting(trustedProxies);
       requireDistinct("peers", peers);
     }
   }

@@ -10,4 +10,9 @@ public interface Auditors {
   Optional<Auditor> find(Bytes32 model);
 
   Set<Bytes32> loaded();
+
+  /** How many re-runs can take place at once. */
+  default int workers() {
+    return 1;
+  }
 }

@@ -60,6 +60,9 @@ public final class InferenceAudits implements AutoCloseable {
       markets.add(new MarketAudits(context, peers, node.hardware(), parts.clock()));
       markets.getLast().reruns.start();
     }
+    metrics.gauge(
+        "inference_backlog",
+        () -> markets.stream().mapToInt(market -> market.reruns.backlog()).sum());
   }
 
   public Servers.LargeServices services() {

@@ -15,12 +15,11 @@ import java.util.stream.Collectors;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Auditor;
-import network.assay.oracle.models.llama.MemoryBudget;
 import network.assay.oracle.models.llama.RerunOptions;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.node.config.OracleConfig;
@@ -37,6 +36,11 @@ public final class ModelLoader implements Auditors, AutoCloseable {
 
   /** A model that failed to load is retried after this many polls. */
   private static final long RETRY_POLLS = 60;
+
+  /** Opens one copy of a model. */
+  public interface Opener {
+    Auditor open(LocalModel model, RerunOptions options);
+  }
 
   /** How far a model is loaded. */
   public enum State {
@@ -62,6 +66,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   private final Map<Bytes32, Long> retryAtPoll = new HashMap<>();
   private volatile boolean closed;
   private long polls;
+  private int workers = 1;
 
   /**
    * Creates a loader that does nothing until it is polled.
@@ -80,18 +85,25 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   }
 
   /** Loads from a deployment's catalog into the standard model store. */
-  public static ModelLoader of(AssayContracts contracts, OracleConfig.Inference config) {
+  public static ModelLoader of(
+      AssayContracts contracts, OracleConfig.Inference config, Opener auditors) {
     ModelCatalog catalog = ModelCatalog.watched(contracts);
-    RerunOptions options =
-        new RerunOptions(
-            config.threads(),
-            true,
-            new MemoryBudget(config.memoryMb().map(megabytes -> megabytes * 1_000_000L)));
-    return new ModelLoader(
-        config.models(),
-        () -> catalog.select(config.models()),
-        (manifest, progress) ->
-            AuditorFactory.open(ModelStore.standard().load(manifest, progress), options));
+    RerunWorkers pool = RerunWorkers.of(config);
+    ModelLoader loader =
+        new ModelLoader(
+            config.models(),
+            () -> catalog.select(config.models()),
+            (manifest, progress) -> {
+              LocalModel model = ModelStore.standard().load(manifest, progress);
+              return pool.open(place -> auditors.open(model, place));
+            });
+    loader.workers = pool.count();
+    return loader;
+  }
+
+  @Override
+  public int workers() {
+    return workers;
   }
 
   /** Loads what the catalog lists and is not loaded yet. One thread at a time. */

@@ -17,7 +17,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
  * itself, does not delay other audits beyond their hold. Providers share the time equally, and each
  * provider's responses with the highest price per token come first.
  *
- * <p>It has at most one entry for each stored opening. Thread-safe, with one consumer.
+ * <p>It has at most one entry for each stored opening. Thread-safe.
  */
 final class RerunQueue {
   private static final Comparator<Entry> ORDER =
@@ -40,6 +40,7 @@ final class RerunQueue {
   private static final class Backlog {
     final NavigableSet<Entry> waiting = new TreeSet<>(ORDER);
     long usedNanos;
+    int running;
 
     Backlog(long usedNanos) {
       this.usedNanos = usedNanos;
@@ -63,25 +64,38 @@ final class RerunQueue {
     }
   }
 
-  /** Waits for the next re-run. {@link #finish} must follow before the next call. */
+  /** Waits for the next re-run. {@link #finish} must follow. */
   synchronized Turn take() throws InterruptedException {
-    while (unfinished.isEmpty()) {
-      backlogs.clear();
+    while (backlogs.values().stream().allMatch(each -> each.waiting.isEmpty())) {
+      backlogs.values().removeIf(each -> each.running == 0);
       wait();
     }
-    backlogs.values().removeIf(each -> each.waiting.isEmpty() && each.usedNanos <= levelNanos);
+    backlogs
+        .values()
+        .removeIf(
+            each -> each.running == 0 && each.waiting.isEmpty() && each.usedNanos <= levelNanos);
     Map.Entry<Address, Backlog> next =
         Collections.min(
             backlogs.entrySet().stream()
                 .filter(each -> !each.getValue().waiting.isEmpty())
                 .toList(),
-            Comparator.comparingLong(each -> each.getValue().usedNanos));
+            Map.Entry.comparingByValue(
+                Comparator.comparingInt((Backlog each) -> each.running)
+                    .thenComparingLong(each -> each.usedNanos)));
+    next.getValue().running++;
     levelNanos = next.getValue().usedNanos;
     return new Turn(next.getKey(), next.getValue().waiting.removeFirst().leaf());
   }
 
   synchronized void finish(Turn turn, long tookNanos) {
     unfinished.remove(turn.leaf());
-    Objects.requireNonNull(backlogs.get(turn.provider())).usedNanos += tookNanos;
+    Backlog backlog = Objects.requireNonNull(backlogs.get(turn.provider()));
+    backlog.usedNanos += tookNanos;
+    backlog.running--;
+  }
+
+  /** The re-runs that wait or run. */
+  synchronized int size() {
+    return unfinished.size();
   }
 }

@@ -1,6 +1,9 @@
 package network.assay.oracle.node.inference;
 
+import java.util.Collections;
 import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditResult;
@@ -12,19 +15,20 @@ import network.assay.oracle.verify.Finding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Re-runs stored openings on one thread, until each has a verdict. Thread-safe. */
+/** Re-runs stored openings until each has a verdict. Thread-safe. */
 final class Reruns implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reruns.class);
 
   /** An overloaded or restarting engine must not cost a provider its pay. */
   private static final int ATTEMPTS_MAX = 3;
 
-  private final Map<Bytes32, Integer> attempts = BoundedMap.fifo(InferenceWindow.COUNT_MAX);
+  private final Map<Bytes32, Integer> attempts =
+      Collections.synchronizedMap(BoundedMap.fifo(InferenceWindow.COUNT_MAX));
   private final AuditContext context;
   private final Openings openings;
   private final RerunQueue queue = new RerunQueue();
-  private final Thread worker =
-      Thread.ofPlatform().daemon(true).name("assay-rerun").unstarted(this::work);
+  private final ExecutorService workers =
+      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("assay-rerun-", 0).factory());
   private volatile boolean closed;
 
   Reruns(AuditContext context, Openings openings) {
@@ -33,7 +37,13 @@ final class Reruns implements AutoCloseable {
   }
 
   void start() {
-    worker.start();
+    for (int i = 0; i < context.auditors().workers(); i++) {
+      workers.execute(this::work);
+    }
+  }
+
+  int backlog() {
+    return queue.size();
   }
 
   /**
@@ -98,10 +108,7 @@ final class Reruns implements AutoCloseable {
     Bytes32 request = opening.claim().id();
     Finding finding;
     try {
-      // Two markets share the model.
-      synchronized (auditor) {
-        finding = auditor.audit(opening.call(), opening.answer());
-      }
+      finding = auditor.audit(opening.call(), opening.answer());
     } catch (RuntimeException e) {
       finding = Finding.inconclusive(e.toString());
     }
@@ -124,6 +131,6 @@ final class Reruns implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    worker.interrupt();
+    workers.shutdownNow();
   }
 }

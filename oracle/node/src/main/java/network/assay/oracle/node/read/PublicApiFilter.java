@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.loop.EventLoop;
@@ -44,9 +45,7 @@ public final class PublicApiFilter extends HttpFilter
       throw new IllegalStateException("Tomcat does not know a property of its connector");
     }
     this.limit = RateLimiter.perMinute(api.perMinute());
-    this.clients =
-        new ClientAddressResolver(
-            api.trustedProxies().stream().map(OracleConfig.Api::network).toList());
+    this.clients = ClientAddressResolver.trusting(api.trustedProxies());
     this.origins = api.origins();
   }
 
@@ -76,7 +75,7 @@ public final class PublicApiFilter extends HttpFilter
       response.setStatus(204);
       return;
     }
-    long waitS = limit.retryAfterS(clients.of(request), EventLoop.monotonicMs());
+    long waitS = limit.retryAfterS(clients.key(request), EventLoop.monotonicMs());
     if (waitS > 0) {
       response.setHeader("Retry-After", Long.toString(waitS));
       refuse(

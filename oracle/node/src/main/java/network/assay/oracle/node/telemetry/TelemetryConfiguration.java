@@ -28,7 +28,7 @@ public class TelemetryConfiguration {
 
   @Bean
   TelemetryPort telemetryPort() {
-    return new TelemetryPort(parts.config().listen());
+    return new TelemetryPort(parts.config());
   }
 
   @Bean

@@ -7,9 +7,13 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import network.assay.contracts.service.limit.ClientAddressResolver;
+import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.contracts.service.telemetry.TelemetryHttp;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.read.PublicApiFilter;
 import org.apache.catalina.connector.Connector;
 import org.apache.tomcat.util.threads.VirtualThreadExecutor;
@@ -29,7 +33,16 @@ public final class TelemetryPort extends HttpFilter
 
   private final transient Connector connector = new Connector();
 
-  public TelemetryPort(OracleConfig.Listen listen) {
+  private final transient Optional<RateLimiter<String>> limit;
+  private final transient ClientAddressResolver clients;
+
+  public TelemetryPort(OracleConfig.Telemetry config) {
+    OracleConfig.Listen listen = config.listen();
+    limit =
+        Optional.of(config.perMinute())
+            .filter(requests -> requests > 0)
+            .map(RateLimiter::perMinute);
+    clients = ClientAddressResolver.trusting(config.trustedProxies());
     connector.setPort(listen.port());
     connector.getProtocolHandler().setExecutor(new VirtualThreadExecutor("telemetry-"));
     Map.of(
@@ -60,7 +73,20 @@ public final class TelemetryPort extends HttpFilter
   protected void doFilter(
       HttpServletRequest request, HttpServletResponse response, FilterChain chain)
       throws IOException, ServletException {
-    if (request.getLocalPort() == port() && !PATH.matcher(request.getRequestURI()).matches()) {
+    long waitS =
+        limit
+            .filter(_ -> request.getLocalPort() == port())
+            .map(bucket -> bucket.retryAfterS(clients.key(request), EventLoop.monotonicMs()))
+            .orElse(0L);
+    if (waitS > 0) {
+      response.setHeader("Retry-After", Long.toString(waitS));
+      PublicApiFilter.refuse(
+          response,
+          429,
+          "TOO_MANY_QUESTIONS",
+          "The rate limit is exceeded. Retry in " + waitS + " s.");
+    } else if (request.getLocalPort() == port()
+        && !PATH.matcher(request.getRequestURI()).matches()) {
       PublicApiFilter.refuse(response, 404, "NO_SUCH_PAGE", "This is not a telemetry route.");
     } else {
       chain.doFilter(request, response);

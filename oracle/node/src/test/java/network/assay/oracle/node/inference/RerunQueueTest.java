@@ -67,4 +67,18 @@ class RerunQueueTest {
     queue.add(FLOODER, RerunQueue.Entry.of(running, false));
     assertThat(run(1)).isEqualTo(running.leaf());
   }
+
+  @Test
+  void workersRunAtOnceAndOneProviderDoesNotTakeThemAll() throws InterruptedException {
+    add(FLOODER, 100, 50);
+    add(FLOODER, 100, 50);
+    add(TestDevice.PROVIDER, 100, 1);
+    List<RerunQueue.Turn> running = List.of(queue.take(), queue.take(), queue.take());
+    assertThat(running)
+        .extracting(RerunQueue.Turn::provider)
+        .containsExactly(FLOODER, TestDevice.PROVIDER, FLOODER);
+    assertThat(queue.size()).isEqualTo(3);
+    running.forEach(turn -> queue.finish(turn, 1));
+    assertThat(queue.size()).isZero();
+  }
 }

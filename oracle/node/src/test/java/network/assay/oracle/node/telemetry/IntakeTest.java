@@ -71,7 +71,10 @@ class IntakeTest {
   static void start(@TempDir Path folder) {
     store = new TelemetryStore(folder, CHAIN);
     intake = new Intake(CHAIN, store, new Metrics());
-    TelemetryPort port = new TelemetryPort(new OracleConfig.Listen("127.0.0.1", 0));
+    TelemetryPort port =
+        new TelemetryPort(
+            new OracleConfig.Telemetry(
+                new OracleConfig.Listen("127.0.0.1", 0), List.of(), 35, 0, List.of()));
     server =
         new ServiceApplication(
                 "oracle",

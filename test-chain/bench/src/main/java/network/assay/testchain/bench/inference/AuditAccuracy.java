@@ -33,6 +33,7 @@ import network.assay.oracle.verify.Finding;
 import network.assay.testchain.bench.inference.AuditLedger.Outcome;
 import network.assay.testchain.bench.inference.AuditLedger.Verdict;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
 

@@ -14,6 +14,7 @@ import network.assay.oracle.verify.Finding;
 import network.assay.testchain.bench.inference.AuditLedger.Outcome;
 import network.assay.testchain.bench.inference.AuditLedger.Verdict;
 import network.assay.testchain.bench.report.BenchReport;
+import network.assay.testchain.bench.report.Results;
 
 /** Numbered audits of one kind of provider, kept in a file of their own. */
 final class AuditSeries {

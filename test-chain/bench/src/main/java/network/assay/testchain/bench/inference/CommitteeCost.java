@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import network.assay.testchain.bench.inference.OpenAiLoad.Round;
 import network.assay.testchain.bench.inference.OpenAiLoad.Sample;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Waiting;
 

@@ -18,6 +18,7 @@ import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.gguf.Weights;
 import network.assay.oracle.models.llama.RerunOptions;
 import network.assay.oracle.models.llama.RerunProcess;
+import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.Progress;
 
 /** Audits the answers of honest and dishonest providers against one reference. */

@@ -17,6 +17,7 @@ import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.llama.RerunOptions;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetLogging;
 import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
@@ -81,6 +82,12 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
   private long seed = 1;
 
   @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Of each speed comparison. Default: ${DEFAULT-VALUE}.")
+  private int rounds = ServingSpeed.ROUNDS;
+
+  @Option(
       names = "--progress",
       paramLabel = "DIR",
       description = "Where --full records its audits. Default: ${DEFAULT-VALUE}.")
@@ -90,8 +97,8 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
 
   @Override
   protected BenchReport measure(Path folder) throws IOException, InterruptedException {
-    if (answers.orElse(1) < 1) {
-      throw usage("--answers must be at least 1.");
+    if (answers.orElse(1) < 1 || rounds < 1) {
+      throw usage("--answers and --rounds must be at least 1.");
     }
     DevnetLogging.to(folder.resolve("assay.log"));
     Progress progress = progress();
@@ -189,12 +196,12 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
               llama != null
                   ? llama.baseUrl()
                   : URI.create(serving.vllm().orElseThrow().url()).resolve("/v1"));
-      results.add(ServingSpeed.measure(name + ", ", network.proxy(), bare));
+      results.add(ServingSpeed.measure(name + ", ", network.proxy(), bare, rounds));
       results
           .figures()
           .put(
               name + ", tool calls: throughput beside the bare engine, per mille",
-              ServingSpeed.toolCallsPerMille(network.proxy(), bare));
+              ServingSpeed.toolCallsPerMille(network.proxy(), bare, rounds));
     }
   }
 }

@@ -10,6 +10,7 @@ import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetLogging;
 import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
@@ -127,7 +128,9 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
     progress.say("speed beside the bare llama-server");
     try (BareServer server =
         new BareServer(chat, BenchedNetwork.SALES.engine(), folder.resolve("bare.log"))) {
-      results.add(ServingSpeed.measure("", network.proxy(), new OpenAiLoad(server.baseUrl())));
+      results.add(
+          ServingSpeed.measure(
+              "", network.proxy(), new OpenAiLoad(server.baseUrl()), ServingSpeed.ROUNDS));
     }
   }
 

@@ -5,32 +5,34 @@ import java.util.List;
 import network.assay.testchain.bench.inference.OpenAiLoad.Round;
 import network.assay.testchain.bench.inference.OpenAiLoad.Sample;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Results;
 
 /**
  * Throughput and time to the first token through proxy, coordinator and agent, beside the bare
  * engine. Both get the same prompts in alternating rounds, so that both meet the same machine.
  */
 final class ServingSpeed {
-  private static final int ROUNDS = 6;
-  private static final int WARM_UP_REQUESTS = 24;
+  static final int ROUNDS = 6;
+  private static final int WARM_UP_PER_ROUND = 4;
 
   private ServingSpeed() {}
 
   static Results measure(String prefix, OpenAiLoad network, OpenAiLoad bare)
       throws InterruptedException {
-    var _ = OpenAiLoad.run(1_000, WARM_UP_REQUESTS, 4, network::chat);
+    var _ = OpenAiLoad.run(1_000, WARM_UP_PER_ROUND * rounds, 4, network::chat);
     var _ = OpenAiLoad.run(1_000, 4, 4, bare::chat);
     Results results = Results.empty();
-    compare(prefix, network, bare, 1, 4, results);
-    compare(prefix, network, bare, 4, 8, results);
+    compare(prefix, network, bare, 1, 4, rounds, results);
+    compare(prefix, network, bare, 4, 8, rounds, results);
     return results;
   }
 
   /** Requests with a grammar and a narrow sampler, for which llama-server must sort all logits. */
-  static long toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare) throws InterruptedException {
+  static long toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare, int rounds)
+      throws InterruptedException {
     List<Round> ours = new ArrayList<>();
     List<Round> theirs = new ArrayList<>();
-    for (int round = 0; round < ROUNDS; round++) {
+    for (int round = 0; round < rounds; round++) {
       ours.add(OpenAiLoad.run(round, 1, 1, network::toolCall));
       theirs.add(OpenAiLoad.run(round, 1, 1, bare::toolCall));
     }
@@ -43,11 +45,12 @@ final class ServingSpeed {
       OpenAiLoad bare,
       int concurrency,
       int perRound,
+      int rounds,
       Results results)
       throws InterruptedException {
     List<Round> ours = new ArrayList<>();
     List<Round> theirs = new ArrayList<>();
-    for (int turn = 0; turn < 2 * ROUNDS; turn++) {
+    for (int turn = 0; turn < 2 * rounds; turn++) {
       boolean bareNext = (turn + 1) / 2 % 2 == 0;
       int first = 100 * concurrency + turn / 2 * perRound;
       (bareNext ? theirs : ours)

@@ -2,17 +2,19 @@ package network.assay.coordinator.app.inference.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Map;
 import network.assay.coordinator.app.api.ProblemHandler;
+import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.json.ApiJson;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
- * Writes server-sent events and flushes each at once. The response starts with the first event, so
- * an earlier error can still be an HTTP error.
+ * Writes server-sent events. The response starts with the first event, so an earlier error can
+ * still be an HTTP error.
  */
 final class EventStream {
   private final HttpServletResponse response;
@@ -30,8 +32,29 @@ final class EventStream {
             + ApiJson.MAPPER.writeValueAsString(value));
   }
 
-  void keepAlive() throws IOException {
-    write(": keep-alive");
+  /** The end of the response flushes the last events. */
+  RequestRelay.DeltaSink flushing(RequestRelay.DeltaSink writer) {
+    return new RequestRelay.DeltaSink() {
+      @Override
+      public void accept(ByteString delta) throws IOException {
+        if (delta.isEmpty()) {
+          write(": keep-alive");
+        } else {
+          writer.accept(delta);
+        }
+      }
+
+      @Override
+      public void flush() throws IOException {
+        if (started) {
+          response.flushBuffer();
+        }
+      }
+    };
+  }
+
+  boolean hasStarted() {
+    return started;
   }
 
   /** Ends an OpenAI stream. */
@@ -58,6 +81,5 @@ final class EventStream {
     }
     OutputStream out = response.getOutputStream();
     out.write((event + "\n\n").getBytes(UTF_8));
-    out.flush();
   }
 }

@@ -1,12 +1,13 @@
 package network.assay.coordinator.app.inference.http;
 
-import com.google.protobuf.ByteString;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.media.Schema.RequiredMode;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.Base64;
@@ -25,6 +26,7 @@ import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.api.model.ExternalFormats;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
+import network.assay.coordinator.app.inference.Purchases;
 import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.StoredSession;
 import network.assay.coordinator.app.json.Decimal;
@@ -36,6 +38,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The routes under {@code /v1/inference}; see docs/design/protocol/inference.md. */
@@ -132,7 +135,11 @@ public class InferenceController {
       content = @Content(mediaType = "text/event-stream"))
   @PostMapping("/v1/inference/requests")
   void request(
-      @JsonBody(bytesMax = REQUEST_BYTES_MAX) SignedRequest body, HttpServletResponse response)
+      @JsonBody(bytesMax = REQUEST_BYTES_MAX) SignedRequest body,
+      @Parameter(description = "false refuses the request at once if the device is full")
+          @RequestParam("wait")
+          Optional<String> wait,
+      HttpServletResponse response)
       throws IOException {
     var signed =
         new SignedMessage<>(InferenceRequest.fromWords(words(body.request())), body.signature());
@@ -143,24 +150,49 @@ public class InferenceController {
           inference
               .relay()
               .serve(
-                  signed, base64(body.payload(), "payload"), delta -> pass(delta, sealed, events));
+                  signed,
+                  base64(body.payload(), "payload"),
+                  !wait.equals(Optional.of("false")),
+                  events.flushing(delta ->
+                      events.send(
+                          "delta",
+                          sealed
+                              ? Map.of("sealed", InferenceViews.base64(delta.toByteArray()))
+                              : Map.of("text", delta.toStringUtf8()))));
       events.send("result", InferenceViews.Result.of(delivery));
     } catch (RuntimeException e) {
       events.fail("error", e);
     }
   }
 
-  private static void pass(ByteString delta, boolean sealed, EventStream events)
-      throws IOException {
-    if (delta.isEmpty()) {
-      events.keepAlive();
-    } else {
-      events.send(
-          "delta",
-          sealed
-              ? Map.of("sealed", InferenceViews.base64(delta.toByteArray()))
-              : Map.of("text", delta.toStringUtf8()));
-    }
+  public record ReceiptQuery(
+      @Schema(description = "Request ids whose receipts are wanted unless they are pending")
+          List<Bytes32> decided,
+      @Schema(description = "Request ids whose receipts are wanted in any state")
+          List<Bytes32> any) {}
+
+  record ReceiptList(
+      @ArraySchema(schema = @Schema(implementation = ExternalFormats.InferenceReceipt.class))
+          List<JsonNode> receipts) {}
+
+  @Operation(summary = "The stored receipts of up to about 900 requests")
+  @PostMapping("/v1/inference/receipts")
+  ReceiptList receipts(@JsonBody(bytesMax = 64 * 1024) ReceiptQuery body) {
+    return new ReceiptList(inference.receipts().stored(body.decided(), body.any()));
+  }
+
+  @Operation(
+      summary = "Ends the session of the API key that a deposit bought, and refunds its rest")
+  @PostMapping("/v1/inference/keys/close")
+  InferenceViews.Session closeKey(HttpServletRequest request) {
+    return view(
+        inference
+            .purchases()
+            .end(
+                inference
+                    .purchases()
+                    .sessionOfKey(request.getHeader("Authorization"))
+                    .orElseThrow(Purchases::wrongKey)));
   }
 
   public record CountRequest(

@@ -72,6 +72,9 @@ final class InferenceViews {
       @Schema(description = "Token base units per million output tokens") BigInteger outputPrice,
       String hardware,
       int freeSlots,
+      @Schema(description = "A recent average that this replica measured")
+          @Nullable Long firstTokenMs,
+      @Schema(description = "Of recent requests; very slow answers count") int errorPercent,
       @Schema(description = "The Enclave statement's words; only in a TEE")
           @Nullable String enclave,
       @Schema(description = "The TEE evidence in Base64, not checked by the coordinator")
@@ -98,6 +101,8 @@ final class InferenceViews {
           BigInteger.valueOf(terms.outputPrice()),
           offer.hardware(),
           available.freeSlots(),
+          available.measured().firstTokenMs().stream().boxed().findFirst().orElse(null),
+          available.measured().errorPercent(),
           offer.enclave().map(enclave -> Hex.encode(enclave.words())).orElse(null),
           offer.enclave().map(_ -> base64(offer.evidence().toByteArray())).orElse(null));
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.AuditRecords;
@@ -17,6 +18,7 @@ import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
 import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.models.chat.ChatWorkload;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,9 +43,22 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       String outputPrice,
       int contextTokens,
       String tier,
-      int devices,
+      List<Seller> sellers,
       AuditRecords.Counts audits,
-      String request) {}
+      String request) {
+    public int devices() {
+      return sellers.size();
+    }
+  }
+
+  /** One offer, with what this replica measured. */
+  public record Seller(
+      String device,
+      String hardware,
+      String prices,
+      String slots,
+      String firstToken,
+      String errors) {}
 
   ModelShelf(InferenceModule inference) {
     this.inference = inference;
@@ -116,9 +131,23 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         chats ? dollars(cheapest.terms().outputPrice()) : "none",
         offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
         tier == InferenceTier.NONE ? manifest.precision() : tier.label(),
-        offers.size(),
+        offers.stream().map(ModelShelf::seller).toList(),
         inference.auditRecords().of(id),
         request);
+  }
+
+  private static Seller seller(OfferBook.Available each) {
+    InferenceOffer terms = each.offer().terms();
+    Router.Figures measured = each.measured();
+    return new Seller(
+        terms.device().hex(),
+        each.offer().hardware(),
+        dollars(terms.inputPrice()) + " / " + dollars(terms.outputPrice()),
+        each.freeSlots() + " of " + terms.slots(),
+        measured.firstTokenMs().isPresent()
+            ? measured.firstTokenMs().getAsLong() + " ms"
+            : "unknown",
+        measured.requests() == 0 ? "unknown" : measured.errorPercent() + " %");
   }
 
   private static String dollars(long baseUnits) {

@@ -3,8 +3,10 @@ package network.assay.coordinator.app.inference.http;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,6 +43,10 @@ import tools.jackson.databind.node.ObjectNode;
 /** Serves OpenAI's routes for manifest models, paid with x402; see docs/buy/x402.md. */
 final class OpenAiRoutes {
   private static final String AUDIT_HEADER = "Assay-Audit";
+
+  /** After these, a deposit is refunded and its owner is asked to pay again. */
+  private static final Set<String> DEPOSIT_OVER =
+      Set.of("SESSION_EXHAUSTED", "SESSION_ENDED", "AMOUNT_TOO_LOW", "DEVICE_UNAVAILABLE");
 
   private final InferenceModule inference;
   private final Purchases purchases;
@@ -79,7 +85,8 @@ final class OpenAiRoutes {
       return new Target(
           name,
           workload,
-          new Purchases.Ask(listed, workload.clean(body, ignored::add), wantsAudit(request)),
+          new Purchases.Ask(
+              listed, workload.clean(body, ignored::add), wantsAudit(request), deposit(request)),
           ignored);
     });
   }
@@ -110,6 +117,40 @@ final class OpenAiRoutes {
     return value != null;
   }
 
+  private static BigInteger deposit(HttpServletRequest request) {
+    String value = Objects.requireNonNullElse(request.getHeader("Assay-Deposit"), "0");
+    if (!value.matches("[0-9]{1,15}")) {
+      throw RequestRefused.invalid(
+          "", "The header Assay-Deposit must be an amount in token base units.");
+    }
+    return new BigInteger(value);
+  }
+
+  /** False if the deposit cannot pay. */
+  private boolean spend(
+      Target target,
+      StoredSession session,
+      HttpServletRequest request,
+      HttpServletResponse response)
+      throws IOException {
+    Optional<Purchases.Paid> paid = purchases.spend(target.ask(), session);
+    EventStream events = new EventStream(response);
+    try {
+      if (paid.isPresent()) {
+        answer(target, paid.get(), request, response, events);
+      }
+    } catch (RuntimeException e) {
+      if (e instanceof RequestRefused refused
+          && DEPOSIT_OVER.contains(refused.code())
+          && !events.hasStarted()) {
+        var _ = purchases.end(session);
+        return false;
+      }
+      events.fail("", e);
+    }
+    return paid.isPresent();
+  }
+
   private void serve(Target target, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     response.setHeader("Cache-Control", "no-store");
@@ -119,7 +160,15 @@ final class OpenAiRoutes {
         .forEach(field -> response.addHeader("Assay-Ignored", field));
     String header = request.getHeader(X402.SIGNATURE);
     if (header == null) {
-      Address payer = PaidRequests.payerOf(request).orElseThrow(PaidRequests::noPayer);
+      Optional<StoredSession> deposit = purchases.sessionOfKey(request.getHeader("Authorization"));
+      if (deposit.isPresent() && spend(target, deposit.get(), request, response)) {
+        return;
+      }
+      Address payer =
+          deposit
+              .map(session -> session.terms().consumer())
+              .or(() -> PaidRequests.payerOf(request))
+              .orElseThrow(PaidRequests::noPayer);
       requirePayment(target, payer, X402.SIGNATURE + " header is required", request, response);
       return;
     }
@@ -165,25 +214,10 @@ final class OpenAiRoutes {
     try {
       Purchases.Paid paid = purchases.open(target.ask(), accepted);
       response.setHeader(X402.RESPONSE, settlement(paid.session()).encode());
-      InferenceRequest signed = paid.request().message();
-      ResponseFormat format =
-          target
-              .workload()
-              .format(
-                  target.ask().body(),
-                  new ResponseFormat.Header(
-                      signed.digest(inference.chain().terms().domain()).hex(),
-                      target.name(),
-                      signed.issuedAt()),
-                  signed.rules());
-      if (format.streams()) {
-        stream(paid, format, request, events);
-      } else {
-        RequestRelay.Delivery delivery = purchases.serve(paid, _ -> {});
-        writeJson(
-            response,
-            withReceipt(format.whole(delivery.output(), usage(delivery)), delivery, request));
+      if (!paid.endsSession()) {
+        response.setHeader("Assay-Api-Key", purchases.apiKey(accepted));
       }
+      answer(target, paid, request, response, events);
     } catch (RequestRefused e) {
       events.fail(
           "",
@@ -200,20 +234,46 @@ final class OpenAiRoutes {
     }
   }
 
+  private void answer(
+      Target target,
+      Purchases.Paid paid,
+      HttpServletRequest request,
+      HttpServletResponse response,
+      EventStream events)
+      throws IOException {
+    InferenceRequest signed = paid.request().message();
+    ResponseFormat format =
+        target
+            .workload()
+            .format(
+                target.ask().body(),
+                new ResponseFormat.Header(
+                    signed.digest(inference.chain().terms().domain()).hex(),
+                    target.name(),
+                    signed.issuedAt()),
+                signed.rules());
+    if (format.streams()) {
+      stream(paid, format, request, events);
+    } else {
+      RequestRelay.Delivery delivery = purchases.serve(paid, _ -> {});
+      writeJson(
+          response,
+          withReceipt(format.whole(delivery.output(), usage(delivery)), delivery, request));
+    }
+  }
+
   private void stream(
       Purchases.Paid paid, ResponseFormat format, HttpServletRequest request, EventStream events)
       throws IOException {
     RequestRelay.Delivery delivery =
         purchases.serve(
             paid,
-            delta -> {
+            events.flushing(delta -> {
               Optional<ObjectNode> chunk = format.delta(delta.toStringUtf8());
               if (chunk.isPresent()) {
                 events.send("", chunk.get());
-              } else if (delta.isEmpty()) {
-                events.keepAlive();
               }
-            });
+            }));
     List<ObjectNode> last = format.finish(delivery.output(), usage(delivery));
     for (int i = 0; i < last.size(); i++) {
       events.send(

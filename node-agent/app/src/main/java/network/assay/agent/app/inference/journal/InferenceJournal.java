@@ -70,29 +70,32 @@ public final class InferenceJournal {
   }
 
   /**
-   * Stores a response. Its signature may leave the process only after this has returned.
+   * Stores responses. Their signatures may leave the process only after this has returned.
    *
    * @throws network.assay.contracts.client.store.StoreException if the request has a response
    */
-  public void add(ServedResponse served, ResponseOpening content) {
+  public void add(List<Map.Entry<ServedResponse, ResponseOpening>> group) {
+    db.transaction(
+        tx -> group.stream().mapToInt(each -> insert(tx, each.getKey(), each.getValue())).sum());
+  }
+
+  private static int insert(JdbcClient tx, ServedResponse served, ResponseOpening content) {
     InferenceResponse response = served.response();
     String id = response.request().hex();
-    db.transaction(tx -> {
-      tx.sql("INSERT INTO response VALUES(NULL,?,?,?,?,NULL,?,?,?,?)")
-          .params(
-              id,
-              response.session().hex(),
-              response.total().toString(),
-              served.session().expiry(),
-              served.entry().toByteArray(),
-              served.epoch(),
-              served.attestation().hex(),
-              served.servedMs())
-          .update();
-      return tx.sql("INSERT INTO content VALUES(?,?,?)")
-          .params(id, served.servedMs(), content.toByteArray())
-          .update();
-    });
+    tx.sql("INSERT INTO response VALUES(NULL,?,?,?,?,NULL,?,?,?,?)")
+        .params(
+            id,
+            response.session().hex(),
+            response.total().toString(),
+            served.session().expiry(),
+            served.entry().toByteArray(),
+            served.epoch(),
+            served.attestation().hex(),
+            served.servedMs())
+        .update();
+    return tx.sql("INSERT INTO content VALUES(?,?,?)")
+        .params(id, served.servedMs(), content.toByteArray())
+        .update();
   }
 
   public boolean isAnswered(Bytes32 request) {

@@ -1,4 +1,4 @@
-package network.assay.coordinator.app.store;
+package network.assay.contracts.service;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package network.assay.oracle.node.read;
+package network.assay.contracts.service.limit;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
@@ -16,14 +16,42 @@ import org.apache.catalina.util.NetMask;
  * Forwarded (RFC 7239), after whatever the client sent. So the headers are read from the end, and
  * only as far as trusted proxies wrote them.
  */
-final class ClientAddressResolver {
+public final class ClientAddressResolver {
   private static final Pattern FOR = Pattern.compile("(?i)(?:^|;)\\s*for\\s*=\\s*\"?([^\";]*)");
   private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::\\d+)?|([^:]*):\\d+");
+
+  private static final Pattern IPV6_HOST = Pattern.compile("(:\\p{XDigit}+){4}(%.*)?$");
 
   private final List<NetMask> trusted;
 
   ClientAddressResolver(List<NetMask> trusted) {
     this.trusted = List.copyOf(trusted);
+  }
+
+  /** Trusts the proxies at these addresses or networks. */
+  public static ClientAddressResolver trusting(List<String> networks) {
+    return new ClientAddressResolver(
+        networks.stream().map(ClientAddressResolver::network).toList());
+  }
+
+  /** An address or CIDR. A name is refused, because its address could change unnoticed. */
+  private static NetMask network(String text) {
+    try {
+      InetAddress _ = InetAddress.ofLiteral(text.replaceFirst("/.*", ""));
+      return new NetMask(text);
+    } catch (IllegalArgumentException _) {
+      throw new IllegalArgumentException(
+          "'trustedProxies' must list addresses such as 127.0.0.1 or 10.0.0.0/8, not %s."
+              .formatted(text));
+    }
+  }
+
+  /**
+   * What a limit counts: the client's address, or its /64 network in IPv6, where one host has them
+   * all.
+   */
+  public String key(HttpServletRequest request) {
+    return IPV6_HOST.matcher(of(request)).replaceFirst("");
   }
 
   String of(HttpServletRequest request) {

@@ -1,4 +1,4 @@
-package network.assay.oracle.node.read;
+package network.assay.contracts.service.limit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

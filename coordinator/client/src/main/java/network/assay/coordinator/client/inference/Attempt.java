@@ -1,0 +1,146 @@
+package network.assay.coordinator.client.inference;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.routing.Router;
+import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.inference.workload.ResponseFormat;
+import network.assay.oracle.inference.workload.Usage;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * One attempt of a purchase on one device: its session, its share of the budget and its receipt.
+ *
+ * @param devices how many could serve the request
+ * @param queues whether the request waits if the device is full
+ */
+record Attempt(
+    Purchase.Context client,
+    Purchase purchase,
+    ModelOffer offer,
+    Router.Slot slot,
+    int devices,
+    boolean queues) {
+  /** The longest wait in a coordinator's queue. */
+  private static final Duration QUEUE_TIME =
+      Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
+
+  Completion run() throws InterruptedException {
+    Optional<RequestCodec> codec = purchase.codec(offer);
+    codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
+    BigInteger costMax = offer.costMax(purchase.request());
+    Function<BigInteger, PaidSession> draft = deposit -> client.sessions().draft(offer, deposit);
+    Budget.Reservation reservation = client.budget().reserve(offer, costMax, devices, draft);
+    try {
+      prepare(reservation);
+      client
+          .budget()
+          .prepareNext(offer, costMax, devices, draft)
+          .ifPresent(next -> {
+            var _ = CompletableFuture.runAsync(() -> open(next), Thread::startVirtualThread);
+          });
+      return exchange(reservation, codec);
+    } catch (RequestRefused refused) {
+      if (Errors.TOO_EXPENSIVE.contains(refused.code())
+          && reservation.amountMax().compareTo(costMax) < 0) {
+        throw Errors.insufficientQuota();
+      }
+      if (Errors.endsSession(refused)) {
+        client.budget().retire(reservation.session());
+      }
+      throw refused;
+    } finally {
+      client.budget().finish(reservation);
+    }
+  }
+
+  private void prepare(Budget.Reservation reservation) {
+    try {
+      open(reservation.session());
+      purchase.requireCaller();
+    } catch (RuntimeException e) {
+      client.budget().charge(reservation, BigInteger.ZERO);
+      throw e;
+    }
+  }
+
+  private void open(PaidSession session) {
+    try {
+      client.sessions().ensureOpen(session);
+    } catch (RuntimeException e) {
+      client.budget().retire(session);
+      throw e;
+    }
+  }
+
+  private Completion exchange(Budget.Reservation reservation, Optional<RequestCodec> codec) {
+    var exchange =
+        new Exchange(
+            client.domain(),
+            reservation,
+            purchase.request(),
+            codec,
+            client.settings().clock.instant().getEpochSecond());
+    ResponseFormat format = purchase.format(exchange.id(), offer.rules());
+    InferenceReceipt receipt = receive(exchange, reservation, format);
+    client.budget().charge(reservation, receipt.cost());
+    client.receipts().add(receipt);
+    byte[] output = receipt.content().orElseThrow().output();
+    Usage usage = Exchange.usage(receipt);
+    try {
+      if (format.streams()) {
+        format.finish(output, usage).forEach(purchase::send);
+      }
+      ObjectNode whole = format.whole(output, usage);
+      slot.succeed(usage.outputTokens());
+      return new Completion(whole, format.streams(), receipt);
+    } catch (ModelException | ProtocolException | JacksonException e) {
+      throw Errors.invalidResponse(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private InferenceReceipt receive(
+      Exchange exchange, Budget.Reservation reservation, ResponseFormat format) {
+    try {
+      client.receipts().begin(exchange.id());
+      slot.start();
+      return exchange.run(client.api(), queues, text -> pass(text, format));
+    } catch (RuntimeException e) {
+      if (e instanceof RequestRefused refused && !Errors.MAY_BE_CHARGED.contains(refused.code())) {
+        client.budget().refuse(reservation);
+        // A device that disconnects may still charge what it has generated.
+        if (refused.code().equals(Errors.DEVICE_UNAVAILABLE)) {
+          client.receipts().expect(exchange.id(), client.budget()::count);
+        } else {
+          client.receipts().cancel(exchange.id());
+        }
+      } else {
+        client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
+      }
+      throw e;
+    }
+  }
+
+  /** An empty text is a keep-alive. */
+  private void pass(String text, ResponseFormat format) {
+    purchase.requireCaller();
+    if (!text.isEmpty()) {
+      slot.token();
+      if (format.streams()) {
+        format.delta(text).ifPresent(purchase::send);
+      }
+    } else if (devices > 1 && slot.isSilent(queues ? QUEUE_TIME : Duration.ZERO)) {
+      throw new RequestRefused(
+          504, Errors.DEVICE_SILENT, "", "Device " + offer.device() + " sent no token in time.");
+    }
+  }
+}

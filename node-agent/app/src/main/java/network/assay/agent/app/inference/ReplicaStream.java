@@ -1,0 +1,208 @@
+package network.assay.agent.app.inference;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import java.security.SecureRandom;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import network.assay.agent.app.link.Wire;
+import network.assay.agent.execute.Clock;
+import network.assay.agent.execute.DeviceSigner;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.wire.AgentInferenceGrpc;
+import network.assay.contracts.wire.InferenceCall;
+import network.assay.contracts.wire.InferenceCommand;
+import network.assay.contracts.wire.InferenceError;
+import network.assay.contracts.wire.InferenceEvent;
+import network.assay.contracts.wire.InferenceHello;
+import network.assay.contracts.wire.InferenceLoad;
+import network.assay.contracts.wire.InferenceResult;
+import network.assay.contracts.wire.SessionFinish;
+import network.assay.oracle.inference.workload.RequestRefused;
+import org.jspecify.annotations.Nullable;
+
+/** The stream to one replica of the coordinator: sends the current offers and answers its calls. */
+final class ReplicaStream implements ClientResponseObserver<InferenceEvent, InferenceCommand> {
+  private static final int COMMAND_BYTES_MAX = Payload.BODY_BYTES_MAX + 64 * 1024;
+  private static final int MESSAGE_CHARS_MAX = 512;
+
+  /** A coordinator does not confirm a hello, but it ends the stream at once after a bad one. */
+  private static final long ACCEPTED_AFTER_NS = 1_000_000_000;
+
+  /** What all streams of a device use. */
+  record Shared(
+      DeviceSigner signer,
+      Clock clock,
+      Offers offers,
+      RequestServer server,
+      CoordinatorTerms payments,
+      Semaphore calls,
+      ExecutorService workers,
+      AtomicBoolean stopping) {}
+
+  final ManagedChannel channel;
+  private final Shared shared;
+  private final String replica;
+  private final SecureRandom random = new SecureRandom();
+  private final Map<Long, AtomicBoolean> cancellations = new ConcurrentHashMap<>();
+  private final Map<Long, String> models = new ConcurrentHashMap<>();
+  private final long openedNs;
+  private @Nullable ClientCallStreamObserver<InferenceEvent> out;
+  private volatile @Nullable Throwable ended;
+  private List<Offers.Terms> announced = List.of();
+  private long announcedPeriod = -1;
+  private Map<String, Integer> reportedLoad = Map.of();
+
+  ReplicaStream(Shared shared, ManagedChannel channel, String replica) {
+    this.shared = shared;
+    this.channel = channel;
+    this.replica = replica;
+    this.openedNs = shared.clock.monotonicNs();
+    var _ =
+        AgentInferenceGrpc.newStub(channel)
+            .withMaxInboundMessageSize(COMMAND_BYTES_MAX)
+            .serve(this);
+  }
+
+  Optional<Throwable> ended() {
+    return Optional.ofNullable(ended);
+  }
+
+  /** Tells the replica how many slots the other streams hold, if that has changed. */
+  void reportLoad(Collection<ReplicaStream> all) {
+    Map<String, Integer> load =
+        all.stream()
+            .filter(other -> !other.equals(this))
+            .flatMap(other -> other.models.values().stream())
+            .collect(Collectors.toMap(model -> model, _ -> 1, Integer::sum));
+    if (!load.equals(reportedLoad)) {
+      send(InferenceEvent.newBuilder().setLoad(InferenceLoad.newBuilder().putAllElsewhere(load)));
+      reportedLoad = load;
+    }
+  }
+
+  @Override
+  public synchronized void beforeStart(ClientCallStreamObserver<InferenceEvent> stream) {
+    out = stream;
+  }
+
+  synchronized boolean isAccepted() {
+    return out != null
+        && out.isReady()
+        && shared.clock.monotonicNs() - openedNs > ACCEPTED_AFTER_NS;
+  }
+
+  void announce() {
+    List<Offers.Terms> terms = shared.offers.terms();
+    long period = shared.offers.period();
+    if (period == announcedPeriod && terms.equals(announced)) {
+      return;
+    }
+    byte[] nonce = new byte[Bytes32.SIZE];
+    random.nextBytes(nonce);
+    send(
+        InferenceEvent.newBuilder()
+            .setHello(
+                InferenceHello.newBuilder()
+                    .setSettles(true)
+                    .setReplica(replica)
+                    .setHello(
+                        Wire.signed(shared.signer.hello(shared.clock.wallMs(), Bytes32.of(nonce))))
+                    .addAllOffers(terms.stream().map(shared.offers::sign).toList())));
+    announced = terms;
+    announcedPeriod = period;
+  }
+
+  private synchronized void send(InferenceEvent.Builder event) {
+    if (out != null && ended == null) {
+      out.onNext(event.build());
+    }
+  }
+
+  @Override
+  public void onNext(InferenceCommand command) {
+    long id = command.getId();
+    if (command.hasCancel()) {
+      Optional.ofNullable(cancellations.get(id)).ifPresent(flag -> flag.set(true));
+    } else if (command.hasCall() && shared.calls.tryAcquire()) {
+      AtomicBoolean cancelled = new AtomicBoolean();
+      cancellations.put(id, cancelled);
+      shared.workers.execute(() -> answer(id, command.getCall(), cancelled));
+    } else if (command.hasFinish() && shared.calls.tryAcquire()) {
+      shared.workers.execute(() -> finish(id, command.getFinish()));
+    } else if (command.hasCall() || command.hasFinish()) {
+      refuse(id, Refusals.busy());
+    } else if (command.getPayee().size() == Address.SIZE) {
+      shared.payments.askForFee(Address.of(command.getPayee().toByteArray()));
+    }
+  }
+
+  private void finish(long id, SessionFinish command) {
+    try {
+      send(InferenceEvent.newBuilder().setId(id).setSessionFinal(shared.payments.finish(command)));
+    } catch (RequestRefused refused) {
+      refuse(id, refused);
+    } catch (InterruptedException | RuntimeException e) {
+      refuse(id, Refusals.unavailable("The device cannot finish the session now."));
+    } finally {
+      shared.calls.release();
+    }
+  }
+
+  private void answer(long id, InferenceCall call, AtomicBoolean cancelled) {
+    try {
+      InferenceResult result =
+          shared.server.serve(
+              call,
+              model -> models.put(id, model.hex()),
+              delta -> send(InferenceEvent.newBuilder().setId(id).setDelta(delta)),
+              () -> cancelled.get() || ended != null || shared.stopping.get());
+      send(InferenceEvent.newBuilder().setId(id).setResult(result));
+    } catch (RequestRefused refused) {
+      refuse(id, refused);
+    } catch (InterruptedException e) {
+      refuse(id, Refusals.unavailable("The device is shutting down."));
+    } finally {
+      cancellations.remove(id);
+      models.remove(id);
+      shared.calls.release();
+    }
+  }
+
+  private void refuse(long id, RequestRefused refused) {
+    send(
+        InferenceEvent.newBuilder()
+            .setId(id)
+            .setError(
+                InferenceError.newBuilder()
+                    .setStatus(refused.status())
+                    .setCode(refused.code())
+                    .setParam(shorten(refused.param()))
+                    .setMessage(shorten(String.valueOf(refused.getMessage())))));
+  }
+
+  @Override
+  public void onError(Throwable cause) {
+    ended = cause;
+  }
+
+  @Override
+  public void onCompleted() {
+    ended = Status.UNAVAILABLE.withDescription("The coordinator ended the stream.").asException();
+  }
+
+  private static String shorten(String text) {
+    return text.substring(0, Math.min(MESSAGE_CHARS_MAX, text.length()));
+  }
+}

@@ -1,0 +1,100 @@
+package network.assay.oracle.node.inference;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.models.llama.MemoryBudget;
+import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.verify.Finding;
+
+/**
+ * The workers that all models share. Each has its own copy of a model and its own memory, and runs
+ * one audit at a time.
+ */
+final class RerunWorkers {
+  private final List<RerunOptions> places;
+
+  /** The worker that finished last is taken first, because its model is still loaded. */
+  private final BlockingDeque<Integer> idle = new LinkedBlockingDeque<>();
+
+  RerunWorkers(List<RerunOptions> places) {
+    this.places = places;
+    IntStream.range(0, places.size()).forEach(idle::add);
+  }
+
+  static RerunWorkers of(OracleConfig.Inference config) {
+    List<List<String>> devices =
+        config.gpus().isEmpty()
+            ? List.of(List.of())
+            : config.gpus().stream().map(List::of).toList();
+    Optional<Long> bytes =
+        config
+            .memoryMb()
+            .map(megabytes -> megabytes * 1_000_000L / config.workers() / devices.size());
+    return new RerunWorkers(
+        Collections.nCopies(config.workers(), devices).stream()
+            .flatMap(List::stream)
+            .map(gpus ->
+                new RerunOptions(
+                    config.threads(), true, new MemoryBudget(bytes, gpus, config.workers())))
+            .toList());
+  }
+
+  int count() {
+    return places.size();
+  }
+
+  /** Opens a model for every worker. */
+  Auditor open(Function<RerunOptions, Auditor> opener) {
+    Copies copies = new Copies(new ArrayList<>(), idle);
+    try {
+      places.forEach(place -> copies.all.add(opener.apply(place)));
+    } catch (RuntimeException e) {
+      copies.close();
+      throw e;
+    }
+    return copies;
+  }
+
+  private record Copies(List<Auditor> all, BlockingDeque<Integer> idle) implements Auditor {
+    @Override
+    public Finding audit(Call call, Answer answer) {
+      try {
+        int worker = idle.takeFirst();
+        try {
+          return all.get(worker).audit(call, answer);
+        } finally {
+          idle.addFirst(worker);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return Finding.inconclusive("The oracle is stopping.");
+      }
+    }
+
+    @Override
+    public RequestCodec codec() {
+      return all.getFirst().codec();
+    }
+
+    @Override
+    public long promptTag(Call call) {
+      return all.getFirst().promptTag(call);
+    }
+
+    @Override
+    public void close() {
+      all.forEach(Auditor::close);
+    }
+  }
+}

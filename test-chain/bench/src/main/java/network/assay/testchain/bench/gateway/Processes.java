@@ -1,0 +1,225 @@
+package network.assay.testchain.bench.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.testchain.devnet.DevnetException;
+import network.assay.testchain.devnet.JavaCommand;
+import network.assay.testchain.devnet.Waiting;
+
+/** The benchmark's child processes, by name. */
+final class Processes implements AutoCloseable {
+  private static final String LITELLM = "litellm[proxy]==1.108.22";
+
+  private final Path folder;
+  private final Map<String, Process> all = new LinkedHashMap<>();
+  private final Map<String, ProcessBuilder> commands = new HashMap<>();
+  private final Set<Integer> ports = new HashSet<>();
+
+  Processes(Path folder) throws IOException {
+    this.folder = folder;
+    try (InputStream script = Processes.class.getResourceAsStream("stand-in.mjs")) {
+      Files.copy(Objects.requireNonNull(script), folder.resolve("stand-in.mjs"));
+    }
+  }
+
+  /** Below the range from which the system takes the ports of outgoing connections. */
+  int freePort() {
+    while (true) {
+      try (var socket =
+          new ServerSocket(
+              ThreadLocalRandom.current().nextInt(10_000, 20_000),
+              0,
+              InetAddress.getLoopbackAddress())) {
+        if (ports.add(socket.getLocalPort())) {
+          return socket.getLocalPort();
+        }
+      } catch (BindException _) {
+        // Another program has it.
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  /** With a service's heap of 1 GB and the optimising compiler. */
+  void java(String name, Map<String, String> variables, Class<?> main, Object... arguments) {
+    start(
+        name,
+        variables,
+        Stream.of(
+                JavaCommand.same(),
+                List.of(
+                    "-XX:TieredStopAtLevel=4",
+                    "-XX:-UseDynamicNumberOfCompilerThreads",
+                    "-XX:+UseCompactObjectHeaders",
+                    main.getName()),
+                List.of(arguments))
+            .flatMap(List::stream)
+            .toArray());
+  }
+
+  /** Starts a server of stand-in.mjs, and returns its port. */
+  int node(String name, String role, Object... arguments) {
+    int port = freePort();
+    start(
+        name,
+        Map.of(),
+        Stream.concat(Stream.of("node", "stand-in.mjs", role, port), Stream.of(arguments))
+            .toArray());
+    return awaitPort(name, port);
+  }
+
+  /** Installs LiteLLM on first use, starts it before the engine, and returns its port. */
+  int liteLlm(String model, int engine) throws IOException, InterruptedException {
+    Path home =
+        CacheFiles.cacheHome(System.getenv())
+            .resolve("assay/" + liteLlmVersion().replace(' ', '-'));
+    if (!Files.exists(home.resolve("bin/litellm"))) {
+      start(
+          "install",
+          Map.of(),
+          "sh",
+          "-c",
+          "python3 -m venv \"$0\" && \"$0/bin/pip\" install --no-compile \"$1\"",
+          home,
+          LITELLM);
+      if (get("install").waitFor() != 0) {
+        throw new DevnetException("LiteLLM could not be installed.");
+      }
+    }
+    int port = freePort();
+    Files.writeString(
+        folder.resolve("litellm.yaml"),
+        "model_list: [{model_name: %s, litellm_params: {model: openai/stand-in, api_key: unused, api_base: 'http://127.0.0.1:%s/v1'}}]"
+            .formatted(model, engine));
+    start(
+        "litellm",
+        Map.of("LITELLM_LOCAL_MODEL_COST_MAP", "True", "LITELLM_MASTER_KEY", Load.KEY),
+        home.resolve("bin/litellm"),
+        "--config",
+        "litellm.yaml",
+        "--host",
+        "127.0.0.1",
+        "--port",
+        port,
+        "--telemetry",
+        "False");
+    return awaitPort("litellm", port);
+  }
+
+  static String liteLlmVersion() {
+    return LITELLM.replace("[proxy]==", " ");
+  }
+
+  private void start(String name, Map<String, String> variables, Object... command) {
+    ProcessBuilder builder =
+        new ProcessBuilder(Stream.of(command).map(String::valueOf).toList())
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(
+                ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()));
+    builder.environment().putAll(variables);
+    commands.put(name, builder);
+    again(name);
+  }
+
+  /** Starts a process that has ended. */
+  void again(String name) {
+    try {
+      all.put(name, Objects.requireNonNull(commands.get(name)).start());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  int awaitPort(String name, int port) {
+    Waiting.until(
+        name + " to listen",
+        Duration.ofMinutes(5),
+        () -> {
+          if (!get(name).isAlive()) {
+            throw new DevnetException(name + " has ended.");
+          }
+          try (var _ = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return true;
+          } catch (IOException _) {
+            return false;
+          }
+        });
+    return port;
+  }
+
+  Process get(String name) {
+    return Objects.requireNonNull(all.get(name));
+  }
+
+  /**
+   * The CPU time of a process and its children, without the JIT compiler's, which ends after a
+   * service's first hours.
+   */
+  static long cpuUs(ProcessHandle process) {
+    long total =
+        Stream.concat(Stream.of(process), process.descendants())
+            .mapToLong(each -> each.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+            .sum();
+    for (File thread :
+        Objects.requireNonNullElse(
+            new File("/proc/" + process.pid() + "/task").listFiles(), new File[0])) {
+      try {
+        if (Files.readString(thread.toPath().resolve("comm")).contains("CompilerThre")) {
+          total -=
+              Long.parseLong(
+                  Files.readString(thread.toPath().resolve("schedstat")).split(" ", -1)[0]);
+        }
+      } catch (IOException _) {
+        // The thread has ended.
+      }
+    }
+    return total / 1_000;
+  }
+
+  /** The live heap after a full collection. */
+  long heapMb(String name) throws IOException {
+    Process histogram =
+        new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/jcmd",
+                Long.toString(get(name).pid()),
+                "GC.class_histogram")
+            .start();
+    return Long.parseLong(
+            histogram.inputReader(UTF_8).readAllLines().getLast().replaceFirst(".* ", ""))
+        / 1_000_000;
+  }
+
+  void kill(String name) {
+    List<ProcessHandle> children = get(name).descendants().toList();
+    get(name).destroyForcibly().onExit().join();
+    children.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  @Override
+  public void close() {
+    all.keySet().forEach(this::kill);
+  }
+}
