@@ -39,7 +39,8 @@ record Attempt(
     codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
     BigInteger costMax = offer.costMax(purchase.request());
     Function<BigInteger, PaidSession> draft = deposit -> client.sessions().draft(offer, deposit);
-    Budget.Reservation reservation = client.budget().reserve(offer, costMax, devices, draft);
+    Budget.Reservation reservation =
+        client.budget().reserve(offer, costMax, devices, purchase.isCheapest(offer), draft);
     try {
       prepare(reservation);
       client

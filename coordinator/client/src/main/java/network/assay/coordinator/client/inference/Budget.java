@@ -84,12 +84,14 @@ final class Budget {
    * while running requests hold what is missing.
    *
    * @param devices how many share the budget
+   * @param cheapest a dearer offer gets neither the last of the budget nor another session's part
    * @param newSession drafts a session with the given deposit; the caller opens it
    */
   synchronized Reservation reserve(
       ModelOffer offer,
       BigInteger costMax,
       int devices,
+      boolean cheapest,
       Function<BigInteger, PaidSession> newSession)
       throws InterruptedException {
     if (total.compareTo(offer.terms().depositMin()) < 0) {
@@ -109,7 +111,13 @@ final class Budget {
       boolean isShort = left.compareTo(costMax.max(depositMin)) < 0;
       Optional<PaidSession> roomiest = of(offer).max(Comparator.comparing(PaidSession::room));
       BigInteger room = roomiest.map(PaidSession::room).orElse(BigInteger.ZERO);
-      if (isShort && sessions.stream().anyMatch(session -> session.running > 0)) {
+      if (!cheapest && (isShort || free.compareTo(depositMin) < 0)) {
+        throw Errors.insufficientQuota();
+      }
+      // A running request will return most of its reservation, which saves the gas of a new
+      // session.
+      if ((isShort || free.compareTo(depositMin) < 0)
+          && (isShort ? sessions.stream() : of(offer)).anyMatch(session -> session.running > 0)) {
         wait();
       } else if (room.signum() > 0 && (room.equals(left) || left.compareTo(depositMin) < 0)) {
         return take(roomiest.orElseThrow(), room);

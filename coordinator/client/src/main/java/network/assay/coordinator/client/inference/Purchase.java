@@ -85,6 +85,7 @@ final class Purchase {
   private int tooShort;
 
   private int choices;
+  private double lowestCost;
   private boolean mayRetry;
   private boolean eventSent;
 
@@ -224,6 +225,11 @@ final class Purchase {
     List<OfferSelector.Listed> suitable = suitable();
     Set<Router.Target> inUse = client.budget().inUse();
     choices = suitable.size();
+    lowestCost =
+        suitable.stream()
+            .mapToDouble(each -> shape.costAt(each.offer().prices()))
+            .min()
+            .orElseThrow();
     suitable.forEach(each -> offers.put(each.offer().target(), each.offer()));
     return suitable.stream()
         .map(each ->
@@ -286,6 +292,10 @@ final class Purchase {
 
   private Duration timeLeft() {
     return WAIT_MAX.minusNanos(System.nanoTime() - startNs);
+  }
+
+  boolean isCheapest(ModelOffer offer) {
+    return shape.costAt(offer.prices()) <= lowestCost;
   }
 
   ApiRequest request() {

@@ -11,7 +11,8 @@ import network.assay.oracle.inference.workload.Sampler;
 import org.junit.jupiter.api.Test;
 
 class OfferedRulesTest extends ProviderTestBase {
-  private static final int REDUCED = new InferenceRules(1, InferenceTier.REDUCED).flags();
+  private static final int REDUCED =
+      new InferenceRules(InferenceRules.VERSION, InferenceTier.REDUCED).flags();
 
   @Test
   void aReducedEngineServesOnlyRequestsThatSignItsTier() {
@@ -29,7 +30,7 @@ class OfferedRulesTest extends ProviderTestBase {
                 + offer.getContextTokens()
                 + " "
                 + offer.getRules())
-        .isEqualTo("reduced vllm-gpu 16 1");
+        .isEqualTo("reduced vllm-gpu 16 2");
     assertThat(provider.ask(session, "hi").error()).isEqualTo("409 SESSION_ENDED");
     assertThat(coordinator.send(provider.call(session, "hi", InferenceRules.FULL.flags())).error())
         .isEqualTo("409 SESSION_ENDED");

@@ -24,6 +24,7 @@ import network.assay.coordinator.app.postgres.PostgresServer;
 import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.models.store.ModelStore;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
@@ -69,11 +70,21 @@ final class Gateway implements AutoCloseable {
       funds = balance();
       StandIn.record(model, folder.resolve("recording.json"));
       engine = processes.node("engine", "engine", "recording.json");
-      configure(folder, model.manifest());
+      configure(folder, withLongContext(model, folder));
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
     }
+  }
+
+  /** The stand-in takes longer prompts than the model, so the roles get a store of their own. */
+  private static Manifest withLongContext(LocalModel model, Path folder) throws IOException {
+    Manifest manifest = model.manifest().named(FAST).withContextTokens(32_768);
+    Path files = Files.createDirectory(folder.resolve("files"));
+    for (String role : manifest.files().keySet()) {
+      Files.createSymbolicLink(files.resolve(role), model.path(role));
+    }
+    return new ModelStore(folder.resolve("models")).loadFrom(manifest, files, _ -> {}).manifest();
   }
 
   private void configure(Path folder, Manifest real) {
@@ -113,8 +124,7 @@ final class Gateway implements AutoCloseable {
               "reserve",
               1_000_000));
     }
-    Stream.of(FAST, SINGLE, SHARED, WIDE)
-        .forEach(name -> devnet.list(real.named(name).withContextTokens(32_768)));
+    Stream.of(FAST, SINGLE, SHARED, WIDE).forEach(name -> devnet.list(real.named(name)));
   }
 
   private URI endpoint(String role) {

@@ -113,18 +113,25 @@ final class Processes implements AutoCloseable {
         folder.resolve("litellm.yaml"),
         "model_list: [{model_name: %s, litellm_params: {model: openai/stand-in, api_key: unused, api_base: 'http://127.0.0.1:%s/v1'}}]"
             .formatted(model, engine));
+    Map<String, String> variables = new HashMap<>(Map.of("LITELLM_MASTER_KEY", Load.KEY));
+    // LiteLLM downloads these lists unless it is told to use its own copies.
+    Stream.of(
+            "MODEL_COST_MAP",
+            "ANTHROPIC_BETA_HEADERS",
+            "AUTOROUTER_PRESETS",
+            "BLOG_POSTS",
+            "POLICY_TEMPLATES")
+        .forEach(list -> variables.put("LITELLM_LOCAL_" + list, "True"));
     start(
         "litellm",
-        Map.of("LITELLM_LOCAL_MODEL_COST_MAP", "True", "LITELLM_MASTER_KEY", Load.KEY),
+        variables,
         home.resolve("bin/litellm"),
         "--config",
         "litellm.yaml",
         "--host",
         "127.0.0.1",
         "--port",
-        port,
-        "--telemetry",
-        "False");
+        port);
     return awaitPort("litellm", port);
   }
 
@@ -139,6 +146,7 @@ final class Processes implements AutoCloseable {
             .redirectErrorStream(true)
             .redirectOutput(
                 ProcessBuilder.Redirect.appendTo(folder.resolve(name + ".log").toFile()));
+    builder.environment().put("ASSAY_MODELS", folder.resolve("models").toString());
     builder.environment().putAll(variables);
     commands.put(name, builder);
     again(name);

@@ -17,7 +17,7 @@ final class ServingSpeed {
 
   private ServingSpeed() {}
 
-  static Results measure(String prefix, OpenAiLoad network, OpenAiLoad bare)
+  static Results measure(String prefix, OpenAiLoad network, OpenAiLoad bare, int rounds)
       throws InterruptedException {
     var _ = OpenAiLoad.run(1_000, WARM_UP_PER_ROUND * rounds, 4, network::chat);
     var _ = OpenAiLoad.run(1_000, 4, 4, bare::chat);
