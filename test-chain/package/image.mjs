@@ -4,8 +4,8 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { filesUnder } from "../runner/paths.mjs";
-import { copy, exec, TIMESTAMP, tarOptions, VERSION, which } from "./support.mjs";
+import { CACHE, filesUnder } from "../runner/paths.mjs";
+import { copy, exec, say, TIMESTAMP, tarOptions, VERSION, which } from "./support.mjs";
 
 export const IMAGE = `localhost/assay:${VERSION}`;
 const UID = 10001;
@@ -14,6 +14,10 @@ const MEDIA = "application/vnd.oci.image";
 const PLATFORM = { os: "linux", architecture: process.arch === "x64" ? "amd64" : process.arch };
 /** What ldd cannot see: the needs of native code inside jars, and glibc's name lookup. */
 const LOADED_LATER = /^lib(stdc\+\+|gcc_s|m|dl|rt|pthread|util|z|crypt|resolv|nss_files|nss_dns)\.so\.\d+$/;
+
+const LLAMA = [process.env.ASSAY_LLAMA_HOME || join(CACHE, "llama.cpp")].filter(fs.existsSync).map((it) => fs.realpathSync(it));
+/** Parts of a conda environment that llama.cpp does not load. */
+const LLAMA_UNUSED = ["./include", "./share", "./conda-meta", "*.a", "libmkl_gf*", "libmkl_tbb*", "libmkl_*ilp64*", "libmkl_vml*"];
 
 /**
  * The machine's shared libraries that the package and BusyBox load.
@@ -24,12 +28,13 @@ const LOADED_LATER = /^lib(stdc\+\+|gcc_s|m|dl|rt|pthread|util|z|crypt|resolv|ns
 function systemLibraries(folder, busybox) {
   const programs = ["runtime/bin/java", "runtime/lib/server/libjvm.so", "postgres/bin/postgres", "postgres/bin/initdb"];
   const files = [...programs, ...filesUnder(folder).filter((file) => /^libexec\/\w+$/.test(file))];
-  const { stdout } = spawnSync("ldd", [busybox, ...files.map((file) => join(folder, file))], { encoding: "utf8" });
+  const servers = LLAMA.flatMap((home) => [join(home, "bin/llama-server"), join(home, "llama-server")]);
+  const { stdout } = spawnSync("ldd", [busybox, ...servers, ...files.map((file) => join(folder, file))], { encoding: "utf8" });
   const linked = [...stdout.matchAll(/^\t(?:\S+ => )?(\/.+) \(0x/gm)].map(([, path]) => path);
   const libc = linked.find((path) => basename(path) === "libc.so.6");
   if (libc === undefined) throw new Error("The image needs a machine with glibc and ldd. Pass --no-image to skip it.");
   const later = fs.readdirSync(dirname(libc)).filter((name) => LOADED_LATER.test(name));
-  const own = linked.filter((path) => !path.startsWith(folder));
+  const own = linked.filter((path) => ![folder, ...LLAMA].some((home) => path.startsWith(home)));
   return new Set([...own, ...later.map((name) => join(dirname(libc), name))]);
 }
 
@@ -79,9 +84,12 @@ function addLayers(layout, folder) {
   const system = join(layout, "system");
   writeSystem(system, folder);
   fs.mkdirSync(join(layout, "home", HOME), { recursive: true });
+  if (LLAMA.length === 0) say("llama.cpp is not installed, so the image cannot relay, serve or audit chats.");
+  const llama = [...tarOptions(0), "--transform=s,^\\.,opt/llama.cpp,S", ...LLAMA_UNUSED.map((it) => `--exclude=${it}`)];
   const contents = [
     [...tarOptions(0), `--mtime=${TIMESTAMP.toISOString()}`, "-C", system, "."],
     [...tarOptions(UID), `--mtime=${TIMESTAMP.toISOString()}`, "-C", join(layout, "home"), HOME.slice(1)],
+    ...LLAMA.map((home) => [...llama, "-C", home, "."]),
     [...tarOptions(0), "--transform=s,^\\.,opt/assay,S", "-C", folder, "."],
   ];
   return contents.map((args) => addBlob(layout, `${MEDIA}.layer.v1.tar`, (file) => exec("tar", ["-cf", file, ...args])));
@@ -97,7 +105,7 @@ function configuration(layers) {
       Entrypoint: ["/opt/assay/bin/assay"],
       Cmd: ["--help"],
       WorkingDir: HOME,
-      Env: ["PATH=/opt/assay/bin:/bin", `HOME=${HOME}`, "LANG=C.UTF-8"],
+      Env: ["PATH=/opt/assay/bin:/bin:/opt/llama.cpp/bin:/opt/llama.cpp", `HOME=${HOME}`, "LANG=C.UTF-8"],
       Labels: { "org.opencontainers.image.title": "Assay", "org.opencontainers.image.version": VERSION },
     },
     rootfs: { type: "layers", diff_ids: layers.map(({ digest }) => digest) },

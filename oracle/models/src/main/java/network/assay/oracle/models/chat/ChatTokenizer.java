@@ -103,7 +103,7 @@ final class ChatTokenizer {
     try {
       tokens =
           server
-              .post("/tokenize", request)
+              .query("/tokenize", request)
               .path("tokens")
               .valueStream()
               .mapToInt(JsonNode::asInt)
@@ -129,7 +129,7 @@ final class ChatTokenizer {
           .put("content", controlText.escape(message.content()));
     }
     try {
-      return server.post("/apply-template", request).path("prompt").asString();
+      return server.query("/apply-template", request).path("prompt").asString();
     } catch (LlamaServer.Refusal refusal) {
       throw RequestRefused.invalid(
           "messages", "The model's chat template refuses these messages: " + refusal.getMessage());

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import network.assay.oracle.inference.manifest.ModelException;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,9 @@ public final class LlamaServer implements AutoCloseable {
 
   private record Run(ServerProcess server, Path folder) {}
 
+  /** Each holds one of the server's threads. */
+  private final Semaphore keptConnections = new Semaphore(4, true);
+
   private final Options options;
   private final String apiKey;
   private final Thread supervisor;
@@ -107,15 +111,28 @@ public final class LlamaServer implements AutoCloseable {
 
   /** Sends a request and returns its JSON response. */
   public JsonNode post(String route, JsonNode body) {
-    return exchange(route, body);
+    return exchange(route, body, false);
+  }
+
+  /**
+   * The same over a kept connection. Only for requests that may be repeated, on a server that never
+   * streams.
+   */
+  public JsonNode query(String route, JsonNode body) {
+    keptConnections.acquireUninterruptibly();
+    try {
+      return exchange(route, body, true);
+    } finally {
+      keptConnections.release();
+    }
   }
 
   public JsonNode get(String route) {
-    return exchange(route, null);
+    return exchange(route, null, false);
   }
 
-  private JsonNode exchange(String route, @Nullable JsonNode body) {
-    try (InputStream in = send(route, body).getInputStream()) {
+  private JsonNode exchange(String route, @Nullable JsonNode body, boolean keep) {
+    try (InputStream in = send(route, body, keep).getInputStream()) {
       return JSON.readTree(in);
     } catch (IOException | JacksonException failure) {
       throw requestFailed(failure);
@@ -126,7 +143,7 @@ public final class LlamaServer implements AutoCloseable {
   public void stream(JsonNode body, Predicate<JsonNode> events) {
     HttpURLConnection connection = null;
     try {
-      connection = send("/completion", body);
+      connection = send("/completion", body, false);
       BufferedReader in =
           new BufferedReader(new InputStreamReader(connection.getInputStream(), UTF_8));
       for (JsonNode event = nextEvent(in); !event.path("stop").asBoolean(); event = nextEvent(in)) {
@@ -173,8 +190,9 @@ public final class LlamaServer implements AutoCloseable {
     throw new IOException("The stream ended early.");
   }
 
-  // One connection a request: the server drops a kept-alive connection after a stream.
-  private HttpURLConnection send(String route, @Nullable JsonNode body) throws IOException {
+  // The server drops a kept-alive connection after a stream.
+  private HttpURLConnection send(String route, @Nullable JsonNode body, boolean keep)
+      throws IOException {
     if (!isReady()) {
       throw new IOException(closed ? "It was stopped." : "It is restarting.");
     }
@@ -184,10 +202,13 @@ public final class LlamaServer implements AutoCloseable {
     connection.setReadTimeout((int) SILENCE_MAX.toMillis());
     connection.setRequestProperty("Authorization", "Bearer " + apiKey);
     connection.setRequestProperty("Content-Type", "application/json");
-    connection.setRequestProperty("Connection", "close");
+    connection.setRequestProperty("Connection", keep ? "keep-alive" : "close");
     if (body != null) {
       byte[] bytes = JSON.writeValueAsBytes(body);
-      connection.setFixedLengthStreamingMode(bytes.length);
+      // The JDK repeats a buffered request if its connection has gone stale.
+      if (!keep) {
+        connection.setFixedLengthStreamingMode(bytes.length);
+      }
       connection.setDoOutput(true);
       try (OutputStream out = connection.getOutputStream()) {
         out.write(bytes);

@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -307,6 +308,25 @@ class IntakeTest {
       if (device.equals(UNREGISTERED.address())) {
         throw new ReadProblem(403, "UNKNOWN_DEVICE", "The device is not registered.");
       }
+    }
+  }
+
+  @Test
+  void anAddressOverItsLimitIsRefused() throws IOException {
+    var port =
+        new TelemetryPort(
+            new OracleConfig.Telemetry(
+                new OracleConfig.Listen("127.0.0.1", 0), List.of(), 35, 1, List.of("127.0.0.1")));
+    try (var _ = new ServiceApplication("oracle", JsonResponses.class).singleton(port).run()) {
+      List<Integer> statuses = new ArrayList<>();
+      for (String address : List.of("192.0.2.1", "192.0.2.1", "192.0.2.2")) {
+        statuses.add(
+            send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + "/none"))
+                    .header("X-Forwarded-For", address)
+                    .build())
+                .status());
+      }
+      assertThat(statuses).containsExactly(404, 429, 404);
     }
   }
 }

@@ -119,7 +119,7 @@ record ChartInstallation(Shell shell, Devnet devnet, ExternalDatabase database) 
    * As in docs/operate/kubernetes.md, but a development network keeps some files outside the
    * folders.
    */
-  private void createSecrets() throws IOException, InterruptedException {
+  void createSecrets() throws IOException, InterruptedException {
     DevnetLayout layout = devnet.layout();
     Path book = layout.deployment();
     for (int i = 0; i < devnet.oracleCount(); i++) {

@@ -30,6 +30,7 @@ import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.RoleEndpoints;
 import network.assay.testchain.devnet.TestChain;
+import network.assay.testchain.devnet.TokenSales;
 import network.assay.testchain.devnet.Waiting;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -60,7 +61,9 @@ final class Gateway implements AutoCloseable {
               TestChain.Kind.ANVIL,
               Files.createDirectory(folder.resolve("network")),
               providers.stream()
-                  .map(name -> ProviderSetup.honest(name, "cpu", BigInteger.valueOf(800_000), 1))
+                  .map(name ->
+                      ProviderSetup.honest(name, "cpu", BigInteger.valueOf(800_000), 1)
+                          .selling(TokenSales.honest()))
                   .toList(),
               progress);
       closers.push(devnet::close);

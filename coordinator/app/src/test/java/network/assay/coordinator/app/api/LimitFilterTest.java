@@ -1,0 +1,95 @@
+package network.assay.coordinator.app.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import network.assay.contracts.service.spring.ServiceApplication;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The limits on a real web server. */
+@Tag("integration")
+class LimitFilterTest {
+  private static final String CHAT = "/v1/chat/completions";
+  private final HttpClient http = HttpClient.newHttpClient();
+  private final Routes routes = new Routes();
+  private final AtomicLong nowMs = new AtomicLong();
+  private int port;
+
+  @RestController
+  static final class Routes {
+    final Semaphore entered = new Semaphore(0);
+    final CountDownLatch release = new CountDownLatch(1);
+
+    @GetMapping("/v1/**")
+    ResponseEntity<Void> answer(HttpServletRequest request) throws InterruptedException {
+      if ("hold".equals(request.getQueryString())) {
+        entered.release();
+        release.await();
+      }
+      return ResponseEntity.status("unpaid".equals(request.getQueryString()) ? 402 : 200).build();
+    }
+  }
+
+  @Test
+  void streamsLeaveRoomForOrdersAndHealthChecks() throws InterruptedException {
+    try (var _ = start(0);
+        http) {
+      var streams = Stream.generate(() -> get(CHAT + "?hold")).limit(7).toList();
+      routes.entered.acquire(7);
+      var statuses = Stream.of(CHAT, "/v1/orders", "/v1/health").map(this::status).toList();
+      routes.release.countDown();
+      assertThat(statuses).containsExactly(503, 200, 200);
+      assertThat(streams).allMatch(stream -> stream.join().statusCode() == 200);
+    }
+  }
+
+  @Test
+  void unpaidQuotesCountAgainstAnAddressAndPaidRequestsDoNot() {
+    try (var _ = start(3);
+        http) {
+      assertThat(Stream.generate(() -> status(CHAT)).limit(10)).containsOnly(200);
+      assertThat(Stream.generate(() -> status(CHAT + "?unpaid")).limit(10))
+          .startsWith(402)
+          .endsWith(429);
+      assertThat(get("/v1/orders").join().headers().firstValue("Retry-After")).isPresent();
+      assertThat(status("/v1/health")).isEqualTo(200);
+      nowMs.addAndGet(600_000);
+      assertThat(status("/v1/orders")).isEqualTo(200);
+    }
+  }
+
+  private ConfigurableApplicationContext start(int perMinute) {
+    var server =
+        new ServiceApplication("coordinator")
+            .singleton(routes)
+            .singleton(new LimitFilter(new HttpLimits(8, 0, 4, perMinute, List.of()), nowMs::get))
+            .run();
+    port = server.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
+    return server;
+  }
+
+  private int status(String path) {
+    return get(path).join().statusCode();
+  }
+
+  private CompletableFuture<HttpResponse<Void>> get(String path) {
+    return http.sendAsync(
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+        HttpResponse.BodyHandlers.discarding());
+  }
+}
