@@ -4,12 +4,13 @@
 #
 #   docs/examples/image.sh images/povray /usr/bin/povray /etc/povray
 #
+# With $IMAGE_ROOT, the image starts from that scratch folder, which is then deleted.
 # A provider who names the folder "images" in agent.json runs it; a consumer orders it by the digest.
 set -eu
 [ $# -ge 1 ] || { echo "usage: $0 FOLDER [PROGRAM-OR-FOLDER...]" >&2; exit 2; }
 into=$1
 shift
-root=$(mktemp -d)
+root=${IMAGE_ROOT:-$(mktemp -d)}
 trap 'rm -rf "$root"' EXIT
 chmod 755 "$root"
 
@@ -36,7 +37,7 @@ done
 for library in /lib/*/libgcc_s.so.1; do
   if [ $# -gt 0 ] && [ -e "$library" ]; then copy "$library"; fi
 done
-find "$root" -name __pycache__ -prune -exec rm -rf {} +
+[ -n "${IMAGE_ROOT:-}" ] || find "$root" -name __pycache__ -prune -exec rm -rf {} +
 
 blobs=$into/blobs/sha256
 rm -rf "$into"

@@ -101,7 +101,9 @@ export function assemble(folder, postgres) {
   copy(join(HERE, "assay.sh"), join(folder, "bin", "assay"));
   // With this link, the manual's `./assay ...` examples work in the unpacked folder.
   fs.symlinkSync("bin/assay", join(folder, "assay"));
-  for (const name of ["README.md", "LICENSE", "CHANGELOG.md", "docs"]) copy(join(ROOT, name), join(folder, name));
+  for (const name of ["README.md", "LICENSE", "CHANGELOG.md", "docs", "node-agent/programs"]) {
+    copy(join(ROOT, name), join(folder, name));
+  }
   fs.writeFileSync(join(folder, "VERSION"), `${VERSION}\n`);
   copy(join(HERE, "systemd"), join(folder, "share", "systemd"));
   addCompletion(join(folder, "share", "completion", "assay.bash"));

@@ -23,6 +23,7 @@ export const SHARDS = {
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
   vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\./ },
   clients: { about: "coding agents and agent frameworks", classes: /\.OtherClientsTest/ },
+  programs: { about: "fine-tuning with PyTorch, and rendering with Blender", classes: /ProgramsTest/ },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };

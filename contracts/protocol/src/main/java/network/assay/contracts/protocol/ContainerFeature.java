@@ -23,7 +23,9 @@ public enum ContainerFeature {
   /** A fixed price is paid once the oracles hold the result, also if the container failed. */
   PAID_ON_DELIVERY,
   /** The consumer pays by the second with vouchers, while the container runs. */
-  VOUCHERS;
+  VOUCHERS,
+  /** The container is a listed program, and oracles re-run a sample of its units. */
+  REPLAYED;
 
   /** The name in a specification, such as {@code file-names}. */
   public String text() {

@@ -45,6 +45,9 @@ public record ContainerJob(
    */
   public static final Bytes32 CAPABILITY = Keccak.hashUtf8("assay/workload/container/v1");
 
+  /** The variable with the id of a replayed job's program. */
+  public static final String PROGRAM = "ASSAY_PROGRAM";
+
   public static final int OUTPUTS_MAX = 64;
   private static final int WORDS_MAX = 64;
   private static final int EGRESS_MAX = 32;
@@ -204,6 +207,14 @@ public record ContainerJob(
         serve);
     require(gpus >= 0 && gpus <= GPUS_MAX, "gpus", "0 to " + GPUS_MAX, gpus);
     requireOutputs(outputs, features);
+    require(
+        !features.contains(ContainerFeature.REPLAYED)
+            || (env.getOrDefault(PROGRAM, "").matches("0x[0-9a-f]{64}")
+                && Set.of(ContainerFeature.REPLAYED, ContainerFeature.FILE_NAMES)
+                    .containsAll(features)),
+        "features",
+        "replayed with " + PROGRAM + " and no other feature than file-names",
+        features);
   }
 
   private static void requireOutputs(List<Output> outputs, Set<ContainerFeature> features) {

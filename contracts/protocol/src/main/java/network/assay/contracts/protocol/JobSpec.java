@@ -165,6 +165,7 @@ public record JobSpec(
     require(job.serve().isEmpty(), "serve", "none of replicated work", job.serve());
     require(!job.isSealed(), "sealedTo", "none for replicated work", job.sealedTo());
     require(!job.has(ContainerFeature.ATTESTED), FEATURES, "replicas or attested", "both");
+    require(!job.has(ContainerFeature.REPLAYED), FEATURES, "replicas or replayed", "both");
     require(!job.paysForUsage(), FEATURES, "replicas or payment for usage", "both");
     require(
         replicas.pictures().isEmpty() || resultBytesMax <= Replicas.SHOWN_BYTES_MAX,
@@ -241,7 +242,12 @@ public record JobSpec(
 
   /** What an offer must name as ready: the model, or of a container what it needs. */
   public Bytes32 readiness() {
-    return container.map(job -> ContainerNeeds.of(job).capability()).orElse(model);
+    return container
+        .map(job ->
+            isReplayed()
+                ? Bytes32.fromHex(job.env().getOrDefault(ContainerJob.PROGRAM, ""))
+                : ContainerNeeds.of(job).capability())
+        .orElse(model);
   }
 
   /** Work that is built in and has no model. */
@@ -279,6 +285,9 @@ public record JobSpec(
 
   /** Whether this work can be had at this grade; replicated is what says by whom. */
   public boolean fits(Grade grade) {
+    if (isReplayed()) {
+      return grade == Grade.SAMPLED;
+    }
     if (isAttestedContainer()) {
       return grade == Grade.ATTESTED;
     }
@@ -288,6 +297,16 @@ public record JobSpec(
   /** Whether this is a container that is paid on a TEE's quote alone. */
   public boolean isAttestedContainer() {
     return has(ContainerFeature.ATTESTED);
+  }
+
+  /** Whether this is a job of a program, whose units oracles re-run. */
+  public boolean isReplayed() {
+    return has(ContainerFeature.REPLAYED);
+  }
+
+  /** Whether the consumer gets the result only after a verdict that pays. */
+  public boolean isDeliveredOncePaid() {
+    return replicas.isPresent() || isReplayed();
   }
 
   /** Whether this is a container with that feature. */
@@ -302,7 +321,7 @@ public record JobSpec(
 
   /** Whether the verdict waits for the consumer's signed {@link Acceptance}. */
   public boolean needsAcceptance() {
-    return container.isPresent() && replicas.isEmpty() && !isPaidOnItsBundle();
+    return container.isPresent() && replicas.isEmpty() && !isPaidOnItsBundle() && !isReplayed();
   }
 
   private static void require(boolean holds, String member, Object want, Object got) {

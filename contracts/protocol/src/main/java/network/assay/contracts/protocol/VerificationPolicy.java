@@ -53,12 +53,19 @@ public final class VerificationPolicy {
 
   public static final Bytes32 REPLICATED_V1 = Keccak.hashUtf8(REPLICATED_V1_TEXT);
 
+  /** Programs: a unit for each oracle, within the bands of the program's manifest. */
+  public static final String REPLAYED_V1_TEXT =
+      "assay/policy/replayed/v1;units=1;bands=manifest;noise=3";
+
+  public static final Bytes32 REPLAYED_V1 = Keccak.hashUtf8(REPLAYED_V1_TEXT);
+
   private VerificationPolicy() {}
 
   /** That of grade SAMPLED for this kind of work. */
   public static Bytes32 sampled(Workload kind) {
     return switch (kind) {
       case TRAINING -> TRAINED_V1;
+      case CONTAINER -> REPLAYED_V1;
       case CHAT -> CHAT_V1;
       default -> SAMPLED_V1;
     };

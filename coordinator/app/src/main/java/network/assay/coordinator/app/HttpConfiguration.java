@@ -17,6 +17,7 @@ import network.assay.coordinator.app.api.InputKeyController;
 import network.assay.coordinator.app.api.JobController;
 import network.assay.coordinator.app.api.JobQueryService;
 import network.assay.coordinator.app.api.LimitFilter;
+import network.assay.coordinator.app.api.ModelFileController;
 import network.assay.coordinator.app.api.ModelsController;
 import network.assay.coordinator.app.api.NetworkController;
 import network.assay.coordinator.app.api.NetworkController.HealthView;
@@ -77,6 +78,7 @@ import org.springframework.context.annotation.Import;
   JobQueryService.class,
   ModelsController.class,
   ObjectController.class,
+  ModelFileController.class,
   OpenApiController.class,
   ProblemHandler.class,
   QuoteController.class,

@@ -1,7 +1,10 @@
 package network.assay.coordinator.client;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -15,9 +18,12 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.payment.PaymentMethods;
+import network.assay.contracts.protocol.program.FileRef;
+import network.assay.contracts.service.program.JobFiles;
 import network.assay.coordinator.client.cli.ChainCancel;
 import tools.jackson.databind.JsonNode;
 
@@ -112,6 +118,11 @@ public final class ConsumerClient implements AutoCloseable {
     return prices.quote(request);
   }
 
+  /** The current price. Unlike a quote, it reserves no device, and cannot be signed. */
+  public BigInteger price(JobRequest request) {
+    return prices.price(request);
+  }
+
   /** Owners with a standing offer for such work at its price, by the coordinator's word. */
   public Set<Address> owners(JobRequest request) {
     return prices.owners(request);
@@ -123,6 +134,33 @@ public final class ConsumerClient implements AutoCloseable {
    */
   public void sendFiles(JobRequest request) {
     purchases.sendFiles(request);
+  }
+
+  /**
+   * Has the coordinator serve a source file of a model that this wallet has listed. Anyone can then
+   * read it.
+   */
+  public void publishModelFile(String sha256, Path file) throws IOException {
+    FileRef object = JobFiles.describe(file);
+    api.large()
+        .send(
+            offset -> Channels.newInputStream(Files.newByteChannel(file).position(offset)),
+            object.root(),
+            object.bytes(),
+            Address.fromHex(api.get("/v1/network").path("matcher").asString("")),
+            signer);
+    JsonNode _ =
+        api.post(
+            "/v1/model-files/" + sha256,
+            CoordinatorApi.JSON
+                .createObjectNode()
+                .put("root", object.root().hex())
+                .put("registrar", wallet.hex()));
+  }
+
+  /** A container's checked result, without downloading its large files. */
+  public Optional<FilePackage.Result> resultListing(String orderHash) {
+    return results.listing(orderHash);
   }
 
   /** Sends files, asks for a price and orders at it. */

@@ -155,7 +155,7 @@ public record JobRequest(
         priceMax);
   }
 
-  /** A container on any device, anywhere; its grade is ACCEPTED, since nobody can verify it. */
+  /** A container on any device, anywhere; its grade is ACCEPTED unless it is a program. */
   public static JobRequest ofContainer(
       ContainerJob job, SortedMap<String, byte[]> files, BigInteger priceMax) {
     return ofContainer(
@@ -170,7 +170,7 @@ public record JobRequest(
         FilePackage.input(files.input()),
         ContainerJob.CAPABILITY,
         "none",
-        Grade.ACCEPTED,
+        job.has(ContainerFeature.REPLAYED) ? Grade.SAMPLED : Grade.ACCEPTED,
         Bytes32.ZERO,
         0,
         priceMax,

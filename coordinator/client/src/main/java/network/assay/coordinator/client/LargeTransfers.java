@@ -53,11 +53,23 @@ final class LargeTransfers {
    * @param coordinator the matcher of the order that will be made with it
    */
   void send(InputFiles.Large large, Address coordinator, EcdsaSigner signer) {
-    StoredFile file = large.stored();
-    long bytes = file.sealedBytes();
+    send(
+        large::sealed,
+        large.stored().sealedRoot(),
+        large.stored().sealedBytes(),
+        coordinator,
+        signer);
+  }
+
+  /** Opens an object at an offset. */
+  interface Content {
+    InputStream from(long offset) throws IOException;
+  }
+
+  void send(Content large, Bytes32 root, long bytes, Address coordinator, EcdsaSigner signer) {
     long until = System.currentTimeMillis() / 1_000 + GRANT_S;
-    UploadGrant grant = new UploadGrant(coordinator, file.sealedRoot(), bytes, until);
-    String path = "/v1/uploads/%s?bytes=%d&until=%d".formatted(file.sealedRoot(), bytes, until);
+    UploadGrant grant = new UploadGrant(coordinator, root, bytes, until);
+    String path = "/v1/uploads/%s?bytes=%d&until=%d".formatted(root, bytes, until);
     String authorization = "Assay " + signer.sign(grant.digest()).hex();
     long before = -1;
     for (int tries = 0; ; tries++) {
@@ -81,14 +93,13 @@ final class LargeTransfers {
     }
   }
 
-  private long part(
-      InputFiles.Large large, String path, long from, long bytes, String authorization)
+  private long part(Content large, String path, long from, long bytes, String authorization)
       throws IOException {
     long length = Math.min(PART_BYTES, bytes - from);
     HttpRequest.BodyPublisher body =
         BodyPublishers.ofInputStream(() -> {
           try {
-            return new FirstBytes(large.sealed(from), length);
+            return new FirstBytes(large.from(from), length);
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

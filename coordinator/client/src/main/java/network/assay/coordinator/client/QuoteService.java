@@ -74,6 +74,14 @@ final class QuoteService {
         owner(answer));
   }
 
+  BigInteger price(JobRequest request) {
+    return new BigInteger(
+        api.post("/v1/quotes", request.ask(request.spec().toBytes()).put("reserve", false))
+            .path("quoteTerms")
+            .path("price")
+            .asString());
+  }
+
   /** Zero where a coordinator does not say. */
   private static Address owner(JsonNode node) {
     String text = node.path("owner").asString("");

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.Receipt;
@@ -135,6 +136,14 @@ public final class ResultService {
     }
     result.stored().forEach(file -> fetch(orderHash, JobIds.text(result.jobId()), file));
     return Optional.of(result.withFiles(store.files(orderHash)));
+  }
+
+  Optional<FilePackage.Result> listing(String orderHash) {
+    return receipt(orderHash)
+        .flatMap(receipt ->
+            sealed(orderHash)
+                .flatMap(blob ->
+                    DecryptedResult.open(store.find(orderHash), receipt, blob).container()));
   }
 
   private Optional<byte[]> sealed(String orderHash) {

@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import network.assay.agent.app.program.CheckProgramCommand;
+import network.assay.agent.app.program.WorkerCommand;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
@@ -86,6 +88,8 @@ public final class AgentCommand {
         InferenceCommands.class,
         QualifyCommand.class,
         TryCommand.class,
+        CheckProgramCommand.class,
+        WorkerCommand.class,
         CalibrateCommand.class
       },
       mixinStandardHelpOptions = true)

@@ -1,12 +1,14 @@
 package network.assay.agent.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.agent.app.appeal.Appeals;
+import network.assay.agent.app.chain.ChainTransactions;
 import network.assay.agent.app.chain.ContractsChain;
 import network.assay.agent.app.chain.Onboarding;
 import network.assay.agent.app.challenge.ChallengeAnswer;
@@ -22,6 +24,7 @@ import network.assay.agent.app.link.GrpcChallenges;
 import network.assay.agent.app.link.GrpcCoordinator;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.link.PinnedChannels;
+import network.assay.agent.app.program.SoldPrograms;
 import network.assay.agent.app.readings.ReadingsPublisher;
 import network.assay.agent.app.vouchers.SessionLoop;
 import network.assay.agent.evidence.SystemClock;
@@ -53,6 +56,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.service.FollowedSetting;
 import network.assay.contracts.service.Health;
+import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.service.spring.HealthIndicators;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,10 +130,27 @@ class AgentConfiguration {
 
   @Bean
   @Nullable Containers containers(
-      AgentSettings settings, SqliteJournal journal, InputKeyRing keys, Gpu gpu) {
+      AgentConfig config,
+      SqliteJournal journal,
+      InputKeyRing keys,
+      Gpu gpu,
+      AssayContracts contracts,
+      TransactionSender sender,
+      GrpcOracles oracles) {
+    AgentSettings settings = config.settings();
     return settings
         .containers()
-        .map(choice -> AgentContainers.open(choice, settings.dataFolder(), journal, gpu).with(keys))
+        .map(choice ->
+            AgentContainers.open(choice, settings.dataFolder(), journal, gpu)
+                .with(keys)
+                .with(
+                    new SoldPrograms(
+                        ProgramFiles.byId(choice.programs()),
+                        settings.dataFolder().resolve("programs"),
+                        contracts,
+                        new ChainTransactions(sender, Duration.ofMinutes(5)),
+                        oracles,
+                        KeySigner.of(config.deviceKey()))))
         .map(containers -> containers.with(settings.offer().paymentTerms()))
         .orElse(null);
   }

@@ -48,6 +48,7 @@ final class AgentContainers {
    *     all
    * @param serve ports by which consumers reach what their containers serve; empty for none
    * @param kubernetes the cluster of that engine
+   * @param programs the manifests of the programs that are sold
    */
   record Choice(
       String engine,
@@ -58,7 +59,8 @@ final class AgentContainers {
       ContainerLimits most,
       Optional<Egress> egress,
       Optional<PublicPorts> serve,
-      Optional<KubernetesSettings> kubernetes) {
+      Optional<KubernetesSettings> kubernetes,
+      @DefaultValue List<Path> programs) {
     Path state(Path dataFolder) {
       return stateFolder.orElse(dataFolder.resolve("containers"));
     }

@@ -309,7 +309,9 @@ public final class JobMachine {
     } else {
       wants.addAll(exchange.sampleWants(job, now));
     }
-    if (job.ticket().spec().container().isPresent() && !job.containerRemoved()) {
+    if (job.ticket().spec().container().isPresent()
+        && !job.containerRemoved()
+        && !(job.ticket().spec().isReplayed() && job.bundleHash().isPresent())) {
       wants.add(new Effect.RemoveContainer());
     }
     return wants;
@@ -321,7 +323,7 @@ public final class JobMachine {
     if (!isMetered(job) && isLate(job, now) && inTime) {
       wants.add(new Effect.PostCommit());
     }
-    if (!job.resultTaken() && !job.isReplicated()) { // else the consumer gets it once it is paid
+    if (!job.resultTaken() && !job.ticket().spec().isDeliveredOncePaid()) {
       wants.add(new Effect.DeliverResult());
     }
     // While there is time, large files reach the consumer before the verdict announces them.

@@ -28,6 +28,8 @@ public interface Journal extends SignOnce {
     PORTS,
     /** The 2f+1 Acks of the bundle, each as its words and its signature. */
     CERTIFICATE,
+    /** The index of a program's units. */
+    UNITS,
     /** The consumer's highest voucher: its words and signature. Only this artifact is replaced. */
     VOUCHER
   }

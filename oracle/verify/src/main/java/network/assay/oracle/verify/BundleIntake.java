@@ -203,8 +203,8 @@ public final class BundleIntake {
   }
 
   /**
-   * Oracles cannot re-run a container. Unless it is replicated or attested, it is refused at any
-   * grade that claims verification.
+   * Oracles cannot re-run a container. Unless it is replayed, replicated or attested, it is refused
+   * at any grade that claims verification.
    */
   private Finding grade(EvidenceBundle bundle, JobSpec spec) {
     boolean container = spec.container().isPresent();
@@ -214,7 +214,8 @@ public final class BundleIntake {
             !container
                 || spec.replicas().isPresent()
                 || spec.isAttestedContainer()
-                || bundle.order().grade() == Grade.ACCEPTED.code(),
+                || bundle.order().grade()
+                    == (spec.isReplayed() ? Grade.SAMPLED : Grade.ACCEPTED).code(),
             true)
         .and(
             "REPLICAS_NEED_REPLICATED",

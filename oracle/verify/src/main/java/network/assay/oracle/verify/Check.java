@@ -46,7 +46,7 @@ public enum Check {
   ATTESTATION(Kind.DECISIVE),
   /** The chain of telemetry. It moves no money, it only decides the leaf's digest. */
   TELEMETRY(Kind.INFORMATIVE),
-  /** A training job that was re-run from its start gives the committed result. */
+  /** A program's unit, or a whole built-in training, gives the committed result again. */
   RERUN(Kind.DECISIVE);
 
   private enum Kind {

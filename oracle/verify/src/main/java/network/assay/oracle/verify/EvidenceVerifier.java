@@ -119,6 +119,7 @@ public final class EvidenceVerifier {
             VerificationPolicy.SAMPLED_V1_TEXT,
             VerificationPolicy.TRAINED_V1_TEXT,
             VerificationPolicy.CHAT_V1_TEXT,
+            VerificationPolicy.REPLAYED_V1_TEXT,
             VerificationPolicy.PROVED_V1_TEXT,
             VerificationPolicy.REPLICATED_V1_TEXT,
             VerificationPolicy.ACCEPTED_V1_TEXT,

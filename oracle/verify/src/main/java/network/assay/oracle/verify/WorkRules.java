@@ -17,6 +17,9 @@ import network.assay.oracle.verify.work.ModelRunner;
 interface WorkRules {
 
   static WorkRules of(JobSpec spec) {
+    if (spec.isReplayed()) {
+      return new ProgramRules();
+    }
     if (spec.isAttestedContainer()) {
       return new AttestedContainerRules();
     }

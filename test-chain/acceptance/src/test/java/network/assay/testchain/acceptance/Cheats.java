@@ -39,7 +39,8 @@ final class Cheats {
                         here.keys(),
                         here.cards(),
                         here.ports(),
-                        here.payment())));
+                        here.payment(),
+                        here.programs())));
   }
 
   /**

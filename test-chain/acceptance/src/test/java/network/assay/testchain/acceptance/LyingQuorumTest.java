@@ -156,7 +156,7 @@ class LyingQuorumTest {
   }
 
   /** FRAUD for the victim, and OK for everybody else. */
-  private static Assessment lie(Judge judge, EvidenceCase evidence, Address victim) {
+  static Assessment lie(Judge judge, EvidenceCase evidence, Address victim) {
     Assessment truth = judge.assess(evidence);
     if (!(truth instanceof Assessment.Judged(var findings, var _, EvidenceLeaf leaf))) {
       return truth;
@@ -172,7 +172,7 @@ class LyingQuorumTest {
         new PackedVerdict(
             leaf.jobId(),
             pays ? VerdictCode.OK : VerdictCode.FRAUD,
-            pays ? PRICE : BigInteger.ZERO,
+            pays ? evidence.job().price() : BigInteger.ZERO,
             result),
         new EvidenceLeaf(
             leaf.jobId(),

@@ -87,6 +87,8 @@ class OtherClientsTest {
                 HubModels.SMALL_EMBEDDINGS,
                 "OPENAI_AGENTS_DISABLE_TRACING",
                 "1",
+                "LITELLM_LOCAL_ANTHROPIC_BETA_HEADERS",
+                "True",
                 "LITELLM_LOCAL_MODEL_COST_MAP",
                 "True"));
   }

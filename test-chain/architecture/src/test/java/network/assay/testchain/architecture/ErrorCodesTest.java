@@ -36,6 +36,8 @@ class ErrorCodesTest {
       Pattern.compile(
           String.join(
               "|",
+              // A value in PEFT's configuration, and a placeholder in a hint.
+              "CAUSAL_LM|YOUR_KEY",
               // Environment variables and system properties.
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",

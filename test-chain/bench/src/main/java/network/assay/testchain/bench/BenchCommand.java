@@ -14,6 +14,7 @@ import network.assay.testchain.bench.inference.InferenceBenchCommand;
 import network.assay.testchain.bench.jobs.JobsBenchCommand;
 import network.assay.testchain.bench.oracle.OracleBenchCommand;
 import network.assay.testchain.bench.pay.PayBenchCommand;
+import network.assay.testchain.bench.programs.ProgramsBenchCommand;
 import network.assay.testchain.bench.rpc.RpcBenchCommand;
 import network.assay.testchain.bench.scheduler.SchedulerBenchCommand;
 import network.assay.testchain.bench.telemetry.TelemetryBenchCommand;
@@ -39,6 +40,7 @@ public final class BenchCommand {
         InferenceBenchCommand.class,
         EnginesBenchCommand.class,
         GatewayBenchCommand.class,
+        ProgramsBenchCommand.class,
         JobsBenchCommand.class,
         OracleBenchCommand.class,
         PayBenchCommand.class,

@@ -40,6 +40,7 @@ import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.NodeCertificate;
 import network.assay.coordinator.app.CoordinatorConfig;
@@ -246,6 +247,18 @@ public final class Devnet implements AutoCloseable {
       Progress progress,
       ShortCalendar calendar,
       OptionalLong openingWindowS) {
+    Devnet devnet = prepare(kind, folder, providers, progress, calendar::applyTo);
+    openingWindowS.ifPresent(devnet.files::setOpeningWindow);
+    return started(devnet);
+  }
+
+  /** Prepares a network with a changed deployment plan. */
+  public static Devnet prepare(
+      TestChain.Kind kind,
+      Path folder,
+      List<ProviderSetup> providers,
+      Progress progress,
+      UnaryOperator<DeploymentPlan> adjust) {
     Devnet devnet =
         new Devnet(
             folder,
@@ -256,11 +269,8 @@ public final class Devnet implements AutoCloseable {
             DevnetFiles.ORACLES);
     // The demo loads a model meanwhile, which can delay an honest device.
     devnet.files.acceptWindowS = 20;
-    devnet.prepared(
-        (data, funder) -> TestChain.start(kind, data, funder),
-        () -> devnet.deploy(calendar::applyTo));
-    openingWindowS.ifPresent(devnet.files::setOpeningWindow);
-    return started(devnet);
+    return devnet.prepared(
+        (data, funder) -> TestChain.start(kind, data, funder), () -> devnet.deploy(adjust));
   }
 
   /** The same on an Anvil that mines each transaction at once: for measuring what is ours. */
@@ -580,6 +590,10 @@ public final class Devnet implements AutoCloseable {
   /** Registers a model as {@code assay models add} does. The roles then load it by themselves. */
   public void list(Manifest model) {
     var _ = new ModelRegistration(contracts, sender).register(model, _ -> {});
+  }
+
+  void list(ProgramManifest program) {
+    new ModelRegistration(contracts, sender).register(program, _ -> {});
   }
 
   /** A buyer of tokens with a funded wallet, and a folder of this name for its receipts. */

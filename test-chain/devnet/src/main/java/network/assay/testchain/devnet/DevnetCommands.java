@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -89,6 +88,11 @@ final class DevnetCommands implements Runnable {
               names = "--simulated-tee",
               description = "Let one provider sell grade attested, with a TEE that proves nothing.")
           boolean simulatedTee,
+      @Option(
+              names = "--programs",
+              description =
+                  "Also sell fine-tuning and rendering. The first run builds their images. Needs root, podman or bubblewrap, and Blender.")
+          boolean programs,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {
     Path folder = where.path();
@@ -110,9 +114,16 @@ final class DevnetCommands implements Runnable {
     }
     Files.createDirectories(folder);
     List<String> more = new ArrayList<>(List.of("--chain", chain));
-    if (images != null) {
-      new DevnetProviders(folder).requireSandbox(images);
-      more.addAll(List.of("--images", images.toAbsolutePath().toString()));
+    Path sold = images == null && programs ? DevnetPrograms.images() : images;
+    if (sold != null) {
+      new DevnetProviders(folder).requireSandbox(sold);
+      more.addAll(List.of("--images", sold.toAbsolutePath().toString()));
+    }
+    for (String name : programs ? List.of("render", "lora") : List.<String>of()) {
+      more.addAll(
+          List.of(
+              "--program",
+              DevnetPrograms.build(name, new Progress(spec.commandLine().getErr())).toString()));
     }
     if (simulatedTee) {
       more.add("--simulated-tee");
@@ -202,7 +213,8 @@ final class DevnetCommands implements Runnable {
       @Mixin Where where,
       @Option(names = "--chain", defaultValue = "anvil") String chain,
       @Option(names = "--images") @Nullable Path images,
-      @Option(names = "--simulated-tee") boolean simulatedTee)
+      @Option(names = "--simulated-tee") boolean simulatedTee,
+      @Option(names = "--program") @Nullable List<Path> programs)
       throws Exception {
     Path folder = where.path();
     DevnetLogging.to(new DevnetLayout(folder).log());
@@ -227,8 +239,9 @@ final class DevnetCommands implements Runnable {
             .toList();
     TestChain.Kind kind = TestChain.Kind.parse(chain);
     try (Devnet devnet =
-        Devnet.start(
-            kind, folder, providers, progress, ShortCalendar.MINUTES, OptionalLong.empty())) {
+            Devnet.prepare(kind, folder, providers, progress, ShortCalendar.MINUTES::applyTo);
+        var _ = programs == null ? null : DevnetPrograms.start(devnet, programs)) {
+      devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());
       progress.say("Sent the consumer ETH, for commands that send their own transactions.");
       List<Manifest> models =

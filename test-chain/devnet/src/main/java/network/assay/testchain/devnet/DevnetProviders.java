@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import network.assay.agent.execute.container.SandboxException;
+import java.util.stream.Stream;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
 
@@ -62,14 +62,10 @@ record DevnetProviders(Path folder) {
   }
 
   /** Removes what containers left outside of the folder, or mounted in it. */
-  void removeContainers() throws SandboxException, IOException, InterruptedException {
-    for (String name : CONTAINER_HOSTS) {
+  void removeContainers() throws IOException, InterruptedException {
+    for (String name : Stream.concat(CONTAINER_HOSTS.stream(), Stream.of("worker")).toList()) {
       if (Files.isDirectory(state(name))) {
-        ContainerHome home = home(name);
-        if (Sandboxes.byName("podman", home).unfit().isEmpty()) {
-          Sandboxes.dropImages(home);
-        }
-        Sandboxes.removeTraces(home);
+        DevnetPrograms.removeSandbox(state(name));
       }
     }
   }

@@ -239,4 +239,25 @@ public record DeploymentPlan(
         inference,
         other);
   }
+
+  public DeploymentPlan withInference(InferenceParams other) {
+    return new DeploymentPlan(
+        token,
+        permit2,
+        governors,
+        insurance,
+        treasury,
+        keys,
+        pins,
+        panel,
+        unbondingDelayS,
+        params,
+        rate,
+        court,
+        oracles,
+        funds,
+        label,
+        other,
+        telemetry);
+  }
 }

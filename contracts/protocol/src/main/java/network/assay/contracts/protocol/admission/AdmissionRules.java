@@ -15,6 +15,7 @@ import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.Workload;
 import network.assay.contracts.protocol.matrix.MatrixInput;
 import network.assay.contracts.protocol.matrix.MatrixResult;
+import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
 import network.assay.contracts.protocol.work.Passages;
@@ -81,7 +82,10 @@ public final class AdmissionRules {
   /** Why the job's way of paying cannot work with an offer of this unit. */
   public static Optional<Refusal> checkPayment(JobSpec spec, int unit) {
     boolean fixed = unit == Offer.FIXED;
-    ContainerFeature unfit = fixed ? ContainerFeature.VOUCHERS : ContainerFeature.PAID_ON_DELIVERY;
+    ContainerFeature unfit =
+        fixed
+            ? ContainerFeature.VOUCHERS
+            : spec.isReplayed() ? ContainerFeature.REPLAYED : ContainerFeature.PAID_ON_DELIVERY;
     return spec.has(unfit)
         ? refuse(
             "INVALID_SPEC",
@@ -115,7 +119,9 @@ public final class AdmissionRules {
       }
       case CONTAINER -> {
         ContainerJob job = spec.container().orElseThrow();
-        if (!job.isSealed()) {
+        if (spec.isReplayed()) {
+          var _ = ProgramJob.of(spec).inputs(input);
+        } else if (!job.isSealed()) {
           FilePackage.Input _ = FilePackage.readInput(input, job);
         }
         yield Optional.empty();

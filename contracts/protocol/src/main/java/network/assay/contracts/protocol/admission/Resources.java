@@ -42,7 +42,7 @@ public record Resources(Map<Resource, Long> amounts) {
             of(job.limits())
                 .with(Resource.GPUS, job.gpus())
                 .with(Resource.PORTS, job.serve().size())
-                .with(Resource.TRUST, job.paysForUsage() || spec.replicas().isPresent() ? 0 : 1))
+                .with(Resource.TRUST, job.paysForUsage() || spec.isDeliveredOncePaid() ? 0 : 1))
         .orElse(builtIn)
         .with(Resource.RESULT, spec.resultBytesMax());
   }

@@ -21,6 +21,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.Tls;
+import network.assay.contracts.service.program.ProgramTransfer;
 import network.assay.contracts.wire.EvidenceList;
 import network.assay.contracts.wire.EvidencePart;
 import network.assay.contracts.wire.EvidencePartQuery;
@@ -165,6 +166,11 @@ public final class EvidenceClient implements AutoCloseable {
           stub()
               .putEvidencePart(EvidenceUpload.newBuilder().setAccess(access).setPart(part).build());
     }
+  }
+
+  /** The calls for the files of a program's job. */
+  public ProgramTransfer programs() {
+    return new ProgramTransfer(channel, access, grant);
   }
 
   private static StatusException invalid(String reason) {

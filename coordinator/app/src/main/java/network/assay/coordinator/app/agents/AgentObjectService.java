@@ -21,6 +21,7 @@ import network.assay.contracts.wire.ObjectState;
 import network.assay.coordinator.app.objects.Claim;
 import network.assay.coordinator.app.objects.StoredObjects;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Deletions;
 import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Jobs.Attempt;
 
@@ -111,7 +112,10 @@ public final class AgentObjectService extends AgentObjectsGrpc.AgentObjectsImplB
   /** A device may deliver what the order's outputs allow, while the job is not over. */
   private Claim claim(ObjectQuery query) {
     Attempt attempt = own(query);
-    if (attempt.state() != JobState.RUNNING
+    // A program's result is delivered once it is paid, which may outlast a short challenge window.
+    if (!(attempt.isPaid()
+            && database.transaction(tx -> Deletions.ofJob(tx, attempt.jobId())).isEmpty())
+        && attempt.state() != JobState.RUNNING
         && attempt.state() != JobState.COMMITTED
         && attempt.state() != JobState.REPORTED) {
       throw new ProtocolException("WRONG_STATE", "RUNNING, COMMITTED or REPORTED", attempt.state());

@@ -62,7 +62,7 @@ public class InputKeyController {
       @Nullable Decimal budget,
       @ArraySchema(maxItems = AVOIDED_MAX) @Nullable List<Address> avoid) {
     QuoteService.Ask toAsk() {
-      return new QuoteRequest(spec, grade, deviceClass, hardware, regions, priceMax, budget)
+      return new QuoteRequest(spec, grade, deviceClass, hardware, regions, priceMax, budget, null)
           .toAsk();
     }
   }

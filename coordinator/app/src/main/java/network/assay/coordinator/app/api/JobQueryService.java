@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.coordinator.app.api.model.JobResponse;
 import network.assay.coordinator.app.api.model.JobResponse.AttemptResponse;
 import network.assay.coordinator.app.api.model.JobResponse.JobSummary;
@@ -26,6 +28,7 @@ import network.assay.coordinator.app.store.ChainEvents.Dated;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Deletions;
 import network.assay.coordinator.app.store.JobEvent;
+import network.assay.coordinator.app.store.JobLogs;
 import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Jobs.Attempt;
 import network.assay.coordinator.app.store.Jobs.Job;
@@ -221,5 +224,12 @@ public final class JobQueryService {
         ? "reported; the evidence leaf is still to come from an oracle"
         : "there is a receipt once the committee reported; the job is "
             + state(attempt, chain.nowS());
+  }
+
+  /** The progress lines of a program's job. */
+  public List<Map<String, Double>> figures(long jobId) {
+    return database.transaction(tx -> JobLogs.from(tx, jobId, 0, 2 * ProgramJob.UNITS_MAX)).stream()
+        .map(line -> ProgramJob.figures(line.text()))
+        .toList();
   }
 }

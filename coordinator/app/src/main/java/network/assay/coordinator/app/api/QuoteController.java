@@ -42,7 +42,8 @@ public class QuoteController {
       @Schema(requiredMode = RequiredMode.REQUIRED) @Nullable Decimal replicas,
       @Nullable Pictures pictures) {
     QuoteService.Ask toAsk() {
-      return new QuoteRequest(spec, grade, deviceClass, hardware, regions, priceMax, null).toAsk();
+      return new QuoteRequest(spec, grade, deviceClass, hardware, regions, priceMax, null, null)
+          .toAsk();
     }
   }
 
@@ -64,7 +65,12 @@ public class QuoteController {
   @PostMapping("/v1/quotes")
   QuoteResponse quote(
       @JsonBody(bytesMax = BODY_BYTES_MAX) QuoteRequest body, HttpServletRequest request) {
-    return QuoteResponse.of(quotes.quote(body.toAsk(), request.getRemoteAddr()));
+    return QuoteResponse.of(
+        quotes.quote(
+            body.toAsk(),
+            Boolean.FALSE.equals(body.reserve())
+                ? Optional.empty()
+                : Optional.of(request.getRemoteAddr())));
   }
 
   @Operation(summary = "The owners from whom several are drawn to run a container")

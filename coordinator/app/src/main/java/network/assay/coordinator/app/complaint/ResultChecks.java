@@ -138,7 +138,7 @@ public final class ResultChecks {
   /** Other containers are paid only after their delivery, which may include large files. */
   private static boolean isRecoverable(Job job) {
     JobSpec spec = JobSpec.parse(job.spec());
-    return spec.container().isEmpty() || spec.isPaidOnItsBundle();
+    return spec.container().isEmpty() || spec.isPaidOnItsBundle() || spec.isReplayed();
   }
 
   /** Checks each paid job once, before its challenge window ends. */

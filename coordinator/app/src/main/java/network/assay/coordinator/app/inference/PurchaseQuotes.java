@@ -130,7 +130,7 @@ final class PurchaseQuotes {
         offers.stream()
             .map(each -> each.offer().rules())
             .distinct()
-            .sorted(Comparator.comparing(InferenceRules::version))
+            .sorted(Comparator.comparingInt(InferenceRules::version))
             .toList();
     for (InferenceRules rules : offered) {
       try {

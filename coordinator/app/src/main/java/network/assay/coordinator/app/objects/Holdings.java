@@ -89,6 +89,12 @@ final class Holdings {
     tx.sql("DELETE FROM holdings WHERE holder=? AND root=?", from, root).update();
   }
 
+  static Optional<Bytes32> rootOf(Transaction tx, String holder) {
+    return tx.sql("SELECT root FROM holdings WHERE holder=? LIMIT 1", holder)
+        .query((row, _) -> Bytes32.of(row.getBytes(1)))
+        .optional();
+  }
+
   static void release(Transaction tx, String holder) {
     tx.sql("DELETE FROM holdings WHERE holder=?", holder).update();
   }

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.io.DigestOutputStream;
 
 /**
  * Large files of consumers and jobs: bounded before a byte is read, checked against their content
@@ -202,6 +205,32 @@ public final class StoredObjects implements AutoCloseable {
         Holdings.move(tx, Claim.consumerHolder(consumer), Claim.orderHolder(orderHash), root);
       }
     });
+  }
+
+  /**
+   * Keeps a registrar's upload for good, as the model file with this hash. It stays within the
+   * registrar's quota.
+   */
+  public void publish(Address registrar, Bytes32 root, String sha256) throws IOException {
+    var digest = new SHA256Digest();
+    byte[] hash = new byte[Bytes32.SIZE];
+    try (InputStream in = open(root, 0, bytes(Claim.consumerHolder(registrar), root))) {
+      in.transferTo(new DigestOutputStream(digest));
+    }
+    digest.doFinal(hash, 0);
+    if (!HexFormat.of().formatHex(hash).equals(sha256)) {
+      throw RefusedException.malformed("OBJECT_ROOT_MISMATCH", "The upload has another SHA-256.");
+    }
+    database.run(tx -> {
+      Holdings.lock(tx);
+      Holdings.move(tx, Claim.consumerHolder(registrar), "model/" + sha256, root);
+    });
+  }
+
+  public InputStream openPublished(String sha256) throws IOException {
+    String holder = "model/" + sha256;
+    Bytes32 root = database.transaction(tx -> Holdings.rootOf(tx, holder)).orElse(Bytes32.ZERO);
+    return open(root, 0, bytes(holder, root));
   }
 
   /** How long an object is that this holder holds whole. */

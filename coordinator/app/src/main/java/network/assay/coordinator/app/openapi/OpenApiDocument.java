@@ -27,6 +27,7 @@ import network.assay.coordinator.app.api.FaucetController;
 import network.assay.coordinator.app.api.FiguresController;
 import network.assay.coordinator.app.api.InputKeyController;
 import network.assay.coordinator.app.api.JobController;
+import network.assay.coordinator.app.api.ModelFileController;
 import network.assay.coordinator.app.api.ModelsController;
 import network.assay.coordinator.app.api.NetworkController;
 import network.assay.coordinator.app.api.ObjectController;
@@ -73,6 +74,7 @@ public final class OpenApiDocument {
           BooksController.class,
           StreamController.class,
           ObjectController.class,
+          ModelFileController.class,
           ComplaintController.class,
           AcceptanceController.class,
           VoucherController.class,

@@ -113,11 +113,20 @@ public final class QuoteService {
    * @throws RefusedException NO_OFFER with what would have matched
    */
   public Quoted quote(Ask ask, String holder) {
+    return quote(ask, Optional.of(holder));
+  }
+
+  /** Without a holder, nothing is reserved. */
+  public Quoted quote(Ask ask, Optional<String> holder) {
     chain.requireGas();
     JobSpec spec = JobSpec.parse(ask.spec());
     long nowS = chain.nowS();
     Request request = request(ask, spec, spec.readiness(), Set.of()).only(desk.readerOf(spec));
-    return switch (desk.quote(request, holder, VALID_S * 1_000, nowS)) {
+    Placement placement =
+        holder.isPresent()
+            ? desk.quote(request, holder.get(), VALID_S * 1_000, nowS)
+            : desk.match(request, nowS);
+    return switch (placement) {
       case Placement.NoMatch none ->
           throw RefusedException.noOffer(none.sentence(), none.refusals());
       case Placement.Match(OfferView offer, Optional<Hold> hold) -> {

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.web;
 
 import jakarta.servlet.http.HttpServletResponse;
+import java.math.BigDecimal;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
@@ -44,12 +45,32 @@ public class OrderPage {
     response.setHeader("Cache-Control", "no-store");
     model.addAttribute("order", checked(order));
     Optional<JobResponse> job = find(order);
-    model.addAttribute(
-        "job",
-        job.map(known -> JobView.of(ApiJson.MAPPER.valueToTree(known)))
-            .orElseGet(JobView::unknown));
+    JobView view =
+        job.map(known -> JobView.of(ApiJson.MAPPER.valueToTree(known))).orElseGet(JobView::unknown);
+    model.addAttribute("job", view);
+    model.addAttribute("loss", view.container() ? loss(view.jobId()).orElse(null) : null);
     model.addAttribute("command", job.flatMap(known -> JobCommand.of(known.spec())).orElse(null));
     model.addAttribute("stages", JobView.STAGES);
+  }
+
+  private Optional<Plot> loss(String jobId) {
+    var units =
+        jobs.figures(Long.parseUnsignedLong(jobId)).stream()
+            .filter(each -> each.containsKey("loss"))
+            .toList();
+    return units.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            Plot.of(
+                "loss",
+                "Training loss",
+                units.stream().map(each -> Math.round(each.getOrDefault("unit", 0.0))).toList(),
+                units.stream()
+                    .map(each -> Math.round(1_000 * each.getOrDefault("loss", 0.0)))
+                    .toList(),
+                1,
+                unit -> "unit " + unit,
+                value -> BigDecimal.valueOf(value, 3).toPlainString()));
   }
 
   private Optional<JobResponse> find(String order) {

@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.sign.DigestTxSigner;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.sign.KeySigner;
@@ -27,12 +29,15 @@ import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.Web3SignerTx;
+import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.OrderStore;
+import network.assay.coordinator.client.OwnTransaction;
+import network.assay.coordinator.client.program.ProgramMarket;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -309,5 +314,23 @@ final class ClientOptions {
     } catch (IOException e) {
       throw ConsumerException.unreadable(file, e);
     }
+  }
+
+  /** The market for programs. The caller closes its client. */
+  ProgramMarket programs(RpcEndpoints rpc) {
+    return new ProgramMarket(
+        open(),
+        new AssayContracts(rpc, addressBook()),
+        signer(),
+        description().stream()
+            .flatMap(each -> each.oracles().stream())
+            .map(oracle ->
+                new EvidenceClient.Source(
+                    oracle.key(), oracle.ingress().host(), oracle.ingress().port()))
+            .toList());
+  }
+
+  OwnTransaction registrar(List<URI> rpc) {
+    return new OwnTransaction(rpc, addressBook(), wallet(), journal(), "NOT_REGISTERED");
   }
 }

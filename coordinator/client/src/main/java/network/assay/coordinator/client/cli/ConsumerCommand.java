@@ -33,7 +33,14 @@ import picocli.CommandLine.Spec;
     version = AssayVersion.TEXT,
     scope = CommandLine.ScopeType.INHERIT,
     description = "Buy verified compute from a wallet.",
-    subcommands = {JobCommands.class, RunCommand.class, ModelCommands.class, ProxyCommand.class})
+    subcommands = {
+      JobCommands.class,
+      RunCommand.class,
+      ModelCommands.class,
+      ProxyCommand.class,
+      FinetuneCommand.class,
+      ProgramCommands.class
+    })
 public final class ConsumerCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
 

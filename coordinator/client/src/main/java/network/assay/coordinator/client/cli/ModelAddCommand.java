@@ -77,9 +77,7 @@ final class ModelAddCommand implements Callable<Integer> {
       throw new ConsumerException(
           "NO_CATALOG", "This deployment has no ModelCatalog, so it cannot list new models.");
     }
-    OwnTransaction wallet =
-        new OwnTransaction(
-            endpoint.rpc(options), at, options.wallet(), options.journal(), "NOT_REGISTERED");
+    OwnTransaction wallet = options.registrar(endpoint.rpc(options));
     return wallet.withSender(
         (rpc, sender) -> add(chosen, rpc, new AssayContracts(rpc, at), sender));
   }

@@ -30,6 +30,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
+import network.assay.coordinator.client.finetune.TunedModels;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ModelOffer;
 import network.assay.coordinator.client.inference.ProxyAccess;
@@ -152,6 +153,8 @@ final class ProxyCommand implements Callable<Integer> {
       description = "Size of the bodies of all open requests. Default: ${DEFAULT-VALUE}.")
   private int bufferedMb = 64;
 
+  private @Nullable TunedModels tunedModels;
+
   @Override
   public Integer call() {
     var stopRequested = new CountDownLatch(1);
@@ -267,8 +270,17 @@ final class ProxyCommand implements Callable<Integer> {
       return null;
     }
     RpcEndpoints endpoints = RpcEndpoints.open(RpcConfig.of(urls, book.chainId()));
-    settings.chain(new AssayContracts(endpoints, book));
+    settings
+        .chain(new AssayContracts(endpoints, book))
+        .fineTuning(() -> tunedModels(endpoints, urls));
     return endpoints;
+  }
+
+  private synchronized TunedModels tunedModels(RpcEndpoints endpoints, List<URI> urls) {
+    if (tunedModels == null) {
+      tunedModels = new TunedModels(options.programs(endpoints), options.registrar(urls));
+    }
+    return tunedModels;
   }
 
   private void announce(

@@ -13,7 +13,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.inference.routing.Router;
+import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
  * Divides the consumer's budget among sessions and requests.
@@ -233,6 +235,20 @@ final class Budget {
       settled = settled.add(charged);
       notifyAll();
     }
+  }
+
+  /** Takes an amount for a job, or returns a negative one. */
+  synchronized void spendElsewhere(BigInteger amount) {
+    if (amount.compareTo(free()) > 0) {
+      throw new RequestRefused(
+          402,
+          Errors.INSUFFICIENT_QUOTA,
+          "",
+          "This costs %s, but the budget has %s outside its sessions. Raise --budget."
+              .formatted(Amounts.dollars(amount), Amounts.dollars(free())));
+    }
+    settled = settled.add(amount);
+    notifyAll();
   }
 
   /** Refuses all further reservations. */

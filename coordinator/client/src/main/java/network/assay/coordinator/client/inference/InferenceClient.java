@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
@@ -27,6 +28,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.coordinator.client.finetune.TunedModels;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
@@ -155,6 +157,10 @@ public final class InferenceClient implements AutoCloseable {
     return name;
   }
 
+  Budget budget() {
+    return parts.budget();
+  }
+
   Builder settings() {
     return parts.settings();
   }
@@ -242,6 +248,7 @@ public final class InferenceClient implements AutoCloseable {
     Duration idleMax = Duration.ofMinutes(10);
     Duration maintenancePeriod = Duration.ofSeconds(2);
     Duration keepAlivePeriod = Duration.ofSeconds(10);
+    Optional<Supplier<TunedModels>> tunedModels = Optional.empty();
     Optional<ChainView> chain = Optional.empty();
     Optional<HardwareRules> enclaveRules = Optional.empty();
     Consumer<String> warnings = _ -> {};
@@ -301,6 +308,12 @@ public final class InferenceClient implements AutoCloseable {
     /** Checks model names against the chain's catalog, and reads what closed sessions cost. */
     public Builder chain(AssayContracts contracts) {
       chain = Optional.of(ChainView.of(contracts));
+      return this;
+    }
+
+    /** Lets a {@link ProxyServer} order fine-tuning jobs, within the same budget. */
+    public Builder fineTuning(Supplier<TunedModels> models) {
+      tunedModels = Optional.of(models);
       return this;
     }
 

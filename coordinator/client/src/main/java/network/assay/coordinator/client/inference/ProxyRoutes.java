@@ -49,8 +49,11 @@ final class ProxyRoutes {
   }
 
   /** Clients differ in whether they add /v1 to the base URL, so it may be missing or doubled. */
-  Route find(String method, String rawPath) {
-    String path = "/v1/" + rawPath.replaceFirst("^/*(v1/+){0,2}", "").replaceAll("(?i)%2F", "/");
+  static String normalise(String rawPath) {
+    return "/v1/" + rawPath.replaceFirst("^/*(v1/+){0,2}", "").replaceAll("(?i)%2F", "/");
+  }
+
+  Route find(String method, String path) {
     Route post = method.equals("POST") ? posts.get(path) : null;
     if (post != null) {
       return post;

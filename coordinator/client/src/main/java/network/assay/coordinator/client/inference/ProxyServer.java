@@ -10,10 +10,14 @@ import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
+import network.assay.coordinator.client.text.JsonLines;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,7 @@ public final class ProxyServer implements AutoCloseable {
   private final boolean auditAll;
   private final ProxyAccess access;
   private final ProxyRoutes routes;
+  private final JobRoutes jobs;
   private final Vertx vertx;
   private final HttpServer server;
   private final Semaphore slots;
@@ -47,6 +52,7 @@ public final class ProxyServer implements AutoCloseable {
     this.slots = new Semaphore(client.settings().requestsMax);
     this.memory = new Semaphore(client.settings().bufferedBytesMax);
     this.routes = new ProxyRoutes(client, responses);
+    this.jobs = new JobRoutes(client.settings().folder, new JobWallet(client, auditAll));
     this.vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -92,6 +98,7 @@ public final class ProxyServer implements AutoCloseable {
               .toCompletionStage()
               .toCompletableFuture()
               .join();
+      proxy.jobs.resume();
       return proxy;
     } catch (CompletionException e) {
       proxy.close();
@@ -106,6 +113,7 @@ public final class ProxyServer implements AutoCloseable {
 
   @Override
   public void close() {
+    jobs.close();
     vertx.close().toCompletionStage().toCompletableFuture().join();
   }
 
@@ -118,10 +126,14 @@ public final class ProxyServer implements AutoCloseable {
     private final Reply reply;
     private final Buffer body = Buffer.buffer();
     private @Nullable RequestRefused refusal;
+    private final String path;
+    private final Map<String, String> fields = new HashMap<>();
+    private int bytesMax = Payload.BODY_BYTES_MAX;
     private boolean admitted;
 
     Upload(HttpServerRequest request) {
       this.request = request;
+      this.path = ProxyRoutes.normalise(String.valueOf(request.path()));
       this.reply = new Reply(request.response());
     }
 
@@ -132,9 +144,19 @@ public final class ProxyServer implements AutoCloseable {
       } catch (RequestRefused refused) {
         refusal = refused;
       }
+      if (admitted
+          && path.equals("/v1/files")
+          && request.method().name().equals("POST")
+          && String.valueOf(request.getHeader("Content-Type")).startsWith("multipart/form-data")) {
+        bytesMax = JsonLines.BYTES_MAX;
+        request
+            .setExpectMultipart(true)
+            .uploadHandler(file -> fields.put("filename", file.handler(this::append).filename()));
+      } else {
+        request.handler(this::append);
+      }
       var _ =
           request
-              .handler(this::append)
               .end()
               .onComplete(upload -> {
                 vertx.cancelTimer(timeout);
@@ -164,7 +186,7 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private void append(Buffer piece) {
-      if (!admitted || refusal != null || body.length() > Payload.BODY_BYTES_MAX) {
+      if (!admitted || refusal != null || body.length() > bytesMax) {
         return;
       }
       if (memory.tryAcquire(piece.length())) {
@@ -178,7 +200,9 @@ public final class ProxyServer implements AutoCloseable {
 
     private void serve() {
       ProxyRoutes.Route route =
-          routes.find(request.method().name(), String.valueOf(request.path()));
+          JobRoutes.PATH.matcher(path).matches()
+              ? ProxyRoutes.Route.of(_ -> serveJob())
+              : routes.find(request.method().name(), path);
       long keepAlive =
           vertx.setPeriodic(client.settings().keepAlivePeriod.toMillis(), _ -> reply.keepAlive());
       try {
@@ -201,6 +225,15 @@ public final class ProxyServer implements AutoCloseable {
         leave();
         reply.end();
       }
+    }
+
+    private void serveJob() {
+      request.params().forEach(fields::putIfAbsent);
+      request.formAttributes().forEach(fields::putIfAbsent);
+      jobs.serve(
+          new JobRoutes.Request(request.method().name(), path, fields, body.getBytes()),
+          object -> reply.json(200, object),
+          reply::file);
     }
 
     private boolean asksForAudit() {

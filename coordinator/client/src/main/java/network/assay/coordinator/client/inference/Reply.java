@@ -2,13 +2,14 @@ package network.assay.coordinator.client.inference;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * One HTTP response: a JSON object, or a stream of events. Thread-safe, and no method waits for the
- * client.
+ * One HTTP response: a JSON object, or a stream of events. Thread-safe, and only {@link #file}
+ * waits for the client.
  */
 final class Reply {
   /** A client that leaves this much unread is disconnected. */
@@ -54,6 +55,16 @@ final class Reply {
             .setStatusCode(status)
             .putHeader("Content-Type", "application/json")
             .end(Buffer.buffer(MarketApi.JSON.writeValueAsBytes(body)));
+  }
+
+  void file(Path file) {
+    var _ =
+        response
+            .putHeader("Content-Type", "application/octet-stream")
+            .sendFile(file.toAbsolutePath().toString())
+            .toCompletionStage()
+            .toCompletableFuture()
+            .join();
   }
 
   /** Sends an event at once. The headers wait for the first, so an early error has its status. */

@@ -14,6 +14,7 @@ import network.assay.agent.app.job.KeptJob;
 import network.assay.agent.app.job.SampleOpening;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.agent.app.link.Wire;
+import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.PanelCalls.Case;
 import network.assay.contracts.client.sign.EcdsaSigner;
@@ -144,9 +145,12 @@ final class EvidenceDelivery {
       delivery.learn(job, list.getDrawRevealsList());
       List<EvidencePart> parts = delivery.parts(job);
       if (!list.getFileHashesList().contains(parts.getFirst().getFileHash())) {
+        job.sendFiles(delivery.committee, to.oracle(), seeds(delivery.reveals()));
         client.upload(parts);
       }
       return Optional.empty();
+    } catch (PortException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
     } catch (StatusException e) {
       return Optional.of(EvidenceClient.describe(e));
     }
@@ -160,11 +164,7 @@ final class EvidenceDelivery {
             .setBundleHash(ByteString.copyFrom(EvidenceBundle.hash(bundle).toArray()))
             .addAllAcks(job.certificate().stream().map(Wire::signed).toList())
             .build();
-    List<Bytes32> seeds =
-        reveals.stream()
-            .map(reveal -> DrawReveal.fromWords(reveal.getWords().toByteArray()).drawSeed())
-            .distinct()
-            .toList();
+    List<Bytes32> seeds = seeds(reveals);
     List<OpeningMessage> openings =
         (seeds.isEmpty() ? List.<SampleOpening>of() : job.openings(seeds))
             .stream()
@@ -175,5 +175,12 @@ final class EvidenceDelivery {
                         .build())
                 .toList();
     return EvidenceFiles.write(bundle, certificate, reveals, openings);
+  }
+
+  private static List<Bytes32> seeds(List<SignedStruct> reveals) {
+    return reveals.stream()
+        .map(reveal -> DrawReveal.fromWords(reveal.getWords().toByteArray()).drawSeed())
+        .distinct()
+        .toList();
   }
 }

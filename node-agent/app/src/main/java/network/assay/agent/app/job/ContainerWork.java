@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a job's container and keeps what came of it as the journal's unit 0: the evidence as its
  * rows, the result's plaintext as its result. A run that an earlier life began is taken up.
  */
-final class ContainerWork implements JobWork {
+sealed class ContainerWork implements JobWork permits ProgramWork {
   /** A sandbox that fails so often for one job will not do it at all. */
   private static final int SANDBOX_TRIES_MAX = 5;
 
@@ -122,7 +122,7 @@ final class ContainerWork implements JobWork {
     }
     // A consumer could read a replica's answer in its log, and make the replicas disagree.
     boolean sendsLog = !isReplicated() || here.payment().trustConsumers();
-    try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log) : null;
+    try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log, ticket.spec().isReplayed()) : null;
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
       ContainerOutcome outcome = sandbox.run(spec(files, lent), input -> content(files, input));
@@ -147,7 +147,7 @@ final class ContainerWork implements JobWork {
         String detail = ticket.spec().hidesFailures() ? "" : ": " + outcome.detail();
         throw new WorkRefusedException(outcome.reason() + exit + detail);
       }
-      keep(sandbox, outcome, lent);
+      keep(sandbox, result(outcome), lent);
     } catch (WorkRefusedException e) {
       if (!job.has(ContainerFeature.PAID_ON_DELIVERY) || !outcome.ran()) {
         throw e;
@@ -207,10 +207,24 @@ final class ContainerWork implements JobWork {
     return "serves at " + here.ports().orElseThrow().host() + ": " + places;
   }
 
+  /** The container to run. */
+  ContainerJob container() {
+    return job;
+  }
+
+  /** The part of a successful run that the consumer gets. */
+  ContainerOutcome result(ContainerOutcome outcome) throws WorkRefusedException {
+    return outcome;
+  }
+
+  InputStream open(StoredFile file) throws IOException {
+    return large.open(file);
+  }
+
   private InputStream content(FilePackage.Input files, InputFile input) throws IOException {
     StoredFile stored = files.stored().get(input.path());
     if (stored != null) {
-      return large.open(stored);
+      return open(stored);
     }
     byte[] content = files.files().get(input.path());
     if (content == null) {
@@ -230,7 +244,7 @@ final class ContainerWork implements JobWork {
     files
         .stored()
         .forEach((path, file) -> inputs.add(new InputFile(path, file.bytes(), file.root())));
-    ContainerSpec plain = Containers.of(run, job);
+    ContainerSpec plain = Containers.of(run, container());
     return plain
         .withFiles(inputs, plain.outputs())
         .withDevices(lent.cards().stream().map(GpuPool.Card::device).toList())

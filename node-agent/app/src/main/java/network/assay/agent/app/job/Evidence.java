@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Ack;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.Grade;
@@ -146,6 +147,13 @@ final class Evidence {
         .forEach((from, reveal) ->
             seeds.add(from.equals(oracle) ? 0 : seeds.size(), reveal.message().drawSeed()));
     return opening(seeds);
+  }
+
+  /** A program's opening counts only at an oracle that has its files. */
+  void sendFiles(Committee committee, Address oracle, SampleOpening opening) throws PortException {
+    if (work instanceof ProgramWork program) {
+      program.sendFiles(committee, oracle, commit().message(), opening.content());
+    }
   }
 
   boolean canOpen() {

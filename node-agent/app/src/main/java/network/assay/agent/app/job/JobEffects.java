@@ -275,15 +275,20 @@ final class JobEffects {
       awaitAcceptance();
     }
     SampleOpening opening = evidence.firstOpening(job, oracle);
-    ports.oracles().opening(committee(job), oracle, opening.signed(), opening.content());
+    send(job, oracle, opening);
     return new Event.OpeningTaken(oracle, job.reveals().size());
   }
 
   private Event open(Effect.OpenSamples asked, AgentJob job) throws PortException {
     for (SampleOpening opening : evidence.openings(asked.seeds())) {
-      ports.oracles().opening(committee(job), asked.oracle(), opening.signed(), opening.content());
+      send(job, asked.oracle(), opening);
     }
     return new Event.SamplesOpened(asked.oracle(), asked.seeds());
+  }
+
+  private void send(AgentJob job, Address oracle, SampleOpening opening) throws PortException {
+    evidence.sendFiles(committee(job), oracle, opening);
+    ports.oracles().opening(committee(job), oracle, opening.signed(), opening.content());
   }
 
   /** Of grade ACCEPTED the consumer's word takes the place of rows; one effect asks at a time. */
@@ -308,8 +313,8 @@ final class JobEffects {
   }
 
   private void deliver(AgentJob job) throws PortException {
-    // Otherwise a consumer could replicate nondeterministic work and get the result for free.
-    if (ticket.spec().replicas().isPresent() && !ports.chain().isPaid(ticket)) {
+    // Otherwise a consumer could order nondeterministic work and get the result for free.
+    if (ticket.spec().isDeliveredOncePaid() && !ports.chain().isPaid(ticket)) {
       return;
     }
     work.deliver();

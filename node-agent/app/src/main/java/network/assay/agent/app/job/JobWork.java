@@ -19,7 +19,10 @@ interface JobWork {
   static JobWork of(Ticket ticket, Ports ports) {
     return switch (ticket.spec().kind()) {
       case EMBEDDINGS -> new BuiltInEmbeddingsWork(ticket, ports);
-      case CONTAINER -> new ContainerWork(ticket, ports);
+      case CONTAINER ->
+          ticket.spec().isReplayed()
+              ? new ProgramWork(ticket, ports)
+              : new ContainerWork(ticket, ports);
       case MATRIX -> new BuiltInMatrixWork(ticket, ports);
       case TRAINING -> new BuiltInTrainingWork(ticket, ports);
       case CHAT -> new BuiltInChatWork(ticket, ports);

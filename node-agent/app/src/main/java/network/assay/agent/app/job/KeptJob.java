@@ -5,10 +5,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.agent.execute.AgentJob;
 import network.assay.agent.execute.ChainFacts;
+import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Signed;
 import network.assay.agent.execute.Ticket;
 import network.assay.contracts.protocol.Ack;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.DrawReveal;
 
 /** A snapshot of a job that is not final, with access to its evidence for an appeal. */
@@ -55,5 +58,15 @@ public final class KeptJob {
    */
   public List<SampleOpening> openings(List<Bytes32> seeds) {
     return evidence.canOpen() ? evidence.openings(seeds) : List.of();
+  }
+
+  /** Sends the files that a program's samples need. Other jobs have none. */
+  public void sendFiles(Committee committee, Address oracle, List<Bytes32> seeds)
+      throws PortException {
+    if (ticket().spec().isReplayed()) {
+      for (SampleOpening opening : openings(seeds)) {
+        evidence.sendFiles(committee, oracle, opening);
+      }
+    }
   }
 }

@@ -64,7 +64,8 @@ final class LiveLog implements AutoCloseable {
     nextSeq = seq + 1;
     int charsMax = seal.isPresent() ? SEALED_CHARS_MAX : LogLine.CHARS_MAX;
     String cut = text.length() <= charsMax ? text : text.substring(0, charsMax);
-    String told = seal.map(sealed -> sealed.apply(cut)).orElse(cut);
+    String told =
+        seal.filter(_ -> !kind.equals("metric")).map(sealed -> sealed.apply(cut)).orElse(cut);
     synchronized (waiting) {
       waiting.add(new LogLine(seq, clock.wallMs(), kind, told));
     }

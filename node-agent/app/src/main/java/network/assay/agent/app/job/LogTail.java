@@ -8,6 +8,7 @@ import java.time.Duration;
 import network.assay.agent.execute.LogLine;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.contracts.protocol.program.ProgramJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogTail implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
+
   private static final long LOOK_MS = 200;
 
   /** Looks between two at the counters. */
@@ -29,13 +31,15 @@ final class LogTail implements AutoCloseable {
   private final Sandbox sandbox;
   private final RunId run;
   private final LiveLog log;
+  private final boolean hasMetrics;
   private final Thread follower;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private volatile boolean over;
   private long read;
   private int lines;
 
-  LogTail(Sandbox sandbox, RunId run, LiveLog log) {
+  LogTail(Sandbox sandbox, RunId run, LiveLog log, boolean hasMetrics) {
+    this.hasMetrics = hasMetrics;
     this.sandbox = sandbox;
     this.run = run;
     this.log = log;
@@ -88,7 +92,8 @@ final class LogTail implements AutoCloseable {
   }
 
   private void endLine() {
-    log.say(lines++, "stdout", line.toString(StandardCharsets.UTF_8));
+    String text = line.toString(StandardCharsets.UTF_8);
+    log.say(lines++, hasMetrics && !ProgramJob.figures(text).isEmpty() ? "metric" : "stdout", text);
     line.reset();
   }
 

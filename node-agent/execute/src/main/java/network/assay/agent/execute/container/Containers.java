@@ -5,9 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.program.ProgramManifest;
 
 /**
  * What this operator runs for strangers.
@@ -24,30 +26,46 @@ public record Containers(
     InputKeys keys,
     GpuPool cards,
     Optional<PublicPorts> ports,
-    PaymentTerms payment) {
+    PaymentTerms payment,
+    Optional<Programs> programs) {
   private static final RunId ASKED = new RunId("asked");
 
   /** Of an agent that opens no sealed inputs, and has neither cards nor served ports. */
   public Containers(Sandbox sandbox, ContainerLimits most) {
-    this(sandbox, most, InputKeys.none(), GpuPool.none(), Optional.empty(), PaymentTerms.TRUSTING);
+    this(
+        sandbox,
+        most,
+        InputKeys.none(),
+        GpuPool.none(),
+        Optional.empty(),
+        PaymentTerms.TRUSTING,
+        Optional.empty());
   }
 
   public Containers with(InputKeys other) {
-    return new Containers(sandbox, most, other, cards, ports, payment);
+    return new Containers(sandbox, most, other, cards, ports, payment, programs);
   }
 
   public Containers with(PaymentTerms terms) {
-    return new Containers(sandbox, most, keys, cards, ports, terms);
+    return new Containers(sandbox, most, keys, cards, ports, terms, programs);
+  }
+
+  public Containers with(Programs sold) {
+    return new Containers(sandbox, most, keys, cards, ports, payment, Optional.of(sold));
+  }
+
+  public Map<Bytes32, ProgramManifest> manifests() {
+    return programs.map(Programs::manifests).orElse(Map.of());
   }
 
   /** The same with these cards. */
   public Containers withCards(GpuPool pool) {
-    return new Containers(sandbox, most, keys, pool, ports, payment);
+    return new Containers(sandbox, most, keys, pool, ports, payment, programs);
   }
 
   /** The same with ports that lead to what containers serve. */
   public Containers withPorts(Optional<PublicPorts> range) {
-    return new Containers(sandbox, most, keys, cards, range, payment);
+    return new Containers(sandbox, most, keys, cards, range, payment, programs);
   }
 
   /** The run of a job; the same after a restart. */
@@ -69,6 +87,9 @@ public record Containers(
       return Optional.of("The workload " + spec.workload() + " is not a container.");
     }
     ContainerJob job = spec.container().get();
+    if (spec.isReplayed() && !manifests().containsKey(spec.readiness())) {
+      return Optional.of("This device does not sell that program.");
+    }
     if (job.isSealed() && !keys.holds(job.sealedTo())) {
       return Optional.of(
           "The input is sealed to a key that this agent does not hold. Order again.");

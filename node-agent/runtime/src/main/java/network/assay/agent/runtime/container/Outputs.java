@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -270,6 +271,12 @@ final class Outputs {
         }
         hasher.write(buffer, 0, read);
         to.write(buffer, 0, read);
+      }
+    }
+    if (features.contains(ContainerFeature.REPLAYED)) {
+      // A unit that a power cut loses would count as withheld.
+      try (FileChannel kept = FileChannel.open(into.resolve(Integer.toString(taken.size())))) {
+        kept.force(true);
       }
     }
     taken.add(new OutputFile(shown, hasher.length(), hasher.root()));

@@ -117,7 +117,9 @@ public final class ModelCatalog {
       }
       return Optional.of(new ListedModel(entry.id(), entry.registrar(), manifest));
     } catch (ModelException e) {
-      LOG.warn("Ignoring the manifest of model {}. {}", entry.id(), e.getMessage());
+      if (ProgramCatalog.read(entry).isEmpty()) {
+        LOG.warn("Ignoring the manifest of model {}. {}", entry.id(), e.getMessage());
+      }
       return Optional.empty();
     }
   }

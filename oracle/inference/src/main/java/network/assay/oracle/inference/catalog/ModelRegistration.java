@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ModelCalls;
 import network.assay.contracts.client.governance.Units;
@@ -18,6 +19,7 @@ import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -89,16 +91,50 @@ public final class ModelRegistration {
   /** Returns once the model is listed. Sends nothing if anyone has listed this manifest already. */
   public ListedModel register(Manifest manifest, Consumer<String> progress) {
     Bytes32 id = ManifestJson.id(ManifestJson.parse(ManifestJson.write(manifest)));
+    return register(
+        manifest.name(),
+        terms(manifest),
+        ManifestJson.write(manifest),
+        () -> catalog.find(id.hex()),
+        progress);
+  }
+
+  /** The same for a program. */
+  public void register(ProgramManifest program, Consumer<String> progress) {
+    var terms =
+        new ModelCalls.Terms(
+            Keccak.hashUtf8(program.name()),
+            program.hash(),
+            program.hash(),
+            ProgramManifest.PROFILE,
+            1,
+            1);
+    var _ =
+        register(
+            program.name(),
+            terms,
+            program.toBytes(),
+            () -> ProgramCatalog.listed(contracts).stream().filter(program::equals).findAny(),
+            progress);
+  }
+
+  private <T> T register(
+      String name,
+      ModelCalls.Terms terms,
+      byte[] manifest,
+      Supplier<Optional<T>> find,
+      Consumer<String> progress) {
+    Bytes32 id = terms.id();
     int number = 0;
     while (awaitEarlier(intentId(id, number))) {
       number++;
     }
     for (int step = 0; step < STEPS_MAX; step++) {
-      Optional<ListedModel> listed = catalog.find(id.hex());
+      Optional<T> listed = find.get();
       if (listed.isPresent()) {
         return listed.get();
       }
-      send(nextStep(intentId(id, number + step), manifest, progress));
+      send(nextStep(intentId(id, number + step), name, terms, manifest, progress));
     }
     throw new ModelException(
         "The chain does not show the model after its registration. Try again.");
@@ -125,9 +161,14 @@ public final class ModelRegistration {
     return sender.status(intentId).isPresent();
   }
 
-  private TxIntent nextStep(String intentId, Manifest manifest, Consumer<String> progress) {
+  private TxIntent nextStep(
+      String intentId,
+      String name,
+      ModelCalls.Terms terms,
+      byte[] manifest,
+      Consumer<String> progress) {
     Address wallet = sender.address();
-    Bytes32 id = ManifestJson.id(manifest);
+    Bytes32 id = terms.id();
     if (catalog.published().stream().anyMatch(model -> model.id().equals(id))) {
       throw revoked(id);
     }
@@ -137,12 +178,12 @@ public final class ModelRegistration {
         throw revoked(id);
       }
       progress.accept("Publishing the manifest");
-      return contracts.catalog().publish(intentId, wallet, id, ManifestJson.write(manifest));
+      return contracts.catalog().publish(intentId, wallet, id, manifest);
     }
     BigInteger missing = deposit().subtract(contracts.money().credit(wallet));
     if (missing.signum() <= 0) {
-      progress.accept("Registering " + manifest.name());
-      return contracts.models().register(intentId, terms(manifest));
+      progress.accept("Registering " + name);
+      return contracts.models().register(intentId, terms);
     }
     requireDeposit();
     Address vault = contracts.deployment().vault();

@@ -79,6 +79,23 @@ public final class BandUnit {
     }
   }
 
+  /** The mean distance between two models with one tokenizer, on the same texts. */
+  public static double between(LocalModel served, LocalModel reference, RerunOptions options) {
+    return LogitDistance.mean(
+        Arrays.stream(
+            LogitDistance.between(predictions(served, options), predictions(reference, options))));
+  }
+
+  private static List<Prediction> predictions(LocalModel model, RerunOptions options) {
+    try (ChatCodec codec = new ChatCodec(model);
+        RerunProcess process = Weights.of(model).open(options)) {
+      return TEXTS.stream()
+          .flatMap(
+              text -> process.evaluate(codec.exchange(text.getFirst(), text.getLast())).stream())
+          .toList();
+    }
+  }
+
   private static String measure(LocalModel model, Weights weights, RerunOptions options)
       throws IOException {
     List<Rerun> texts;

@@ -264,4 +264,26 @@ public final class Hub {
             .formatted(subject, settings.endpoint().getHost(), e),
         e);
   }
+
+  public boolean hasMirror() {
+    return settings.mirror().isPresent();
+  }
+
+  /** Downloads a file that its registrar has published at the mirror. */
+  public Path mirrored(ModelFile file, Path folder, Consumer<String> progress) {
+    Path blob = folder.resolve(file.sha256());
+    try {
+      new BlobDownload(
+              new HubHttp(settings.mirror().orElseThrow()),
+              "/v1/model-files/" + file.sha256(),
+              file.path(),
+              file.bytes(),
+              progress)
+          .to(blob);
+      return blob;
+    } catch (IOException e) {
+      throw new ModelException(
+          "ASSAY_MODEL_MIRROR did not serve " + file.path() + ": " + e.getMessage(), e);
+    }
+  }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -126,5 +127,19 @@ final class HubSettings {
   /** A PEM file whose certificates replace the JDK's. */
   Optional<Path> certificates() {
     return path("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE");
+  }
+
+  /**
+   * The settings for the coordinator in {@code ASSAY_MODEL_MIRROR}, which must not get the hub's
+   * token.
+   */
+  Optional<HubSettings> mirror() {
+    return variable("ASSAY_MODEL_MIRROR")
+        .map(url -> {
+          Map<String, String> other = new HashMap<>(environment);
+          other.keySet().removeIf(name -> name.contains("TOKEN"));
+          other.putAll(Map.of("HF_ENDPOINT", url, "HF_TOKEN_PATH", "/"));
+          return new HubSettings(other);
+        });
   }
 }

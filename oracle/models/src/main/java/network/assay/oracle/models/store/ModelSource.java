@@ -64,8 +64,12 @@ record ModelSource(
         path -> hub.file(repository, snapshot.commit(), path, Long.MAX_VALUE, progress));
   }
 
-  /** The files that a manifest names on the hub. None may be larger than the manifest says. */
-  static ModelSource pinned(Manifest.Source source, Hub hub, Consumer<String> progress) {
+  /**
+   * The files that a manifest names, on the hub or the mirror. None may be larger than the manifest
+   * says.
+   */
+  static ModelSource pinned(
+      Manifest.Source source, Hub hub, Path scratch, Consumer<String> progress) {
     Map<String, Long> sizes =
         source.files().stream().collect(Collectors.toMap(ModelFile::path, ModelFile::bytes));
     return new ModelSource(
@@ -73,12 +77,20 @@ record ModelSource(
         source.revision(),
         List.copyOf(sizes.keySet()),
         path ->
-            hub.file(
-                source.repository(),
-                source.revision(),
-                path,
-                sizes.getOrDefault(path, 0L),
-                progress));
+            source.repository().isEmpty()
+                ? hub.mirrored(
+                    source.files().stream()
+                        .filter(file -> file.path().equals(path))
+                        .findAny()
+                        .orElseThrow(),
+                    scratch,
+                    progress)
+                : hub.file(
+                    source.repository(),
+                    source.revision(),
+                    path,
+                    sizes.getOrDefault(path, 0L),
+                    progress));
   }
 
   static ModelSource local(Path path) throws IOException {

@@ -208,16 +208,16 @@ public final class ModelStore {
 
   private Map<String, Path> download(Manifest manifest, Path scratch, Consumer<String> progress)
       throws IOException {
-    if (manifest.source().repository().isEmpty()) {
+    if (manifest.source().repository().isEmpty() && !hub.hasMirror()) {
       throw new ModelException(
-          "%s was added from local files. Get them from its registrar and run \"./assay models pull %s --from PATH\"."
+          "%s was added from local files. Set ASSAY_MODEL_MIRROR to a coordinator that has them, or get them from its registrar and run \"./assay models pull %s --from PATH\"."
               .formatted(manifest.name(), manifest.name()));
     }
     if (mismatches.containsKey(manifest)) {
       throw new ModelException(mismatches.get(manifest));
     }
     return rebuild(
-        manifest, ModelSource.pinned(manifest.source(), hub, progress), scratch, progress);
+        manifest, ModelSource.pinned(manifest.source(), hub, scratch, progress), scratch, progress);
   }
 
   private Map<String, Path> rebuild(

@@ -21,7 +21,7 @@ record TokenizerDownload(Manifest manifest, Importer importer, Hub hub, Consumer
   Optional<Path> into(Path scratch) throws IOException {
     Manifest.Source origin = manifest.source();
     ModelFile wanted = manifest.file(Manifest.TOKENIZER);
-    ModelSource source = ModelSource.pinned(origin, hub, progress);
+    ModelSource source = ModelSource.pinned(origin, hub, scratch, progress);
     Optional<Path> file =
         origin.files().stream()
             .filter(published -> published.sha256().equals(wanted.sha256()))

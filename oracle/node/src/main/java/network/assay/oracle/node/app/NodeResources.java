@@ -34,6 +34,7 @@ import network.assay.oracle.node.operate.AccountMonitor;
 import network.assay.oracle.node.operate.AppealMonitor;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PinnedTls;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.node.store.GasStore;
 import network.assay.oracle.node.store.SharedStore;
 import network.assay.oracle.node.telemetry.TelemetryParts;
@@ -108,12 +109,17 @@ public record NodeResources(
       ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
       Optional<HardwareRules> hardware = ConfiguredFiles.hardware(config, deployment);
       OnnxModelRunner models = new OnnxModelRunner();
+      Optional<Reruns> reruns =
+          config.programs().map(programs -> new Reruns(programs, config.dataFolder(), contracts));
       OracleParts parts =
           new OracleParts(
               key,
               store,
               chain,
-              judge.apply(new EvidenceVerifier(models, hardware)::assess),
+              judge.apply(
+                  new EvidenceVerifier(
+                          reruns.map(each -> each.beside(models)).orElse(models), hardware)
+                      ::assess),
               hardware,
               new PinnedTls(tls, calls),
               PeerLinks.endpoints(config.peers()),
@@ -126,7 +132,8 @@ public record NodeResources(
                   .verifyThreads()
                   .orElse(Math.max(1, Runtime.getRuntime().availableProcessors() / 2)),
               config.retentionS(),
-              config.challenges().stream().map(OracleConfig.Challenge::profile).toList());
+              config.challenges().stream().map(OracleConfig.Challenge::profile).toList(),
+              reruns);
       AppealMonitor appeals =
           new AppealMonitor(
               chain::challenges, each -> contracts.panel().appeal(each, key.address()));

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,8 +33,10 @@ import network.assay.contracts.service.dispute.WatchGrant;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.bond.Dollars;
+import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.config.OracleConfig.Listen;
 import network.assay.oracle.node.error.OracleProblem;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.node.watch.Notice;
 import network.assay.oracle.node.watch.Watchtower;
 import network.assay.oracle.replay.OnnxModelRunner;
@@ -114,6 +117,18 @@ public final class WatchCommand implements Callable<Integer> {
               + "is lost if the provider then supplies it.")
   private boolean challengesIncomplete;
 
+  @Option(
+      names = "--program",
+      paramLabel = "MANIFEST",
+      description = "A program to re-run. Needs --worker. Can be repeated.")
+  private List<Path> programs = List.of();
+
+  @Option(
+      names = "--worker",
+      paramLabel = "SOCKET",
+      description = "The socket of assay agent worker.")
+  private Optional<Path> worker = Optional.empty();
+
   @Option(names = "--once", description = "Stop when no verdict or case is left to follow.")
   private boolean once;
 
@@ -143,13 +158,7 @@ public final class WatchCommand implements Callable<Integer> {
         Watchtower tower =
             new Watchtower(
                 settings,
-                new Watchtower.Parts(
-                    rpc,
-                    new AssayContracts(rpc, book),
-                    store,
-                    sender,
-                    wallet,
-                    new EvidenceVerifier(models)::assess),
+                parts(new AssayContracts(rpc, book), store, sender, wallet, models),
                 this::print)) {
       spec.commandLine()
           .getErr()
@@ -190,6 +199,25 @@ public final class WatchCommand implements Callable<Integer> {
     } catch (InterruptedException stopped) {
       // The flag stays cleared, so that the store and the sender can close.
     }
+  }
+
+  private Watchtower.Parts parts(
+      AssayContracts contracts,
+      SqliteStore store,
+      TransactionSender sender,
+      KeySigner wallet,
+      OnnxModelRunner models) {
+    Optional<Reruns> reruns =
+        worker.map(
+            socket -> new Reruns(new OracleConfig.Programs(programs, socket), data, contracts));
+    return new Watchtower.Parts(
+        contracts.rpc(),
+        contracts,
+        store,
+        sender,
+        wallet,
+        new EvidenceVerifier(reruns.map(each -> each.beside(models)).orElse(models))::assess,
+        reruns);
   }
 
   private void print(Notice notice) {

@@ -97,7 +97,8 @@ public record OracleConfig(
     @Help("evidence for appeal panels and watchtowers") @DefaultValue Disputes disputes,
     @Help("collecting fees, paying oracles and other upkeep") @DefaultValue Keeper keeper,
     @Help(value = "devices' readings and the hourly reports", orElse = "off")
-        Optional<Telemetry> telemetry) {
+        Optional<Telemetry> telemetry,
+    @Help("re-runs of fine-tuning, rendering and other programs") Optional<Programs> programs) {
   public OracleConfig {
     requireDistinct("peers", peers);
     tracesUrl.ifPresent(url -> requireHttp("tracesUrl", url));
@@ -322,6 +323,11 @@ public record OracleConfig(
     }
   }
 
+  /** The programs that this node re-runs. */
+  public record Programs(
+      @Help("the manifest file of each program") List<Path> manifests,
+      @Help("the socket of `assay agent worker`") Path workerSocket) {}
+
   /** Reads the file, applies the environment and resolves paths against the file's folder. */
   public static OracleConfig read(Path file, Map<String, String> environment) {
     return ConfigLoader.load(file, environment, OracleConfig.class).in(ConfigLoader.folderOf(file));
@@ -359,7 +365,11 @@ public record OracleConfig(
         inference,
         disputes,
         keeper,
-        telemetry);
+        telemetry,
+        programs.map(each ->
+            new Programs(
+                each.manifests().stream().map(folder::resolve).toList(),
+                folder.resolve(each.workerSocket()))));
   }
 
   /** The timeouts of the consensus state machines. */

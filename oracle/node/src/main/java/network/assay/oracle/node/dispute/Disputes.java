@@ -1,6 +1,5 @@
 package network.assay.oracle.node.dispute;
 
-import io.grpc.BindableService;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +23,7 @@ import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleParts;
+import network.assay.oracle.node.peer.Servers;
 import network.assay.oracle.node.store.DisputeFiles;
 import network.assay.oracle.node.store.DisputeStore;
 
@@ -37,6 +37,7 @@ public final class Disputes implements AutoCloseable {
   private final PanelMember member;
   private final CaseKeeper keeper;
   private final EvidenceService service;
+  private final Optional<ProgramService> programs;
   private final JobRounds rounds = new JobRounds();
   private final Dissent dissent;
   private final JobRounds dissentRounds = new JobRounds();
@@ -74,7 +75,8 @@ public final class Disputes implements AutoCloseable {
             node.key(),
             domain,
             new Semaphore(1, true),
-            2 * steps.voteWindowS());
+            2 * steps.voteWindowS(),
+            node.reruns());
     EvidencePolicy policy =
         new EvidencePolicy(chain, domain, self, Set.copyOf(parts.config().watchers()));
     PanelRule rule =
@@ -85,6 +87,7 @@ public final class Disputes implements AutoCloseable {
     member = new PanelMember(tools, contracts, parts.sender(), rule, parts.config().sources());
     keeper = new CaseKeeper(tools, contracts, due, policy, member);
     service = new EvidenceService(tools, policy, parts.pin());
+    programs = node.reruns().map(reruns -> new ProgramService(tools, policy, reruns));
     dissent = new Dissent(tools, contracts, parts.sender(), parts.config());
     chain.observe(dissent);
     watchOpenCases();
@@ -103,8 +106,8 @@ public final class Disputes implements AutoCloseable {
     }
   }
 
-  public BindableService service() {
-    return service;
+  public Servers.EvidenceServices service() {
+    return new Servers.EvidenceServices(service, programs);
   }
 
   public void start() {
@@ -119,6 +122,7 @@ public final class Disputes implements AutoCloseable {
     } catch (ChainException firstStart) {
       return List.of();
     }
+    programs.ifPresent(files -> files.prune(nowS));
     return store.inTransaction(tx -> {
       DisputeFiles.forgetExpired(tx, nowS);
       return DisputeStore.jobs(tx);

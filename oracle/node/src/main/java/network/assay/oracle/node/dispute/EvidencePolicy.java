@@ -42,15 +42,24 @@ final class EvidencePolicy {
     panels.remove(jobId);
   }
 
-  /** Refuses a caller that may not read the job. {@code grant} may be empty. */
-  Allowed check(SignedStruct signed, SignedStruct grant) {
+  boolean isOpen(long jobId) {
+    return panels.containsKey(jobId);
+  }
+
+  /** Who signed a request that is valid here and now. */
+  Address caller(SignedStruct signed) {
     EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
     long leftS = access.validUntil() - chain.head().timestampS();
     if (!access.oracle().equals(self) || leftS < 0 || leftS > 2 * EvidenceAccess.VALID_S) {
       throw Refusal.invalid("WRONG_ACCESS", "The request is for another oracle or another time.");
     }
-    Address caller =
-        SignedStructs.signer(access, signed, domain).orElseThrow(EvidencePolicy::denied);
+    return SignedStructs.signer(access, signed, domain).orElseThrow(EvidencePolicy::denied);
+  }
+
+  /** Refuses a caller that may not read the job. {@code grant} may be empty. */
+  Allowed check(SignedStruct signed, SignedStruct grant) {
+    EvidenceAccess access = EvidenceAccess.fromWords(Wire.words(signed).words());
+    Address caller = caller(signed);
     ReportedVerdict verdict =
         ReportedVerdict.of(chain, access.jobId())
             .orElseThrow(() ->

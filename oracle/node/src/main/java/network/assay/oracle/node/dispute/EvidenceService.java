@@ -161,7 +161,7 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
     return verdict.challengeUntil() + tools.keepS();
   }
 
-  private static <T> void respond(StreamObserver<T> response, Supplier<T> body) {
+  static <T> void respond(StreamObserver<T> response, Supplier<T> body) {
     try {
       response.onNext(body.get());
       response.onCompleted();

@@ -14,12 +14,15 @@ import java.util.stream.IntStream;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultComplaint;
+import network.assay.contracts.protocol.program.FileRef;
 import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.dispute.EvidenceFiles;
 import network.assay.contracts.service.dispute.Reveals;
@@ -28,7 +31,10 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Judge;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.node.store.DisputeFiles;
+import network.assay.oracle.verify.EvidenceCase;
+import network.assay.oracle.verify.opening.Coverage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +70,8 @@ public final class Inquiry {
       EcdsaSigner key,
       Eip712Domain domain,
       Semaphore reviewing,
-      long keepS) {}
+      long keepS,
+      Optional<Reruns> reruns) {}
 
   /** A position in an oracle's list of files. */
   private record Slot(Address oracle, int index) {}
@@ -139,11 +146,38 @@ public final class Inquiry {
       return Optional.of("The oracle has changed a file too often.");
     }
     try {
-      var _ = review(client.download(hash));
+      byte[] evidence = client.download(hash);
+      for (FileRef file : missingFiles(evidence)) {
+        client.programs().download(file, tools.reruns().orElseThrow().files(verdict.jobId()));
+      }
+      var _ = review(evidence);
       downloads.merge(slot, 1, Integer::sum);
       return Optional.empty();
     } catch (StatusException e) {
       return Optional.of(EvidenceClient.describe(e));
+    }
+  }
+
+  /** The files that a program's signed openings need, and that this node lacks. */
+  private List<FileRef> missingFiles(byte[] bytes) {
+    if (tools.reruns().isEmpty()) {
+      return List.of();
+    }
+    try {
+      EvidenceCase evidence =
+          AppealEvidence.read(bytes)
+              .toCase(verdict.job(), committee, tools.chain().domains(), List.of());
+      Coverage job = Coverage.of(EvidenceBundle.parse(evidence.bundle()));
+      return evidence.openings().stream()
+          .filter(opening ->
+              opening.bytes().length > Bytes32.SIZE
+                  && opening.isBy(
+                      verdict.job().device(), job.commit(), evidence.domains().market()))
+          .flatMap(opening -> tools.reruns().get().missing(job, opening.bytes()).stream())
+          .distinct()
+          .toList();
+    } catch (ProtocolException _) {
+      return List.of();
     }
   }
 
@@ -155,6 +189,9 @@ public final class Inquiry {
 
   /** Reviews a file once. Empty if it is not evidence of this job. */
   Optional<FileReview> review(byte[] bytes) {
+    if (!missingFiles(bytes).isEmpty()) {
+      return Optional.empty();
+    }
     ByteString hash = ByteString.copyFrom(Keccak.hash(bytes).toArray());
     tools.reviewing().acquireUninterruptibly();
     try {

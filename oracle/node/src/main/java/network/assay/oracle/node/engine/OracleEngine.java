@@ -1,6 +1,5 @@
 package network.assay.oracle.node.engine;
 
-import io.grpc.BindableService;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -88,7 +87,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   private OracleEngine(
       OracleParts parts,
       Optional<InferenceAudits.Parts> audits,
-      Optional<BindableService> disputes,
+      Optional<Servers.EvidenceServices> disputes,
       Metrics metrics)
       throws IOException {
     this.parts = parts;
@@ -147,6 +146,11 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             committees::observe,
             parts.verifyThreads(),
             metrics);
+    parts
+        .reruns()
+        .ifPresent(reruns ->
+            verifications.shareReruns(whole ->
+                reruns.peers().assess(whole, self, parts.judge()::assess, links::channel)));
     committees.onDisagreement(verifications::judgeAgain);
     committees.onLateDecision(this::onReportAccepted);
     cases.onDropped(committees::forget);
@@ -174,7 +178,8 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
             parts.store(),
             parts.key(),
             links,
-            parts.hardware());
+            parts.hardware(),
+            parts.reruns());
     challenges =
         new ChallengeManager(
             chain,
@@ -229,7 +234,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   public static OracleEngine start(
       OracleParts parts,
       Optional<InferenceAudits.Parts> audits,
-      Optional<BindableService> disputes,
+      Optional<Servers.EvidenceServices> disputes,
       Metrics metrics)
       throws IOException {
     OracleEngine engine = new OracleEngine(parts, audits, disputes, metrics);

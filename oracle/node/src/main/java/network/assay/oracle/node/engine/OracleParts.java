@@ -12,6 +12,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.evidence.Judge;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PeerTransport;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.report.Timings;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.opening.OpeningWindow;
@@ -38,7 +39,8 @@ public record OracleParts(
     Timings timings,
     int verifyThreads,
     long retentionS,
-    List<ClassProfile> challenges) {
+    List<ClassProfile> challenges,
+    Optional<Reruns> reruns) {
   public OracleParts {
     challenges = List.copyOf(challenges);
     peers = Map.copyOf(peers);
@@ -81,6 +83,7 @@ public record OracleParts(
         timings,
         verifyThreads,
         retentionS,
-        challenges);
+        challenges,
+        Optional.empty());
   }
 }

@@ -36,6 +36,7 @@ import network.assay.oracle.node.chain.Domains;
 import network.assay.oracle.node.chain.JobOnChain;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.loop.EventLoop;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.node.store.EvidenceStore;
 import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 import network.assay.oracle.verify.BundleIntake;
@@ -65,6 +66,7 @@ public final class EvidenceIntake {
   private final EcdsaSigner key;
   private final BundleSource bundles;
   private final LateOpenings late;
+  private final Optional<Reruns> reruns;
   private final Optional<HardwareRules> hardware;
   private final RateLimiter<Long> telemetryRate = new RateLimiter<>(1_000, 5_000);
   private final EarlyEvidence early = new EarlyEvidence();
@@ -79,7 +81,9 @@ public final class EvidenceIntake {
       Transactions store,
       EcdsaSigner key,
       BundleSource bundles,
-      Optional<HardwareRules> hardware) {
+      Optional<HardwareRules> hardware,
+      Optional<Reruns> reruns) {
+    this.reruns = reruns;
     this.hardware = hardware;
     this.loop = loop;
     this.desk = desk;
@@ -182,6 +186,9 @@ public final class EvidenceIntake {
         usable(
             BundleIntake.forAck(
                 bytes, job.job(), domains.markets(), attested(job), chain.head().timestampS()));
+    if (usable.spec().isReplayed()) {
+      reruns.orElseThrow(Reruns::unknown).admit(usable.bundle(), usable.spec(), key.address());
+    }
     CaseFacts facts = CaseFacts.of(job.job().epoch(), EvidenceBundle.hash(bytes), usable.bundle());
     List<CheckedBatch> telemetry = batchesOf(usable.bundle(), job.job().device());
     return await(loop.call(turn -> desk.acknowledge(turn, facts, bytes, telemetry)));
@@ -320,12 +327,13 @@ public final class EvidenceIntake {
   /** An opening from the device itself. One that comes after the verdict is kept for an appeal. */
   public void ownOpening(OpeningMessage message) {
     long jobId = jobOf(message);
-    if (opening(message, true) || late.take(jobId, message)) {
+    if (opening(message, true) || late.take(jobId, message, facts -> hasFiles(facts, message))) {
       return;
     }
     boolean decided = await(loop.call(turn -> cases.decided(turn, jobId)));
     if (!decided) {
-      throw Refusal.notNow("NOT_DRAWN", "Send this oracle the certificate first.");
+      throw Refusal.notNow(
+          "NOT_DRAWN", "Send this oracle the certificate, and a program's files, first.");
     }
   }
 
@@ -364,7 +372,17 @@ public final class EvidenceIntake {
     CaseFacts facts = known.get();
     int members = committee(facts.epoch()).n();
     CheckedOpening opening = EvidenceChecks.opening(message, facts, domains);
+    if (!hasFiles(facts, message)) {
+      // The device is asked for this sample until it has sent the files.
+      return !fromDevice;
+    }
     return await(loop.call(turn -> desk.opening(turn, facts, opening, members, fromDevice)));
+  }
+
+  private boolean hasFiles(CaseFacts facts, OpeningMessage message) {
+    return reruns
+        .map(each -> each.missing(facts.coverage(), message.getContent().toByteArray()).isEmpty())
+        .orElse(true);
   }
 
   /** Another member's reveal; false where the job is not known yet. */

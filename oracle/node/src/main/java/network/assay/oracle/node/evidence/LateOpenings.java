@@ -3,6 +3,7 @@ package network.assay.oracle.node.evidence;
 import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import network.assay.contracts.client.store.Transactions;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.VerdictCode;
@@ -33,9 +34,9 @@ final class LateOpenings {
   }
 
   /** Stores an opening of a closed case, and returns false if there is no such case. */
-  boolean take(long jobId, OpeningMessage message) {
+  boolean take(long jobId, OpeningMessage message, Predicate<CaseFacts> hasFiles) {
     Optional<CaseFacts> facts = store.inTransaction(tx -> facts(tx, jobId));
-    if (facts.isEmpty()) {
+    if (facts.filter(hasFiles).isEmpty()) {
       return false;
     }
     CheckedOpening opening = EvidenceChecks.opening(message, facts.get(), chain.domains());

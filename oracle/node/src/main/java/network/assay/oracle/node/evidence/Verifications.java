@@ -69,6 +69,11 @@ public final class Verifications implements AutoCloseable {
   private final Observing observing;
   private final Metrics metrics;
   private final ExecutorService pool;
+
+  /** A program waits for its worker and for peers, which must not hold up other jobs. */
+  private final ExecutorService programs = Executors.newVirtualThreadPerTaskExecutor();
+
+  private Judge withPeers;
   private BiConsumer<Turn, OpenCase> retry = (_, _) -> {};
 
   public Verifications(
@@ -88,6 +93,7 @@ public final class Verifications implements AutoCloseable {
     this.chain = chain;
     this.rounds = rounds;
     this.judge = judge;
+    this.withPeers = judge;
     this.peers = peers;
     this.observing = observing;
     this.metrics = metrics;
@@ -102,6 +108,14 @@ public final class Verifications implements AutoCloseable {
     retry = listener;
   }
 
+  /**
+   * Sets the judge for the first attempt at a program. After a disagreement, every sample is re-run
+   * here.
+   */
+  public void shareReruns(Judge shared) {
+    withPeers = shared;
+  }
+
   private void retryAfter(long delayMs, long jobId) {
     loop.after(delayMs, turn -> cases.find(jobId).ifPresent(open -> retry.accept(turn, open)));
   }
@@ -113,7 +127,11 @@ public final class Verifications implements AutoCloseable {
     open.note = "verifying";
     cases.save(turn, open);
     CaseFacts facts = open.facts;
-    turn.afterCommit(() -> submit(facts, progress, draws));
+    Judge chosen =
+        facts.coverage().spec().isReplayed() && open.attempt == 1 && progress.unopened().isEmpty()
+            ? withPeers
+            : judge;
+    turn.afterCommit(() -> submit(facts, () -> run(facts, progress, draws, chosen)));
   }
 
   /** The committee disagreed: exchange what each saw, then judge anew. */
@@ -181,15 +199,15 @@ public final class Verifications implements AutoCloseable {
     return messages;
   }
 
-  private void submit(CaseFacts facts, Progress progress, List<RevealedDraw> draws) {
+  private void submit(CaseFacts facts, Runnable verification) {
     try {
-      pool.execute(() -> run(facts, progress, draws));
+      (facts.coverage().spec().isReplayed() ? programs : pool).execute(verification);
     } catch (RejectedExecutionException e) {
       LOG.debug("stopping: job {} is verified after the restart", JobIds.text(facts.jobId()));
     }
   }
 
-  private void run(CaseFacts facts, Progress progress, List<RevealedDraw> draws) {
+  private void run(CaseFacts facts, Progress progress, List<RevealedDraw> draws, Judge chosen) {
     try {
       Optional<JobOnChain> job = chain.job(facts.jobId());
       if (job.isEmpty() || !job.get().liable(chain.head().timestampS())) {
@@ -198,7 +216,7 @@ public final class Verifications implements AutoCloseable {
       }
       EvidenceCase evidence =
           files.collect(facts, job.get(), progress.committee(), draws, rounds.collect(facts));
-      switch (CaseRule.decide(evidence, progress.sinceRevealMs(), this::assess)) {
+      switch (CaseRule.decide(evidence, progress.sinceRevealMs(), whole -> assess(whole, chosen))) {
         case Ruling.Waiting waiting -> back(turn -> waiting(turn, facts, waiting));
         case Ruling.Decided(Assessment.Judged judged) ->
             back(turn -> judged(turn, job.get(), progress, judged));
@@ -216,9 +234,9 @@ public final class Verifications implements AutoCloseable {
     }
   }
 
-  private Assessment assess(EvidenceCase evidence) {
+  private Assessment assess(EvidenceCase evidence, Judge chosen) {
     long beganNanos = System.nanoTime();
-    Assessment assessment = judge.assess(evidence);
+    Assessment assessment = chosen.assess(evidence);
     metrics.took("verify_seconds", System.nanoTime() - beganNanos);
     return assessment;
   }
@@ -320,5 +338,6 @@ public final class Verifications implements AutoCloseable {
   @Override
   public void close() {
     pool.shutdownNow();
+    programs.shutdownNow();
   }
 }

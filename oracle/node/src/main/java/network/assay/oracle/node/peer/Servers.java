@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.PeerPin;
@@ -48,7 +49,7 @@ public final class Servers implements AutoCloseable {
       BindableService attestationService,
       BindableService peerService,
       Optional<LargeServices> large,
-      Optional<BindableService> disputes,
+      Optional<EvidenceServices> disputes,
       Metrics metrics,
       PeerProgress sight)
       throws IOException {
@@ -72,10 +73,12 @@ public final class Servers implements AutoCloseable {
                 ServerInterceptors.intercept(
                     challengeService, new CallLimit(metrics, CallLimit.WAITING_MAX)));
     large.ifPresent(services -> services.addToIngress(forAgents, metrics));
-    disputes.ifPresent(service ->
-        forAgents.addService(
-            ServerInterceptors.intercept(
-                service, new FairCalls(FairCalls.Limits.DEFAULTS, metrics))));
+    disputes.stream()
+        .flatMap(both -> Stream.concat(Stream.of(both.disputes()), both.programs().stream()))
+        .forEach(service ->
+            forAgents.addService(
+                ServerInterceptors.intercept(
+                    service, new FairCalls(FairCalls.Limits.DEFAULTS, metrics))));
     Server ingress = forAgents.build().start();
     try {
       ServerBuilder<?> forPeers =
@@ -88,6 +91,10 @@ public final class Servers implements AutoCloseable {
           forPeers
               .maxInboundMessageSize(Math.max(peerBytesMax(), services.bytesMax()))
               .addService(authenticated(services.peers(), directory, metrics, sight)));
+      disputes
+          .flatMap(EvidenceServices::programs)
+          .ifPresent(
+              service -> forPeers.addService(authenticated(service, directory, metrics, sight)));
       Server peers = forPeers.build().start();
       return new Servers(ingress, peers);
     } catch (IOException | RuntimeException e) {
@@ -101,6 +108,10 @@ public final class Servers implements AutoCloseable {
     return ServerInterceptors.intercept( // the last is asked first
         service, new SenderInterceptor(directory, metrics, sight), PeerPin.interceptor());
   }
+
+  /** Both are on the ingress port. That for programs is on the peers' port too. */
+  public record EvidenceServices(
+      BindableService disputes, Optional<? extends BindableService> programs) {}
 
   /** A further service for each port, whose messages have up to {@code bytesMax} bytes. */
   public record LargeServices(BindableService ingress, BindableService peers, int bytesMax) {

@@ -33,6 +33,7 @@ import network.assay.oracle.node.chain.FollowedChain;
 import network.assay.oracle.node.dispute.Inquiry;
 import network.assay.oracle.node.dispute.ReportedVerdict;
 import network.assay.oracle.node.evidence.Judge;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.oracle.node.store.DisputeFiles;
 import network.assay.oracle.node.store.WatchStore;
 
@@ -76,7 +77,8 @@ public final class Watchtower implements ChainObserver, AutoCloseable {
       Store store,
       TransactionSender sender,
       EcdsaSigner key,
-      Judge judge) {}
+      Judge judge,
+      Optional<Reruns> reruns) {}
 
   /** The state of one verdict's check. It is not stored: a restart checks again. */
   private static final class Checking {
@@ -107,7 +109,8 @@ public final class Watchtower implements ChainObserver, AutoCloseable {
             parts.key(),
             contracts.panel().domain(),
             new Semaphore(1, true),
-            0);
+            0,
+            parts.reruns());
     challenger =
         new Challenger(
             contracts,

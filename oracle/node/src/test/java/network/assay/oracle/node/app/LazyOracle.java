@@ -49,7 +49,8 @@ public final class LazyOracle implements AutoCloseable {
                 honest.timings(),
                 honest.verifyThreads(),
                 honest.retentionS(),
-                honest.challenges())));
+                honest.challenges(),
+                Optional.empty())));
   }
 
   /** With the leaf that goes with it, so that honest work is settled with this signature, too. */

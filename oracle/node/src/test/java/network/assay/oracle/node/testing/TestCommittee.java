@@ -160,7 +160,8 @@ public final class TestCommittee implements AutoCloseable {
                   TIMINGS,
                   2,
                   3_600,
-                  List.of()),
+                  List.of(),
+                  Optional.empty()),
               member.audits);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -321,6 +321,8 @@ public final class ReceiptVerifier {
     } else if (spec.isAttestedContainer()) {
       same("grade of an attested container", leaf.grade(), Grade.ATTESTED);
       require("an attested container has no sample", !leaf.drawn(), true, false);
+    } else if (spec.isReplayed()) {
+      same("grade of a program", leaf.grade(), Grade.SAMPLED);
     } else if (spec.container().isPresent()) {
       same("grade of a container, which oracles cannot re-run", leaf.grade(), Grade.ACCEPTED);
       same("policy", leaf.policy(), VerificationPolicy.accepted(spec));

@@ -3,9 +3,13 @@ package network.assay.oracle.verify.work;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.program.ProgramManifest;
+import network.assay.contracts.protocol.program.UnitTask;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.contracts.protocol.work.Conversation;
+import network.assay.oracle.verify.Finding;
 
 /**
  * Port: re-runs registered models. The implementation on ONNX Runtime is in {@code oracle/replay};
@@ -22,6 +26,22 @@ public interface ModelRunner {
   /** The registered model of that hash that answers, or nothing where this oracle has none such. */
   default Optional<Talker> talker(Bytes32 modelHash) {
     return Optional.empty();
+  }
+
+  /** The program of this id, if this oracle re-runs it. */
+  default Optional<Program> program(Bytes32 id) {
+    return Optional.empty();
+  }
+
+  /** Re-runs the units of one program. Thread-safe. */
+  interface Program {
+    ProgramManifest manifest();
+
+    /** False if this node's own fault kept it from storing a file of the job. */
+    boolean keptFilesOf(long jobId);
+
+    /** The files that are not in the input have come with the job's openings. */
+    Finding check(long jobId, UnitTask task, FilePackage.Input input);
   }
 
   /** A model that answers conversations, ready to run. Safe for use from many threads. */

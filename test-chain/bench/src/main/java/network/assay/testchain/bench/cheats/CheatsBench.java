@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Grade;
 import network.assay.oracle.replay.ModelRegistry;
@@ -30,6 +31,7 @@ import network.assay.testchain.bench.cheats.work.ChatJob;
 import network.assay.testchain.bench.cheats.work.EmbeddingsJob;
 import network.assay.testchain.bench.cheats.work.JobKind;
 import network.assay.testchain.bench.cheats.work.MatrixJob;
+import network.assay.testchain.bench.cheats.work.ProgramKind;
 import network.assay.testchain.bench.cheats.work.TrainingJob;
 import network.assay.testchain.bench.inference.ForgedAnswers;
 import network.assay.testchain.devnet.Progress;
@@ -64,7 +66,11 @@ final class CheatsBench {
         progress.say(size + " oracles: jobs");
         List<Measurement> measured =
             new ArrayList<>(
-                new ProviderStrategies(kinds, new ProviderGame(oracles, ledger), effort).measure());
+                new ProviderStrategies(
+                        Stream.concat(kinds.stream(), Stream.of(new ProgramKind())).toList(),
+                        new ProviderGame(oracles, ledger),
+                        effort)
+                    .measure());
         measured.addAll(new ContainerStrategies(oracles, ledger, effort).measure());
         measured.addAll(new ContractStrategies(ledger, effort).measure());
         measured.addAll(new MeteredStrategies(ledger).measure());

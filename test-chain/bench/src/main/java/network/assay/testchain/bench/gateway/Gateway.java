@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.coordinator.app.CoordinatorCommand;
@@ -65,7 +66,8 @@ final class Gateway implements AutoCloseable {
                       ProviderSetup.honest(name, "cpu", BigInteger.valueOf(800_000), 1)
                           .selling(TokenSales.honest()))
                   .toList(),
-              progress);
+              progress,
+              plan -> plan.withInference(withNotice(plan.inference())));
       closers.push(devnet::close);
       database = PostgresServer.start(folder.resolve("database"));
       closers.push(database::close);
@@ -78,6 +80,21 @@ final class Gateway implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  /** A killed device must restart within the notice period, or it loses its unclaimed pay. */
+  private static InferenceParams withNotice(InferenceParams p) {
+    return new InferenceParams(
+        p.bond(),
+        p.holdS(),
+        p.answerS(),
+        p.voteS(),
+        100,
+        p.sessionMaxS(),
+        p.suspensionS(),
+        p.feeBps(),
+        p.auditFactor(),
+        p.fees());
   }
 
   /** The stand-in takes longer prompts than the model, so the roles get a store of their own. */

@@ -21,7 +21,9 @@ public record QuoteRequest(
     @Nullable HardwareRequest hardware,
     @Nullable Decimal regions,
     Decimal priceMax,
-    @Nullable Decimal budget) {
+    @Nullable Decimal budget,
+    @Schema(description = "False asks for the price without reserving a device")
+        @Nullable Boolean reserve) {
 
   public QuoteService.Ask toAsk() {
     return new QuoteService.Ask(

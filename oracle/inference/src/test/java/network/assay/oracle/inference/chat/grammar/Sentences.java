@@ -2,7 +2,6 @@ package network.assay.oracle.inference.chat.grammar;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
@@ -33,7 +32,7 @@ final class Sentences {
 
   private record Text(String text) implements Node {}
 
-  private record OneOf(int[] characters) implements Node {}
+  private record OneOf(List<Integer> characters) implements Node {}
 
   private record Rule(String name) implements Node {}
 
@@ -68,7 +67,7 @@ final class Sentences {
                         .map(each -> Character.toString(point(each)))
                         .collect(Collectors.joining())));
         case '[' -> last.add(characters(token));
-        case '.' -> last.add(new OneOf(ALPHABET));
+        case '.' -> last.add(new OneOf(IntStream.of(ALPHABET).boxed().toList()));
         case '?' -> last.add(new Repeat(last.removeLast(), 0, 1));
         case '*' -> last.add(new Repeat(last.removeLast(), 0, Integer.MAX_VALUE));
         case '{' ->
@@ -97,7 +96,10 @@ final class Sentences {
     Predicate<String> member =
         Pattern.compile(token.replaceAll("\\\\U(.{8})", "\\\\x{$1}")).asMatchPredicate();
     return new OneOf(
-        IntStream.of(ALPHABET).filter(point -> member.test(Character.toString(point))).toArray());
+        IntStream.of(ALPHABET)
+            .filter(point -> member.test(Character.toString(point)))
+            .boxed()
+            .toList());
   }
 
   /** Empty if the sentence grew too long, or needs a character outside the test's alphabet. */
@@ -107,11 +109,11 @@ final class Sentences {
     while (!open.isEmpty() && text.length() < 20_000) {
       switch (open.pop()) {
         case Text literal -> text.append(literal.text);
-        case OneOf set when set.characters.length == 0 -> {
+        case OneOf set when set.characters.isEmpty() -> {
           return Optional.empty();
         }
         case OneOf set ->
-            text.appendCodePoint(set.characters[random.nextInt(set.characters.length)]);
+            text.appendCodePoint(set.characters.get(random.nextInt(set.characters.size())));
         case Rule rule -> open.push(rules.get(rule.name));
         case Options options ->
             options
@@ -149,7 +151,7 @@ final class Sentences {
           starts.stream()
               .filter(at ->
                   at < text.length()
-                      && Arrays.binarySearch(set.characters, text.codePointAt(at)) >= 0)
+                      && Collections.binarySearch(set.characters, text.codePointAt(at)) >= 0)
               .forEach(at -> ends.add(text.offsetByCodePoints(at, 1)));
       case Rule rule -> ends.addAll(ends(rules.get(rule.name), text, starts));
       case Options options -> {

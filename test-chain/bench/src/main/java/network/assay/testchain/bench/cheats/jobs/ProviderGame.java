@@ -195,6 +195,7 @@ public final class ProviderGame {
     SignedJob.Task task = SignedJob.Task.of(kind.spec(), kind.input(), kind.grade());
     Work work = kind.perform(task.jobId(), forged.forgery(), forged.units());
     return new Committed(
-        work, SignedJob.of(task, work.roots(), work.plaintext(), new byte[0], oracles.committee()));
+        work,
+        SignedJob.of(task, work.roots(), work.plaintext(), work.section(), oracles.committee()));
   }
 }

@@ -26,6 +26,11 @@ public final class CachedModels implements ModelRunner {
     return real.talker(modelHash);
   }
 
+  @Override
+  public Optional<Program> program(Bytes32 id) {
+    return Optional.of(new ProgramKind());
+  }
+
   private static final class Cached implements Model {
     private final Model real;
     private final Map<String, Rerun> runs = new HashMap<>();

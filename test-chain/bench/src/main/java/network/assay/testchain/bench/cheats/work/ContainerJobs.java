@@ -47,17 +47,8 @@ public final class ContainerJobs {
     byte[] file = output.getBytes(UTF_8);
     boolean replicated = task.spec().replicas().isPresent();
     ContainerEvidence evidence =
-        new ContainerEvidence(
-            IMAGE,
-            0,
-            5,
-            new ContainerEvidence.Counters(
-                OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty()),
-            0,
-            false,
-            ContentRoot.of(new byte[0]),
+        evidence(
             List.of(new ContainerEvidence.File(OUTPUT, file.length, ContentRoot.of(file))),
-            List.of(),
             replicated
                 ? Optional.of(new ContainerEvidence.Blind(task.jobId(), IMAGE))
                 : Optional.empty());
@@ -75,5 +66,21 @@ public final class ContainerJobs {
             ContentRoot.of(plaintext));
     byte[] section = replicated ? new byte[0] : evidence.encode();
     return new Finished(SignedJob.of(task, roots, plaintext, section, committee), evidence);
+  }
+
+  static ContainerEvidence evidence(
+      List<ContainerEvidence.File> files, Optional<ContainerEvidence.Blind> blind) {
+    return new ContainerEvidence(
+        IMAGE,
+        0,
+        5,
+        new ContainerEvidence.Counters(
+            OptionalLong.empty(), OptionalLong.empty(), OptionalLong.empty()),
+        0,
+        false,
+        ContentRoot.of(new byte[0]),
+        files,
+        List.of(),
+        blind);
   }
 }

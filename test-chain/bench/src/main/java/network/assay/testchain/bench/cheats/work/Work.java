@@ -14,6 +14,11 @@ public interface Work {
   /** The result before it is encrypted. */
   byte[] plaintext();
 
+  /** The container evidence, if the job has any. */
+  default byte[] section() {
+    return new byte[0];
+  }
+
   /** Whether an oracle's seed samples something that the provider knows to be wrong. */
   boolean isExposedBy(WorkCommit commit, Bytes32 seed, int f);
 

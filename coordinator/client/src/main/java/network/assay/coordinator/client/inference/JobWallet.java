@@ -1,0 +1,55 @@
+package network.assay.coordinator.client.inference;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.proxy.jobs.JobRoutes;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Lets batches and fine-tuning jobs spend from a client's budget. */
+record JobWallet(InferenceClient client, boolean audit) implements JobRoutes.Wallet {
+  @Override
+  public List<String> routes() {
+    return client.routes();
+  }
+
+  @Override
+  public ObjectNode buy(String route, ObjectNode request) {
+    return client
+        .complete(
+            new ApiRequest(
+                route, MarketApi.JSON.writeValueAsBytes(request), audit, Optional.empty()))
+        .response();
+  }
+
+  @Override
+  public void spend(BigInteger amount) {
+    client.budget().spendElsewhere(amount);
+  }
+
+  @Override
+  public TunedModels tunedModels() {
+    return client
+        .settings()
+        .tunedModels
+        .filter(_ -> client.settings().enclaveRules.isEmpty())
+        .orElseThrow(() ->
+            RequestRefused.invalid(
+                "",
+                "Fine-tuning needs a proxy with --rpc. Oracles read its data, so it cannot be --sealed."))
+        .get();
+  }
+
+  @Override
+  public boolean isOffered(String model) {
+    return client.offers().stream()
+        .anyMatch(offer -> offer.name().equals(model) || offer.model().hex().equals(model));
+  }
+
+  @Override
+  public void warn(String problem) {
+    client.settings().warnings.accept(problem);
+  }
+}

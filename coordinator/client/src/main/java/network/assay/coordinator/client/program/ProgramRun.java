@@ -1,0 +1,294 @@
+package network.assay.coordinator.client.program;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.program.ProgramJob;
+import network.assay.contracts.protocol.program.ProgramManifest;
+import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.service.program.JobFiles;
+import network.assay.coordinator.client.ConsumerClient;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.CoordinatorApi;
+import network.assay.coordinator.client.InputFiles;
+import network.assay.coordinator.client.JobStatus;
+import network.assay.oracle.inference.files.CacheFiles;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Buys a range of units as several jobs: a chain's one after the other, and shards side by side. A
+ * later run with the same folder continues, and orders nothing twice.
+ */
+public final class ProgramRun {
+  private static final int ORDERS_MAX = 4;
+  private static final int AT_ONCE = 16;
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  /** An agent that restarts is back within this many polls, and continues its job. */
+  private static final int AWAY_POLLS = 20;
+
+  private static final int ERROR_POLLS = 300;
+
+  /**
+   * What to buy.
+   *
+   * @param data the consumer's files, by their path below {@code data/}
+   * @param priceMax of one job, without the oracles' fees
+   */
+  public record Work(
+      ProgramManifest program,
+      SortedMap<String, Path> data,
+      int first,
+      int count,
+      int unitsPerJob,
+      BigInteger priceMax) {
+    public List<ProgramJob> jobs() {
+      return IntStream.iterate(0, at -> at < count, at -> at + unitsPerJob)
+          .mapToObj(at -> program.job(first + at, Math.min(unitsPerJob, count - at)))
+          .toList();
+    }
+  }
+
+  /** Who pays and watches. It is called from several threads. */
+  public interface Owner {
+    /** Throws if the amount exceeds the budget. A negative one is a refund. */
+    void spend(BigInteger amount);
+
+    void say(String sentence);
+
+    /** The program's own figures, such as {@code unit} and {@code loss}. Nobody verifies them. */
+    void progress(Map<String, Double> figures);
+
+    default boolean isCancelled() {
+      return false;
+    }
+  }
+
+  private final ProgramMarket market;
+  private final Work work;
+  private final Path folder;
+  private final Owner owner;
+  private final Set<Address> failed = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger running = new AtomicInteger();
+
+  public ProgramRun(ProgramMarket market, Work work, Path folder, Owner owner) {
+    this.market = market;
+    this.work = work;
+    this.folder = folder;
+    this.owner = owner;
+  }
+
+  /** Returns the result's files. The folder then has a receipt for each job in {@code receipts}. */
+  public List<Path> run() throws IOException {
+    return CacheFiles.locked(
+        folder.resolve("orders/lock"),
+        () -> {
+          requireSameWork();
+          List<ProgramJob> jobs = work.jobs();
+          boolean chained = jobs.getFirst().chained();
+          List<List<Path>> results =
+              jobs.stream()
+                  .gather(Gatherers.mapConcurrent(chained ? 1 : AT_ONCE, this::complete))
+                  .toList();
+          return chained ? results.getLast() : results.stream().flatMap(List::stream).toList();
+        });
+  }
+
+  private void requireSameWork() throws IOException {
+    StringBuilder identity =
+        new StringBuilder(
+            List.of(work.program.id(), work.first, work.count, work.unitsPerJob).toString());
+    for (var file : work.data.entrySet()) {
+      identity
+          .append('\n')
+          .append(JobFiles.describe(file.getValue()).root())
+          .append(' ')
+          .append(file.getKey());
+    }
+    Path kept = folder.resolve("orders/work");
+    if (Files.exists(kept) && !Files.readString(kept).contentEquals(identity)) {
+      throw new ConsumerException(
+          "OTHER_WORK",
+          folder + " holds work with other files or settings. Choose another folder.");
+    }
+    NewFiles.replace(kept, identity.toString().getBytes(UTF_8));
+  }
+
+  private List<Path> complete(ProgramJob job) {
+    List<Path> results =
+        job.results().mapToObj(unit -> folder.resolve(ProgramJob.path(unit))).toList();
+    try {
+      if (!Files.exists(receipt(job))) {
+        JobStatus paid = buy(job);
+        for (Path unit : results) {
+          NewFiles.sync(unit);
+        }
+        CacheFiles.write(
+            receipt(job), market.client().receipt(paid.orderHash()).orElseThrow().toJson());
+        owner.say("The oracles have verified " + name(job) + ".");
+      }
+      return results;
+    } catch (IOException e) {
+      throw new ConsumerException("CANNOT_STORE", "Cannot write to " + folder + ": " + e, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ConsumerException("INTERRUPTED", "Interrupted. Run it again to continue.", e);
+    }
+  }
+
+  private Path receipt(ProgramJob job) {
+    return folder.resolve("receipts/%06d.json".formatted(job.first()));
+  }
+
+  private static String name(ProgramJob job) {
+    return "units " + job.first() + " to " + (job.first() + job.count() - 1);
+  }
+
+  private JobStatus buy(ProgramJob job) throws IOException, InterruptedException {
+    SortedMap<String, Path> inputs = new TreeMap<>();
+    work.data.forEach((path, file) -> inputs.put(ProgramJob.DATA + path, file));
+    if (job.chained() && job.first() > 0) {
+      inputs.put(ProgramJob.PREVIOUS, folder.resolve(ProgramJob.path(job.first() - 1)));
+    }
+    InputFiles files = InputFiles.of(inputs);
+    Path signed = folder.resolve("orders/" + job.first() + ".json");
+    for (int orders = 1; ; orders++) {
+      BigInteger price = Files.exists(signed) ? BigInteger.ZERO : sign(job, files, signed);
+      JobStatus end = follow(job, signed);
+      JobStatus.Attempt last = end.newest();
+      if (last.isPaid()) {
+        return end;
+      }
+      Files.delete(signed);
+      // A device that is only away may still return and be paid.
+      boolean refunded = end.settled() || !last.verdict().isEmpty();
+      owner.spend(refunded ? price.negate() : BigInteger.ZERO);
+      String cause =
+          "The job for %s failed: %s"
+              .formatted(
+                  name(job),
+                  refunded
+                      ? (last.verdict() + " " + last.lastNote()).strip()
+                      : "its device is gone.");
+      if (orders == ORDERS_MAX || last.lastNote().contains("EXITED")) {
+        throw new ConsumerException("PROGRAM_FAILED", cause);
+      }
+      owner.say(cause);
+      if (!last.device().isEmpty()) {
+        failed.add(Address.fromHex(last.device()));
+      }
+    }
+  }
+
+  /**
+   * Stores a signed order before it is sent. Waits while this run's other jobs fill the devices.
+   */
+  private synchronized BigInteger sign(ProgramJob job, InputFiles files, Path signed)
+      throws IOException, InterruptedException {
+    owner.spend(market.fee(work.program));
+    for (int idlePolls = 0; ; idlePolls = running.get() > 0 ? 0 : idlePolls + 1) {
+      requireWanted();
+      try {
+        ConsumerClient.Quote quote =
+            market.prepare(work.program, job, files, work.priceMax, List.copyOf(failed));
+        owner.spend(quote.order().amount());
+        ConsumerClient.Purchase purchase = market.client().sign(quote);
+        NewFiles.replace(
+            signed,
+            CoordinatorApi.JSON.writeValueAsBytes(
+                Map.of("order", purchase.orderHash().hex(), "body", purchase.body())));
+        return quote.order().amount();
+      } catch (ConsumerException e) {
+        if (!e.reason().equals("NO_OFFER") || idlePolls > AWAY_POLLS) {
+          throw e;
+        }
+        Thread.sleep(POLL);
+      }
+    }
+  }
+
+  private void requireWanted() {
+    if (owner.isCancelled()) {
+      throw new CancellationException();
+    }
+  }
+
+  /** Returns once the result is in the folder, or none is to be expected. */
+  private JobStatus follow(ProgramJob job, Path signed) throws IOException, InterruptedException {
+    JsonNode stored = CoordinatorApi.JSON.readTree(signed);
+    String order = stored.path("order").asString();
+    owner.say("The order for " + name(job) + " is " + order + ".");
+    Set<String> shown = new HashSet<>();
+    running.incrementAndGet();
+    try {
+      for (int away = 0, errors = 0; ; Thread.sleep(POLL)) {
+        requireWanted();
+        try {
+          JobStatus status = market.client().status(order);
+          JobStatus.Attempt last = status.newest();
+          market.client().live(order, false, line -> show(line, shown));
+          away = last.away() ? away + 1 : 0;
+          if (last.isPaid()
+              ? market.fetch(status, folder)
+              : status.settled() || !last.verdict().isEmpty() || away > AWAY_POLLS) {
+            return status;
+          }
+          errors = last.isPaid() ? errors + 1 : 0;
+          if (errors > ERROR_POLLS) {
+            throw new ConsumerException(
+                "RESULT_UNAVAILABLE",
+                "Order "
+                    + order
+                    + " is paid, but nobody serves its result. Run it again with --network, which names the oracles.");
+          }
+        } catch (ConsumerException e) {
+          if (++errors > ERROR_POLLS) {
+            throw e;
+          }
+          if (e.reason().equals("UNKNOWN_JOB")) {
+            send(new ConsumerClient.Purchase(Bytes32.fromHex(order), stored.path("body")), signed);
+          }
+        }
+      }
+    } finally {
+      running.decrementAndGet();
+    }
+  }
+
+  /** An order that is refused for good was never paid, and the next run signs another. */
+  private void send(ConsumerClient.Purchase purchase, Path signed) throws IOException {
+    try {
+      var _ = market.client().send(purchase);
+    } catch (ConsumerException e) {
+      if (!e.reason().matches(".*_UN(REACH|AVAIL)ABLE|HTTP.*|INTERRUPTED")) {
+        Files.delete(signed);
+        throw e;
+      }
+    }
+  }
+
+  private void show(ConsumerClient.LiveLine line, Set<String> shown) {
+    if (line.kind().equals("metric") && shown.add(line.id())) {
+      owner.progress(ProgramJob.figures(line.text()));
+    } else if (line.kind().equals("stdout") && !line.text().isBlank() && shown.add(line.id())) {
+      owner.say("The program: " + line.text());
+    }
+  }
+}

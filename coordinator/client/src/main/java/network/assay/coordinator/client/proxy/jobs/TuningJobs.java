@@ -1,0 +1,220 @@
+package network.assay.coordinator.client.proxy.jobs;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.finetune.Examples;
+import network.assay.coordinator.client.finetune.FineTuning;
+import network.assay.coordinator.client.program.ProgramMarket;
+import network.assay.coordinator.client.program.ProgramRun;
+import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** {@code /v1/fine_tuning/jobs}. */
+record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
+  private static final FineTuning.Settings DEFAULT = FineTuning.Settings.DEFAULT;
+  private static final int OFFER_WAIT_S = 300;
+
+  ObjectNode create(ObjectNode request) {
+    if (!request.at("/method/type").asString("supervised").equals("supervised")) {
+      throw RequestRefused.invalid("method", "Only supervised fine-tuning is supported.");
+    }
+    JsonNode given =
+        request.has("method")
+            ? request.at("/method/supervised/hyperparameters")
+            : request.path("hyperparameters");
+    ObjectNode job =
+        records
+            .create("fine_tuning.job")
+            .put("status", "running")
+            .put("organization_id", "assay")
+            .put("seed", request.path("seed").asInt(0))
+            .putNull("fine_tuned_model")
+            .putNull("finished_at")
+            .putNull("error")
+            .putNull("trained_tokens")
+            .setAll(
+                request.retain("model", "training_file", "validation_file", "suffix", "metadata"));
+    job.putArray("result_files");
+    job.putObject("hyperparameters")
+        .put("n_epochs", given.path("n_epochs").intValue(DEFAULT.epochs()))
+        .put("batch_size", given.path("batch_size").intValue(DEFAULT.batchSize()))
+        .put("learning_rate_multiplier", given.path("learning_rate_multiplier").doubleValue(1));
+    job.putObject("method")
+        .put("type", "supervised")
+        .putObject("supervised")
+        .set("hyperparameters", job.path("hyperparameters"));
+    FineTuning tuning = plan(job);
+    ProgramMarket.Price price =
+        wallet.tunedModels().market().quote(tuning.program(), tuning.unitsPerJob());
+    BigInteger total = price.total().multiply(BigInteger.valueOf(tuning.jobs()));
+    wallet.spend(total);
+    wallet.spend(total.negate());
+    return records.put(job.put("assay_price", total.toString()));
+  }
+
+  private FineTuning plan(ObjectNode job) {
+    JsonNode chosen = job.path("hyperparameters");
+    var settings =
+        new FineTuning.Settings(
+            chosen.path("n_epochs").asInt(),
+            chosen.path("batch_size").asInt(),
+            DEFAULT.learningRate() * chosen.path("learning_rate_multiplier").asDouble(),
+            DEFAULT.maxTokens(),
+            job.path("seed").asInt());
+    List<String> train = examples(job, "training_file");
+    return new FineTuning(
+        wallet.tunedModels().market().find(FineTuning.PREFIX + job.path("model").asString("")),
+        train,
+        job.hasNonNull("validation_file") ? examples(job, "validation_file") : List.of(),
+        settings);
+  }
+
+  private List<String> examples(ObjectNode job, String field) {
+    return Examples.read(files.content(job.path(field).asString("")), field);
+  }
+
+  static boolean isOpen(ObjectNode job) {
+    return job.path("status").asString().equals("running");
+  }
+
+  ObjectNode end(String id, String status, Consumer<ObjectNode> change) {
+    return records.update(
+        id,
+        job -> {
+          if (isOpen(job)) {
+            change.accept(job.put("status", status).put("finished_at", Records.nowS()));
+          }
+        });
+  }
+
+  List<ObjectNode> events(String id) {
+    List<ObjectNode> events = new ArrayList<>();
+    records.readLog(records.get(id).path("id").asString(), events::add);
+    return events.reversed();
+  }
+
+  void run(String id) throws IOException, InterruptedException {
+    try {
+      ObjectNode job = records.get(id);
+      FineTuning tuning = plan(job);
+      Path folder = records.path(id, "");
+      var events = new Events(this, id, tuning.stepsPerUnit(), tuning.units());
+      // Another provider may ask up to twice the quoted price.
+      tuning.run(
+          wallet.tunedModels().market(),
+          new BigInteger(job.path("assay_price").asString())
+              .shiftLeft(1)
+              .divide(BigInteger.valueOf(tuning.jobs())),
+          folder,
+          events);
+      Optional<String> model = publish(job, tuning, events);
+      ArrayNode results = job.arrayNode();
+      for (String name : CacheFiles.list(folder)) {
+        if (name.startsWith("adapter_") || name.startsWith("receipts/")) {
+          results.add(
+              files
+                  .add(name, "fine-tune-results", out -> Files.copy(folder.resolve(name), out))
+                  .path("id"));
+        }
+      }
+      end(
+          id,
+          "succeeded",
+          done -> done.put("fine_tuned_model", model.orElse(null)).set("result_files", results));
+    } catch (ConsumerException | RequestRefused | ModelException | CancellationException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        end(
+            id,
+            "failed",
+            job -> job.putObject("error").put("code", "job_failed").put("message", e.getMessage()));
+      }
+    }
+  }
+
+  private Optional<String> publish(ObjectNode job, FineTuning tuning, Events events)
+      throws IOException, InterruptedException {
+    if (events.isCancelled()
+        || !job.at("/metadata/publish")
+            .asString("" + wallet.tunedModels().isAutomatic())
+            .equals("true")) {
+      events.say(
+          "The model is not listed. That makes its weights public, and needs the metadata {\"publish\": \"true\"}.");
+      return Optional.empty();
+    }
+    try {
+      String name =
+          wallet
+              .tunedModels()
+              .list(
+                  tuning,
+                  records.path(events.id, ""),
+                  job.path("suffix").stringValue(""),
+                  events::say);
+      events.say("The model is listed as " + name + ". Waiting for a provider to offer it.");
+      for (int waitedS = 0; waitedS < OFFER_WAIT_S && !wallet.isOffered(name); waitedS++) {
+        Thread.sleep(1_000);
+      }
+      return Optional.of(name);
+    } catch (ModelException e) {
+      events.say("The model is not listed. " + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private record Events(TuningJobs jobs, String id, int stepsPerUnit, int units)
+      implements ProgramRun.Owner {
+    @Override
+    public void spend(BigInteger amount) {
+      jobs.wallet.spend(amount);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return !isOpen(jobs.records.get(id));
+    }
+
+    @Override
+    public void say(String sentence) {
+      jobs.records.append(id, event("message", sentence));
+    }
+
+    @Override
+    public void progress(Map<String, Double> figures) {
+      long step = Math.round(figures.getOrDefault("unit", 0.0) + 1) * stepsPerUnit;
+      ObjectNode event =
+          event(
+              "metrics",
+              "Step %d/%d: training loss=%s"
+                  .formatted(step, units * stepsPerUnit, figures.get("loss")));
+      event
+          .putObject("data")
+          .put("step", step)
+          .put("total_steps", units * stepsPerUnit)
+          .put("train_loss", figures.get("loss"))
+          .put("valid_loss", figures.get("validation"))
+          .put("base_valid_loss", figures.get("baseline"));
+      jobs.records.append(id, event);
+    }
+
+    private ObjectNode event(String type, String message) {
+      return jobs.records
+          .create("fine_tuning.job.event")
+          .put("level", "info")
+          .put("type", type)
+          .put("message", message);
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package network.assay.coordinator.client.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import network.assay.oracle.inference.files.CacheFiles;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+class BatchesTest {
+  @AutoClose private final FakeCoordinator market = new FakeCoordinator();
+  @AutoClose private final HttpClient http = HttpClient.newHttpClient();
+  private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+  @TempDir Path folder;
+
+  BatchesTest() throws IOException {
+    market.pause = released::join;
+  }
+
+  private String call(ProxyServer proxy, String path, String body) throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(proxy.baseUrl() + path))
+            .header(
+                "Content-Type",
+                body.startsWith("--") ? "multipart/form-data; boundary=b" : "application/json");
+    return http.send(
+            (body.isEmpty() ? request : request.POST(HttpRequest.BodyPublishers.ofString(body)))
+                .build(),
+            HttpResponse.BodyHandlers.ofString())
+        .body();
+  }
+
+  private JsonNode create(ProxyServer proxy, IntStream ids) throws Exception {
+    String route = new EchoWorkload().route();
+    String lines =
+        ids.mapToObj(id ->
+                "{\"custom_id\":\"%d\",\"url\":\"%s\",\"body\":{\"model\":\"acme/echo\"}}\r\n"
+                    .formatted(id, route))
+            .collect(Collectors.joining());
+    String part = "--b\r\nContent-Disposition: form-data; name=";
+    JsonNode file =
+        MarketApi.JSON.readTree(
+            call(
+                proxy,
+                "/files",
+                part
+                    + "\"purpose\"\r\n\r\nbatch\r\n"
+                    + part
+                    + "\"file\"; filename=\"../a.jsonl\"\r\n\r\n"
+                    + lines
+                    + "\r\n--b--\r\n"));
+    return MarketApi.JSON.readTree(
+        call(
+            proxy,
+            "/batches",
+            "{\"input_file_id\":%s,\"endpoint\":\"%s\"}".formatted(file.required("id"), route)));
+  }
+
+  private JsonNode ended(ProxyServer proxy, String id) throws Exception {
+    while (true) {
+      JsonNode batch = MarketApi.JSON.readTree(call(proxy, "/batches/" + id, ""));
+      if (batch.has("output_file_id")) {
+        return batch;
+      }
+      Thread.sleep(20);
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void aBatchGoesOnAfterAKillAndSendsNothingTwice(@TempDir Path killed) throws Exception {
+    String id;
+    try (var client = market.client(folder).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      id = create(proxy, IntStream.range(0, 20)).path("id").asString();
+      while (market.requests.size() < 8) {
+        Thread.sleep(20);
+      }
+      // The folder as a kill would leave it, with a torn line.
+      for (String name : CacheFiles.list(folder.resolve("batches"))) {
+        CacheFiles.write(
+            killed.resolve("batches/" + name),
+            Files.readAllBytes(folder.resolve("batches/" + name)));
+      }
+      Files.writeString(
+          killed.resolve("batches/" + id + ".log"), "\n{\"id", StandardOpenOption.APPEND);
+      assertThat(call(proxy, "/batches/" + id + "/cancel", "{}")).contains("cancelling");
+      released.complete(true);
+      assertThat(ended(proxy, id).path("status").asString()).isEqualTo("cancelled");
+      assertThat(market.requests).hasSizeBetween(8, 9);
+    }
+    market.requests.clear();
+    try (var client = market.client(killed).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      JsonNode batch = ended(proxy, id);
+      assertThat(batch.path("request_counts"))
+          .hasToString("{\"total\":20,\"completed\":12,\"failed\":8}");
+      assertThat(market.requests).hasSize(12);
+      assertThat(
+              call(proxy, "/files/" + batch.path("output_file_id").asString() + "/content", "")
+                  .lines())
+          .hasSize(12)
+          .allMatch(line -> line.contains("Paris"));
+      assertThat(
+              call(proxy, "/files/" + batch.path("error_file_id").asString() + "/content", "")
+                  .lines())
+          .hasSize(8)
+          .allMatch(line -> line.contains("interrupted"));
+    }
+  }
+
+  @Test
+  void aBadLineIsNamedBeforeAnyPayment() throws Exception {
+    try (var client = market.client(folder).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      assertThat(create(proxy, IntStream.of(1, 2, 1)).at("/error/message").asString())
+          .contains("line 3", "custom_id");
+      assertThat(call(proxy, "/files/lock/content", "")).contains("not_found");
+      assertThat(market.sessions).isEmpty();
+    }
+  }
+}
