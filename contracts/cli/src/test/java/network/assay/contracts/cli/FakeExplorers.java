@@ -102,7 +102,9 @@ final class FakeExplorers implements AutoCloseable {
 
   private Response etherscan(HttpExchange exchange) throws IOException {
     Map<String, String> query = form(exchange.getRequestURI().getRawQuery());
-    if (!KEY.equals(query.get("apikey"))) {
+    if ("FREEKEY".equals(query.get("apikey"))) {
+      return result(false, "Free API access is not supported for this chain.");
+    } else if (!KEY.equals(query.get("apikey"))) {
       return result(false, "Invalid API Key " + query.get("apikey"));
     } else if (!"31337".equals(query.get("chainid")) || !"contract".equals(query.get("module"))) {
       return result(false, "Missing or unsupported chainid parameter");

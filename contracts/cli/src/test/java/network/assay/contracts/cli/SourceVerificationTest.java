@@ -111,4 +111,11 @@ class SourceVerificationTest {
         .contains("Etherscan needs an API key")
         .endsWith("exit 3");
   }
+
+  @Test
+  void aPlanWithoutTheChainIsReportedOnce() throws IOException {
+    assertThat(verify(Address.fromHex("0x" + "77".repeat(20)), "FREEKEY"))
+        .containsOnlyOnce("Free API access")
+        .endsWith("exit 1");
+  }
 }

@@ -141,7 +141,12 @@ class AgentConfiguration {
     return settings
         .containers()
         .map(choice ->
-            AgentContainers.open(choice, settings.dataFolder(), journal, gpu)
+            AgentContainers.open(
+                    choice,
+                    settings.dataFolder(),
+                    journal,
+                    gpu,
+                    settings.registries().orElse(RegistrySettings.ANY).rules(System.getenv()))
                 .with(keys)
                 .with(
                     new SoldPrograms(

@@ -21,6 +21,7 @@ import network.assay.agent.runtime.container.Cdi;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.agent.runtime.image.PullRules;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ProtocolException;
@@ -86,10 +87,11 @@ final class AgentContainers {
    * @throws ConfigProblem where nothing may be sold here: an operator who wants containers must
    *     hear of it
    */
-  static Containers open(Choice choice, Path dataFolder, Journal journal, Gpu gpu) {
+  static Containers open(
+      Choice choice, Path dataFolder, Journal journal, Gpu gpu, PullRules pulls) {
     try {
       GpuPool cards = cards(gpu.uuids(), Cdi.standard().names());
-      Sandbox sandbox = sandbox(choice, dataFolder, cards);
+      Sandbox sandbox = sandbox(choice, dataFolder, cards, pulls);
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {
         throw new ConfigProblem("containers: " + unfit.get());
@@ -112,7 +114,7 @@ final class AgentContainers {
     }
   }
 
-  static Sandbox sandbox(Choice choice, Path dataFolder, GpuPool cards)
+  static Sandbox sandbox(Choice choice, Path dataFolder, GpuPool cards, PullRules pulls)
       throws SandboxException, IOException, InterruptedException {
     if (choice.engine().equals("kubernetes") != choice.kubernetes().isPresent()) {
       throw new ConfigProblem(
@@ -120,10 +122,11 @@ final class AgentContainers {
     }
     ContainerHome home =
         ContainerHome.open(
-            choice.state(dataFolder),
-            choice.imageFolders(),
-            choice.imageBytesMax(),
-            choice.cacheBytesMax().orElse(4 * choice.imageBytesMax()));
+                choice.state(dataFolder),
+                choice.imageFolders(),
+                choice.imageBytesMax(),
+                choice.cacheBytesMax().orElse(4 * choice.imageBytesMax()))
+            .pulling(pulls);
     Optional<EgressPolicy> egress = choice.egress().map(Egress::policy);
     if (choice.kubernetes().isEmpty()) {
       return Sandboxes.byName(choice.engine(), home, egress);

@@ -55,6 +55,7 @@ public record AgentSettings(
     @DefaultValue("2592000") long retentionS,
     Optional<AgentTee.Choice> tee,
     Optional<AgentContainers.Choice> containers,
+    Optional<RegistrySettings> registries,
     Optional<ChallengeSettings> challenges,
     Optional<InferenceSettings> inference,
     Optional<BigInteger> appealBudget) {

@@ -16,6 +16,7 @@ import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.runtime.container.KubernetesSettings;
+import network.assay.agent.runtime.image.PullRules;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
@@ -123,7 +124,8 @@ class AgentCommandTest {
     Map<String, String> settings = Map.of("ASSAY_AGENT_CONTAINERS__KUBERNETES", cluster);
     for (Map<String, String> half : List.of(engine, settings)) {
       AgentContainers.Choice choice = AgentSettings.read(file, half).containers().orElseThrow();
-      assertThatThrownBy(() -> AgentContainers.sandbox(choice, file.getParent(), GpuPool.none()))
+      assertThatThrownBy(() ->
+              AgentContainers.sandbox(choice, file.getParent(), GpuPool.none(), PullRules.ANY))
           .hasMessageContaining("set both the engine \"kubernetes\" and containers.kubernetes");
     }
     assertThat(AgentSettings.read(file, settings).containers().orElseThrow().kubernetes())

@@ -1,5 +1,6 @@
 package network.assay.agent.gpu;
 
+import java.nio.file.Path;
 import java.util.List;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.gpu.matrix.Engines;
@@ -15,6 +16,10 @@ public final class GpuDiscovery {
 
   /** The cards, or a {@link NoGpu} with every reason. Never throws for what is missing. */
   public static Gpu open() {
+    DriverRoot.load(
+        Path.of(System.getenv().getOrDefault("NVIDIA_DRIVER_ROOT", "/run/nvidia/driver")),
+        "libnvidia-ml.so.1",
+        "libcuda.so.1");
     Gpu library = Nvml.open();
     if (!(library instanceof NoGpu(String noLibrary))) {
       return library;
@@ -27,9 +32,14 @@ public final class GpuDiscovery {
     if (!(amd instanceof NoGpu(String noAmd))) {
       return amd;
     }
+    Gpu newerAmd = AmdSmi.open(VendorToolGpu::run);
+    if (!(newerAmd instanceof NoGpu(String noNewerAmd))) {
+      return newerAmd;
+    }
     List<Gpu.Card> cards = Engines.openClCards();
     return cards.isEmpty()
-        ? new NoGpu(String.join("; ", noLibrary, noNvidia, noAmd, Engines.whyNoOpenClCard()))
+        ? new NoGpu(
+            String.join("; ", noLibrary, noNvidia, noAmd, noNewerAmd, Engines.whyNoOpenClCard()))
         : new Named(cards);
   }
 

@@ -3,14 +3,18 @@ package network.assay.agent.gpu;
 import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U32;
 import static network.assay.contracts.protocol.TelemetrySample.UNKNOWN_U64;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.agent.execute.Gpu;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.TelemetrySample;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Cards through vendors' programs: the texts are in the shape that those print, numbers made up.
@@ -85,5 +89,52 @@ class GpuDiscoveryTest {
     assertThat(VendorToolGpu.open(new RocmSmi(), command -> "").describe())
         .startsWith("no GPU: rocm");
     assertThat(GpuDiscovery.open().describe()).isNotEmpty();
+  }
+
+  @Test
+  void readsAmdSmi() {
+    String description =
+        """
+        [{"gpu": 0, "asic": {"market_name": "MI300X", "asic_serial": "0xAB12"}, "driver": {"version": "6.8"}}]\
+        """;
+    String metrics =
+        """
+        {"gpu_data": [{"gpu": 0, "usage": {"gfx_activity": {"value": 94}}, "power": {"socket_power": {"value": 610}},
+          "temperature": {"hotspot": "N/A", "edge": {"value": 61}},
+          "mem_usage": {"total_vram": {"value": 1024}, "used_vram": {"value": 2}}}]}\
+        """;
+    Gpu gpu = AmdSmi.open(command -> command.contains("static") ? description : metrics);
+    assertThat(gpu.cards()).containsExactly(new Gpu.Card("AMD-ab12", "MI300X", 1 << 30));
+    assertThat(gpu.read())
+        .containsExactly(
+            new TelemetrySample.Gpu(
+                Keccak.hashUtf8("AMD-ab12"),
+                940,
+                610_000,
+                2_048,
+                61_000,
+                TelemetrySample.UNKNOWN_U64));
+  }
+
+  @Test
+  void aLibraryUnderTheDriverRootIsFoundByItsName(@TempDir Path root) throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/cc")), "Needs a C compiler.");
+    String name = "libassay-driver.so.1";
+    Path file = Files.createDirectories(root.resolve("usr/lib64")).resolve(name);
+    assertThat(
+            new ProcessBuilder(
+                    "cc",
+                    "-shared",
+                    "-xc",
+                    "/dev/null",
+                    "-Wl,-soname," + name,
+                    "-o",
+                    file.toString())
+                .start()
+                .waitFor())
+        .isZero();
+    assertThat(Nvml.open(name).describe()).contains("is not on this machine");
+    DriverRoot.load(root, name);
+    assertThat(Nvml.open(name).describe()).contains("nvmlInit");
   }
 }

@@ -63,7 +63,9 @@ record ProgramNetwork(Devnet devnet, DevnetPrograms programs) {
             folder,
             providers,
             PROGRESS,
-            MarketParams.development().challengedFor(20),
+            MarketParams.development()
+                .challengedFor(20)
+                .liableFor(DevnetPrograms.LIABILITY_WINDOW_S),
             CourtParams.development().votingFor(600));
     return new ProgramNetwork(devnet, DevnetPrograms.start(devnet, manifests));
   }

@@ -2,6 +2,7 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,6 +43,7 @@ import network.assay.coordinator.client.ResultService;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.program.Reruns;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetPrograms;
 import network.assay.testchain.devnet.RoleEndpoints;
@@ -243,6 +245,14 @@ class ProgramsTest {
     buy(0, 1, "1", new StringWriter());
     assertTheChainIsRight();
     assertThat(network.programs().runner().runs() - before).isLessThanOrEqualTo(4);
+  }
+
+  @Test
+  void anOracleRefusesAWindowTooShortForTheFiles() {
+    var programs =
+        OracleConfig.read(devnet.layout().oracleConfig(0), Map.of()).programs().orElseThrow();
+    assertThatThrownBy(() -> new Reruns(programs, own, devnet.contracts()).requireTimeForFiles(30))
+        .hasMessageContaining("needs 39 s");
   }
 
   @Test

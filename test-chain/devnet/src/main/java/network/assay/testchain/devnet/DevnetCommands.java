@@ -239,7 +239,18 @@ final class DevnetCommands implements Runnable {
             .toList();
     TestChain.Kind kind = TestChain.Kind.parse(chain);
     try (Devnet devnet =
-            Devnet.prepare(kind, folder, providers, progress, ShortCalendar.MINUTES::applyTo);
+            Devnet.prepare(
+                kind,
+                folder,
+                providers,
+                progress,
+                plan ->
+                    ShortCalendar.MINUTES.applyTo(
+                        programs == null
+                            ? plan
+                            : plan.withMarkets(
+                                plan.params().liableFor(DevnetPrograms.LIABILITY_WINDOW_S),
+                                plan.rate())));
         var _ = programs == null ? null : DevnetPrograms.start(devnet, programs)) {
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());

@@ -25,6 +25,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** Sells programs on a development network. Its oracles share one worker. */
 public record DevnetPrograms(List<Path> manifests, UnitRunner runner, ProgramWorker worker)
     implements AutoCloseable {
+  /** Half of it is the time that a provider has to send its files. */
+  public static final long LIABILITY_WINDOW_S = 3_600;
+
   /** Where images are kept. It changes with the programs' source. */
   public static Path images() throws IOException {
     StringBuilder hashes = new StringBuilder();

@@ -65,7 +65,7 @@ public final class Etherscan implements Explorer {
     if (lower.contains("already verified")) {
       return new Reply(Status.VERIFIED, "already verified");
     }
-    if (lower.contains("api key") || lower.contains("chainid")) {
+    if (lower.contains("api key") || lower.contains("chainid") || lower.contains("api access")) {
       return new Reply(Status.REFUSED, text);
     }
     if (Explorer.isTemporary(answer)

@@ -152,7 +152,8 @@ final class ClassParser {
         in.integerOr("timesUsual", 1, 100, 0),
         in.flag("catchUp"),
         in.flag("belowPeak"),
-        in.has("coarseAt") ? positive(in, "coarseAt", field) : 0);
+        in.has("coarseAt") ? positive(in, "coarseAt", field) : 0,
+        in.has("coarseStep") ? positive(in, "coarseStep", field) : 0);
   }
 
   private static Rule.Range range(Members in, Field field) {

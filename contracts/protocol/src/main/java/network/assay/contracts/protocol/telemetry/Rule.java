@@ -42,10 +42,27 @@ public record Rule(List<Integer> fields, Check check, Condition condition) {
    * @param catchUp applies only to a run that ends in an unusually large change
    * @param belowPeak exempts a run at the highest value, where a device may be at its limit
    * @param coarseAt exempts a sensor whose values are all multiples of this; 0 exempts none
+   * @param coarseStep exempts a sensor that never changes by less than this; 0 exempts none
    */
   public record Flat(
-      int readings, long seconds, int timesUsual, boolean catchUp, boolean belowPeak, long coarseAt)
-      implements Check {}
+      int readings,
+      long seconds,
+      int timesUsual,
+      boolean catchUp,
+      boolean belowPeak,
+      long coarseAt,
+      long coarseStep)
+      implements Check {
+    public Flat(
+        int readings,
+        long seconds,
+        int timesUsual,
+        boolean catchUp,
+        boolean belowPeak,
+        long coarseAt) {
+      this(readings, seconds, timesUsual, catchUp, belowPeak, coarseAt, 0);
+    }
+  }
 
   /** The value only grows, at a bounded rate, or restarts from zero. */
   public record Counter(long perMinute) implements Check {}

@@ -53,7 +53,7 @@ class DeviceClassTest {
   void aShortScheduleScalesTheSamplingPeriodDownToOneSecond() {
     Schedule schedule = new Schedule(4, 16);
 
-    assertThat(schedule.periodMs(DeviceClasses.builtIn("weather").orElseThrow())).isEqualTo(4000);
+    assertThat(schedule.periodMs(DeviceClasses.builtIn("weather").orElseThrow())).isEqualTo(12_000);
     assertThat(schedule.periodMs(DeviceClasses.builtIn("gpu").orElseThrow())).isEqualTo(1000);
     assertThat(schedule.hourDeadlineS(10)).isEqualTo(180);
     assertThatThrownBy(() -> new Schedule(7, 16)).hasMessageContaining("whole slots");

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.PostedReport;
@@ -65,7 +66,11 @@ public final class HourReports {
    * @throws ProtocolException if the manifest names the wrong block or committee, or an input of
    *     the past 24 hours is unavailable
    */
-  public synchronized HourReport compute(HourInputs inputs) {
+  public HourReport compute(HourInputs inputs) {
+    return compute(inputs, judge);
+  }
+
+  private synchronized HourReport compute(HourInputs inputs, ProofJudge proofs) {
     Manifest manifest = inputs.manifest();
     requireOnChain(manifest);
     long hour = manifest.hour();
@@ -74,7 +79,7 @@ public final class HourReports {
     Schedule schedule = reports.schedule();
     List<HourMemory> lookBack = dayBefore(hour, previous).stream().map(this::memory).toList();
     Map<Address, RegisteredDevice> devices = ledger.devices(manifest.lastBlock());
-    HourScorer scorer = new HourScorer(schedule, hour, classes, lookBack, judge);
+    HourScorer scorer = new HourScorer(schedule, hour, classes, lookBack, proofs);
     inputs.forEachDevice(
         source,
         reports.domain(),
@@ -92,6 +97,24 @@ public final class HourReports {
     var report = new NetworkReport(hour, previous, manifest.hash(), scores.root(), feeds);
     byDigest.put(report.digest(reports.domain()), report);
     return new HourReport(report, scores);
+  }
+
+  /** The report that oracles sign if their attestation policies disagree about a quote. */
+  public HourReport computeUnattested(HourInputs inputs) {
+    return compute(inputs, judge.withoutQuotes());
+  }
+
+  /**
+   * The posted report if it is one of the two that oracles may sign, and otherwise the usual one.
+   */
+  public HourReport recompute(NetworkReport posted) {
+    HourInputs inputs = load(posted.manifestHash());
+    HourReport usual = compute(inputs);
+    return usual.report().equals(posted)
+        ? usual
+        : Optional.of(computeUnattested(inputs))
+            .filter(other -> other.report().equals(posted))
+            .orElse(usual);
   }
 
   private HourInputs load(Bytes32 manifestHash) {

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The cards of this machine that containers may have, each for one job at a time.
@@ -54,7 +55,9 @@ public record GpuPool(List<Card> cards) {
 
   /** The driver's tools name a card by its identifier, by its number, or both. */
   public static Optional<String> device(String uuid, int index, Set<String> cdiNames, String kind) {
-    return List.of(kind + "=" + uuid, kind + "=" + index).stream()
+    // The Kubernetes device plug-in writes its own kind.
+    return Stream.of(kind, "k8s.device-plugin." + kind)
+        .flatMap(each -> Stream.of(each + "=" + uuid, each + "=" + index))
         .filter(cdiNames::contains)
         .findFirst();
   }

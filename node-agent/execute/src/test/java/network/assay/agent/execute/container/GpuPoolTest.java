@@ -22,4 +22,11 @@ class GpuPoolTest {
         .contains("WSL");
     assertThat(GpuPool.unsupported("GPU-a", 0, Set.of())).isEmpty();
   }
+
+  @Test
+  void theDevicePluginsOwnKindIsAccepted() {
+    String name = "k8s.device-plugin.nvidia.com/gpu=GPU-a";
+    assertThat(GpuPool.of(List.of("GPU-a"), Set.of(name)).cards())
+        .containsExactly(new GpuPool.Card("GPU-a", name));
+  }
 }

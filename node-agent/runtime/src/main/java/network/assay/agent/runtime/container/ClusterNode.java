@@ -44,7 +44,8 @@ record ClusterNode(Node node, int knownGpus) {
 
   private Optional<String> gpuRefusal(ContainerSpec spec) {
     for (String device : spec.devices()) {
-      if (!device.startsWith(JobPods.GPU + "=") || device.matches(".*=(all|MIG-.*|\\d+:\\d+)")) {
+      if (!device.replace("k8s.device-plugin.", "").startsWith(JobPods.GPU + "=")
+          || device.matches(".*=(all|MIG-.*|\\d+:\\d+)")) {
         return Optional.of("A pod can request only whole NVIDIA GPUs, not " + device + ".");
       }
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.agent.runtime.image.PullRules;
 
 /**
  * Where an agent keeps its containers, and how much.
@@ -21,7 +22,12 @@ import network.assay.agent.runtime.files.StateFiles;
  * @param cacheBytesMax of all images that we loaded; the least recently used go first
  */
 public record ContainerHome(
-    Path state, String journalId, List<Path> imageFolders, long imageBytesMax, long cacheBytesMax) {
+    Path state,
+    String journalId,
+    List<Path> imageFolders,
+    long imageBytesMax,
+    long cacheBytesMax,
+    PullRules pulls) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
   public ContainerHome {
@@ -35,6 +41,19 @@ public record ContainerHome(
               + " and "
               + cacheBytesMax);
     }
+  }
+
+  public ContainerHome(
+      Path state,
+      String journalId,
+      List<Path> imageFolders,
+      long imageBytesMax,
+      long cacheBytesMax) {
+    this(state, journalId, imageFolders, imageBytesMax, cacheBytesMax, PullRules.ANY);
+  }
+
+  public ContainerHome pulling(PullRules rules) {
+    return new ContainerHome(state, journalId, imageFolders, imageBytesMax, cacheBytesMax, rules);
   }
 
   /** Opens or makes the folder, with its id. */

@@ -142,7 +142,11 @@ final class ImageSource {
               .formatted(spec.image(), home.imageFolders()));
     }
     return new Registry(
-        spec.imageName().get(), spec.image(), spec.options().registryLogin(), progress);
+        spec.imageName().get(),
+        spec.image(),
+        spec.options().registryLogin(),
+        progress,
+        home.pulls());
   }
 
   /** Prepares the folder. Blobs from another source go, because they may be wrong on purpose. */

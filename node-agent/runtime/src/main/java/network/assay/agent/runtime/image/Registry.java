@@ -13,6 +13,9 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +35,12 @@ import network.assay.contracts.protocol.image.RegistryTransport.Response;
 public final class Registry {
   private static final int TIMEOUT_MS = 30_000;
   private static final int ATTEMPTS_MAX = 4;
+  private static final long WAIT_MAX_S = 120;
   private static final long RETRY_PAUSE_MS = 500;
 
   private final RegistrySession session;
   private final StagingProgress progress;
+  private final PullRules rules;
 
   /** The host of the session's first request, which is the registry that the job names. */
   private String namedHost = "";
@@ -49,9 +54,16 @@ public final class Registry {
    * @param login {@code user:password}
    */
   public Registry(
-      String name, ImageDigest digest, Optional<String> login, StagingProgress progress) {
+      String name,
+      ImageDigest digest,
+      Optional<String> login,
+      StagingProgress progress,
+      PullRules rules) {
     this.progress = progress;
-    this.session = new RegistrySession(this::get, ImageReference.parse(name + "@" + digest), login);
+    this.rules = rules;
+    ImageReference image = ImageReference.parse(name + "@" + digest);
+    this.session =
+        new RegistrySession(this::get, login.isEmpty() ? rules.mirrored(image) : image, login);
   }
 
   /** The manifest for this machine's platform. */
@@ -68,9 +80,11 @@ public final class Registry {
       Path file = OciImage.blob(layout, blob.digest());
       progress.advance(size(file));
       for (int attempt = 1; !Files.exists(file) || size(file) < blob.bytes(); attempt++) {
+        long before = size(file);
         try {
           append(blob, file);
         } catch (IOException e) {
+          attempt = size(file) > before ? 1 : attempt;
           if (e instanceof ImageException || attempt == ATTEMPTS_MAX) {
             throw e;
           }
@@ -130,6 +144,12 @@ public final class Registry {
       namedHost = uri.getHost();
       namedHostIsPublic = addresses.stream().anyMatch(PublicAddresses::has);
     }
+    if (rules.needsPublicAddress(uri) && !mayContact(addresses, true)) {
+      throw ImageException.missing(
+          "This provider pulls only from public addresses, and not from "
+              + uri.getAuthority()
+              + ".");
+    }
     if (!mayContact(addresses, namedHostIsPublic && !uri.getHost().equals(namedHost))) {
       throw ImageException.missing(
           "Registry %s leads to %s, which is not a public address."
@@ -142,10 +162,49 @@ public final class Registry {
         "Registry " + uri.getAuthority() + " cannot be reached: " + cause.getMessage(), cause);
   }
 
-  /** HttpURLConnection, because the JDK's newer client has no timeout for a stalled body. */
+  /** Repeats a request that the registry could not serve now, unless it asks for a long wait. */
   private Response get(URI uri, Map<String, String> headers) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      Response response = send(uri, headers);
+      long waitS =
+          response.header().apply("Retry-After").map(Registry::secondsUntil).orElse((long) attempt);
+      if ((response.status() != 429 && response.status() < 500) || attempt == ATTEMPTS_MAX) {
+        return response;
+      }
+      response.close();
+      if (waitS > WAIT_MAX_S) {
+        throw ImageException.missing(
+            "Registry %s applies a rate limit for another %d s."
+                .formatted(uri.getAuthority(), waitS));
+      }
+      try {
+        for (; waitS > 0; waitS--) {
+          progress.check();
+          Thread.sleep(1_000);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IOException("The download was interrupted.", e);
+      }
+    }
+  }
+
+  private static long secondsUntil(String retryAfter) {
+    try {
+      return retryAfter.matches("\\d{1,9}")
+          ? Long.parseLong(retryAfter)
+          : DateTimeFormatter.RFC_1123_DATE_TIME.parse(retryAfter, Instant::from).getEpochSecond()
+              - Instant.now().getEpochSecond();
+    } catch (DateTimeException _) {
+      return 1;
+    }
+  }
+
+  /** HttpURLConnection, because the JDK's newer client has no timeout for a stalled body. */
+  private Response send(URI uri, Map<String, String> headers) throws IOException {
     requireAllowed(uri);
-    HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection();
+    HttpURLConnection http =
+        (uri.getScheme().equals("https") ? rules.https() : PullRules.DIRECT).open(uri);
     http.setInstanceFollowRedirects(false);
     http.setConnectTimeout(TIMEOUT_MS);
     http.setReadTimeout(TIMEOUT_MS);

@@ -1,30 +1,13 @@
 package network.assay.oracle.models.hub;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Authenticator;
 import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.net.PasswordAuthentication;
-import java.net.Proxy;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import network.assay.oracle.inference.manifest.ModelException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,10 +27,11 @@ final class HubHttp {
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
   private final HubSettings settings;
-  private @Nullable SSLSocketFactory sockets;
+  private final Connections connections;
 
   HubHttp(HubSettings settings) {
     this.settings = settings;
+    this.connections = new Connections(settings);
   }
 
   /** A response with a JSON body. */
@@ -150,11 +134,7 @@ final class HubHttp {
   }
 
   private HttpURLConnection open(URI url, int timeoutMs) throws IOException {
-    Optional<URI> proxy = settings.proxy(url);
-    HttpURLConnection connection =
-        proxy.isPresent()
-            ? through(proxy.get(), url)
-            : (HttpURLConnection) url.toURL().openConnection();
+    HttpURLConnection connection = connections.open(url);
     connection.setInstanceFollowRedirects(false);
     connection.setConnectTimeout(Math.min(timeoutMs, CONNECT_TIMEOUT_MS_MAX));
     connection.setReadTimeout(timeoutMs);
@@ -168,56 +148,8 @@ final class HubHttp {
           .token()
           .ifPresent(token -> connection.setRequestProperty("Authorization", "Bearer " + token));
     }
-    if (connection instanceof HttpsURLConnection secure) {
-      settings.certificates().map(this::trusting).ifPresent(secure::setSSLSocketFactory);
-    }
-    return connection;
-  }
 
-  private static HttpURLConnection through(URI proxy, URI url) throws IOException {
-    String[] credentials = Objects.requireNonNullElse(proxy.getUserInfo(), "").split(":", 2);
-    if (credentials.length == 2) {
-      // By default the JDK refuses to send a proxy's password for an HTTPS tunnel.
-      System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
-    }
-    InetSocketAddress address =
-        InetSocketAddress.createUnresolved(
-            proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort());
-    HttpURLConnection connection =
-        (HttpURLConnection) url.toURL().openConnection(new Proxy(Proxy.Type.HTTP, address));
-    connection.setAuthenticator(
-        new Authenticator() {
-          @Override
-          protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-            return credentials.length == 2 && getRequestorType() == RequestorType.PROXY
-                ? new PasswordAuthentication(credentials[0], credentials[1].toCharArray())
-                : null;
-          }
-        });
     return connection;
-  }
-
-  private synchronized SSLSocketFactory trusting(Path bundle) {
-    if (sockets == null) {
-      try (InputStream in = new BufferedInputStream(Files.newInputStream(bundle))) {
-        KeyStore roots = KeyStore.getInstance(KeyStore.getDefaultType());
-        roots.load(null, null);
-        for (Certificate root : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-          roots.setCertificateEntry("root" + roots.size(), root);
-        }
-        TrustManagerFactory trust =
-            TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(roots);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        sockets = context.getSocketFactory();
-      } catch (IOException | GeneralSecurityException e) {
-        throw new ModelException(
-            "Cannot read the certificates in " + bundle + " (SSL_CERT_FILE or REQUESTS_CA_BUNDLE).",
-            e);
-      }
-    }
-    return sockets;
   }
 
   private static HttpURLConnection successful(HttpURLConnection connection, String subject)

@@ -134,6 +134,7 @@ public record NodeResources(
               config.retentionS(),
               config.challenges().stream().map(OracleConfig.Challenge::profile).toList(),
               reruns);
+      reruns.ifPresent(each -> each.requireTimeForFiles(parts.openingWindow().lengthS()));
       AppealMonitor appeals =
           new AppealMonitor(
               chain::challenges, each -> contracts.panel().appeal(each, key.address()));

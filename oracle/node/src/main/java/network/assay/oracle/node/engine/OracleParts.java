@@ -47,7 +47,7 @@ public record OracleParts(
   }
 
   /** The time that a device has to open a sample on this chain. */
-  OpeningWindow openingWindow() {
+  public OpeningWindow openingWindow() {
     return new OpeningWindow(
         openingWindowS, Math.ceilDiv(openTimeoutMs, 1_000), chain.liabilityWindowS());
   }

@@ -24,6 +24,7 @@ import network.assay.contracts.protocol.program.FileRef;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.protocol.program.UnitIndex;
 import network.assay.contracts.protocol.program.UnitTask;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.program.JobFiles;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.service.program.WorkerSocket;
@@ -41,6 +42,7 @@ import tools.jackson.databind.JsonNode;
 /** The programs that this node re-runs, their files and their results. Thread-safe. */
 public final class Reruns {
   private static final Logger LOG = LoggerFactory.getLogger(Reruns.class);
+  private static final long UPLINK_BYTES_PER_S = 12_500_000;
   private static final int REMEMBERED = 4_096;
   private final Map<Bytes32, ProgramManifest> programs;
   private final WorkerSocket worker;
@@ -90,6 +92,17 @@ public final class Reruns {
                     * (each.job(0, 1).chained() ? 4L * members + 1 : each.unitsMax()))
         .max()
         .orElse(0);
+  }
+
+  /** Refuses a window in which an honest provider could not send the largest job's files. */
+  public void requireTimeForFiles(long openingWindowS) {
+    int members = contracts.committee().committee(contracts.committee().currentEpoch()).n();
+    long neededS = members * bytesMax(members) / UPLINK_BYTES_PER_S;
+    if (neededS > openingWindowS) {
+      throw new ConfigProblem(
+          "programs: At 100 Mbit/s, a provider needs %d s to send a job's files, but the opening window is %d s. Raise openingWindowS, up to half of the liability window, or enable smaller programs."
+              .formatted(neededS, openingWindowS));
+    }
   }
 
   /** A missing opening of this job is no longer the device's fault. */

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Bytes32;
@@ -76,10 +77,24 @@ final class ChainReporter implements Reporter {
 
   @Override
   public Optional<Draft> score(Manifest manifest, List<BatchId> counted, Latest previous) {
+    return draft(manifest, previous, () -> scoring.compute(new HourInputs(manifest, counted)));
+  }
+
+  @Override
+  public Optional<Draft> scoreUnattested(
+      Manifest manifest, List<BatchId> counted, Latest previous) {
+    LOG.warn(
+        "Hour {} has no quorum, so it is also scored without TEE quotes. Compare the oracles' attestation policies.",
+        manifest.hour());
+    return draft(
+        manifest, previous, () -> scoring.computeUnattested(new HourInputs(manifest, counted)));
+  }
+
+  private Optional<Draft> draft(Manifest manifest, Latest previous, Supplier<HourReport> scorer) {
     long startNanos = System.nanoTime();
     HourReport scored;
     try {
-      scored = scoring.compute(new HourInputs(manifest, counted));
+      scored = scorer.get();
     } catch (ProtocolException e) {
       LOG.warn("Hour {} cannot be scored yet: {}", manifest.hour(), e.getMessage());
       return Optional.empty();

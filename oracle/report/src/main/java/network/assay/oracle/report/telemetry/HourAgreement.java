@@ -26,6 +26,11 @@ final class HourAgreement {
   /** Added to one turn for each member. Faulty members can waste at most 1.5 turns each. */
   private static final int SPARE_TURNS = 15;
 
+  /** Likewise. By then, honest oracles without a quorum must have computed different reports. */
+  private static final int TURNS_BEFORE_UNATTESTED = 5;
+
+  private record Scoring(Manifest manifest, boolean unattested) {}
+
   /** A report that this oracle has signed, and the rank of its manifest's proposer. */
   private record Signed(Reporter.Draft draft, int rank) {}
 
@@ -36,7 +41,7 @@ final class HourAgreement {
   private final Address self;
   private final int ownRank;
   private final Proposals proposals;
-  private final Map<Manifest, Signed> signed = new LinkedHashMap<>();
+  private final Map<Scoring, Signed> signed = new LinkedHashMap<>();
   private final Set<Address> present = new HashSet<>();
   private final long openedS;
   private volatile @Nullable HourStatus status;
@@ -152,17 +157,25 @@ final class HourAgreement {
 
   /** Scores one more manifest whose turn has come. Scoring is the expensive step. */
   private boolean signNext(Reporter.Latest latest, long elapsedS) {
+    return signNext(latest, elapsedS, false)
+        || (workedS >= (committee.n() + TURNS_BEFORE_UNATTESTED) * parts.turnS()
+            && signNext(latest, elapsedS, true));
+  }
+
+  private boolean signNext(Reporter.Latest latest, long elapsedS, boolean unattested) {
     for (int rank = 0; rank < committee.n() && rank * parts.turnS() <= elapsedS; rank++) {
       Address proposer = committee.keys().get(Math.floorMod(hour + rank, committee.n()));
       Proposal proposal = proposals.firstOf(proposer).orElse(null);
-      if (proposal == null || signed.containsKey(proposal.manifest())) {
+      if (proposal == null || signed.containsKey(new Scoring(proposal.manifest(), unattested))) {
         continue;
       }
       keep(proposal);
       Optional<Reporter.Draft> draft =
-          parts.reporter().score(proposal.manifest(), proposal.counted(), latest);
+          unattested
+              ? parts.reporter().scoreUnattested(proposal.manifest(), proposal.counted(), latest)
+              : parts.reporter().score(proposal.manifest(), proposal.counted(), latest);
       if (draft.isPresent()) {
-        signed.put(proposal.manifest(), new Signed(draft.get(), rank));
+        signed.put(new Scoring(proposal.manifest(), unattested), new Signed(draft.get(), rank));
         return true;
       }
     }

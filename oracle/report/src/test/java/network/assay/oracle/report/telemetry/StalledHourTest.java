@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -42,6 +43,8 @@ class StalledHourTest implements Reporter, Peers {
   private final List<Long> reported = new ArrayList<>();
   private LongFunction<Committee> committeeAt = _ -> OLD;
   private LongPredicate scorable = _ -> true;
+  private Set<Address> stricter = Set.of();
+  private Address stepping = Address.ZERO;
   private Latest latest = new Latest(FIRST - 1, Bytes32.ZERO);
   private long nowS = Schedule.DEFAULT.hourDeadlineS(LAST);
 
@@ -80,6 +83,24 @@ class StalledHourTest implements Reporter, Peers {
 
     assertThat(runMinutes(48)).as("rounds that reported the failure").isPositive();
     assertThat(reported).isEqualTo(hoursFrom(FIRST + 1));
+  }
+
+  @Test
+  void oneOracleWithAnotherPolicyDelaysNothing() {
+    stricter = Set.of(key(0).address());
+    start(0, 1, 2, 3);
+    runMinutes(3);
+    assertThat(reported).startsWith(FIRST);
+  }
+
+  @Test
+  void evenlySplitPoliciesReportEveryHourWithoutQuotes() {
+    stricter = Set.of(key(0).address(), key(1).address());
+    start(0, 1, 2, 3);
+    runMinutes(8);
+    assertThat(reported).isEmpty();
+    runMinutes(120);
+    assertThat(reported).isEqualTo(hoursFrom(FIRST));
   }
 
   @Test
@@ -135,9 +156,10 @@ class StalledHourTest implements Reporter, Peers {
   private int runMinutes(int minutes) {
     int failures = 0;
     for (long endS = nowS + 60L * minutes; nowS < endS; nowS += 30) {
-      for (Agreement oracle : running.values()) {
+      for (var oracle : running.entrySet()) {
+        stepping = oracle.getKey();
         try {
-          oracle.step(nowS);
+          oracle.getValue().step(nowS);
         } catch (ArithmeticException _) {
           failures++;
         }
@@ -197,7 +219,18 @@ class StalledHourTest implements Reporter, Peers {
 
   @Override
   public Optional<Draft> score(Manifest manifest, List<BatchId> counted, Latest previous) {
-    Bytes32 digest = Keccak.hash(manifest.encode(), previous.hash().toArray());
+    return draft(manifest, previous, stricter.contains(stepping) ? 1 : 2);
+  }
+
+  @Override
+  public Optional<Draft> scoreUnattested(
+      Manifest manifest, List<BatchId> counted, Latest previous) {
+    return draft(manifest, previous, 0);
+  }
+
+  private Optional<Draft> draft(Manifest manifest, Latest previous, int attestedDevices) {
+    Bytes32 digest =
+        Keccak.hash(manifest.encode(), previous.hash().toArray(), new byte[attestedDevices]);
     return scorable.test(manifest.hour())
         ? Optional.of(new Draft(digest, _ -> post(previous, new Latest(manifest.hour(), digest))))
         : Optional.empty();

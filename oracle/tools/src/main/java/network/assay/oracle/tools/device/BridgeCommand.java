@@ -9,6 +9,7 @@ import network.assay.contracts.service.telemetry.BatchTransport;
 import network.assay.contracts.service.telemetry.TelemetryClient;
 import network.assay.oracle.tools.device.mqtt.Bridge;
 import network.assay.oracle.tools.device.mqtt.Broker;
+import network.assay.oracle.tools.device.mqtt.BrokerTls;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Spec;
     description = "Forward signed batches from your MQTT broker to all oracles. It needs no key.")
 final class BridgeCommand implements Callable<Integer> {
   static final String BROKER_HELP =
-      "mqtt[s]://[USER@]HOST[:PORT][/PREFIX]. The password comes from $ASSAY_MQTT_PASSWORD.";
+      "mqtt[s]://[USER@]HOST[:PORT][/PREFIX]. The password comes from $ASSAY_MQTT_PASSWORD, and PEM files from $ASSAY_MQTT_CA, $ASSAY_MQTT_CERT and $ASSAY_MQTT_KEY.";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -45,7 +46,10 @@ final class BridgeCommand implements Callable<Integer> {
   private boolean json;
 
   static Broker.Address broker(URI url) {
-    return new Broker.Address(url, Optional.ofNullable(System.getenv("ASSAY_MQTT_PASSWORD")));
+    return new Broker.Address(
+        url,
+        Optional.ofNullable(System.getenv("ASSAY_MQTT_PASSWORD")),
+        BrokerTls.of(System.getenv()));
   }
 
   @Override

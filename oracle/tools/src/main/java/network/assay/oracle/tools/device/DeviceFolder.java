@@ -29,9 +29,16 @@ final class DeviceFolder {
    * What a device needs to send readings without reading the chain.
    *
    * @param rpc the operator's own endpoints; if empty, those of the network are used
+   * @param refuseDoubts whether a doubtful column or unit stops the device; if absent, it only
+   *     warns
    */
   record Settings(
-      Address device, long slotS, long hourS, List<URI> rpc, NetworkDescription network) {}
+      Address device,
+      long slotS,
+      long hourS,
+      List<URI> rpc,
+      NetworkDescription network,
+      Optional<Boolean> refuseDoubts) {}
 
   @Option(
       names = "--dir",

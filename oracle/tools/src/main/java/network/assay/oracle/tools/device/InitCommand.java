@@ -150,7 +150,12 @@ final class InitCommand implements Callable<Integer> {
       folder.save(deviceClass);
       folder.save(
           new DeviceFolder.Settings(
-              device, schedule.slotS(), schedule.hourS(), wallet.ownRpc(), network));
+              device,
+              schedule.slotS(),
+              schedule.hourS(),
+              wallet.ownRpc(),
+              network,
+              folder.exists() ? folder.settings().refuseDoubts() : Optional.of(true)));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write to " + folder.path() + ": " + e, e);
     }

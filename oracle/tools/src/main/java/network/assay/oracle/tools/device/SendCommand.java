@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     name = "send",
     description = {
       "Sign a device's readings and send them to the oracles, one batch for each five-minute slot.",
-      "It reads CSV with a header, such as the output of nvidia-smi --format=csv. Oracles accept a "
+      "It reads the same formats as assay device check. Oracles accept a "
           + "slot until five minutes after its end, so older readings are not sent."
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -111,7 +111,8 @@ final class SendCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     DeviceFolder.Settings settings = folder.settings();
     requireSensible(settings.network().deployment());
-    TraceParser parser = new TraceParser(zone(), renames, this::note);
+    TraceParser parser =
+        new TraceParser(zone(), renames, settings.refuseDoubts().orElse(false), this::note);
     Schedule schedule = new Schedule(settings.slotS(), settings.hourS());
     ChainClock clock = new ChainClock();
     BatchSender sender =

@@ -31,7 +31,7 @@ final class ReportAudit {
   Optional<HourReport> recompute(NetworkReport posted) {
     String subject = "hour " + posted.hour();
     try {
-      HourReport recomputed = hours.compute(posted.manifestHash());
+      HourReport recomputed = hours.recompute(posted);
       if (recomputed.report().equals(posted)) {
         equal++;
       } else {

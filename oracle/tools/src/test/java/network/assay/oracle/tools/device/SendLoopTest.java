@@ -86,7 +86,7 @@ class SendLoopTest implements BatchTransport {
   }
 
   private static TraceParser parser(ZoneId zone) {
-    return new TraceParser(zone, Map.of(), _ -> {});
+    return new TraceParser(zone, Map.of(), false, _ -> {});
   }
 
   private static String rows(long fromS, long toS, LongFunction<String> row) {
@@ -171,6 +171,29 @@ class SendLoopTest implements BatchTransport {
     var pipe = new ByteArrayInputStream("\ufeffpower.draw [W]\r\n71.23 W\r\n".getBytes(UTF_8));
     send(StreamSource.start(pipe, parser(UTC), () -> START_S * 1_000 + 1_500, 12_000), 1);
     assertThat(parts(0).get("gpu0").timeMs(0)).isEqualTo(START_S * 1_000 + 1_500);
+  }
+
+  @Test
+  void aNewDeviceSignsNothingInDoubtAndAnOlderOneWarns() throws Exception {
+    Path log = temperatures(START_S, START_S + 4).file();
+    List<String> notes = new ArrayList<>();
+    assertThatThrownBy(() ->
+            send(new FileSource(log, new TraceParser(UTC, Map.of(), true, notes::add), false), 1))
+        .hasMessageContaining("--map '2=temperature [Cel]'");
+    assertThat(received).isEmpty();
+    assertThat(
+            send(new FileSource(log, new TraceParser(UTC, Map.of(), false, notes::add), false), 1))
+        .hasSize(1);
+    assertThat(notes).filteredOn(note -> note.startsWith("In doubt")).hasSize(1);
+  }
+
+  @Test
+  void aPipedTableOfSeveralGpusGetsItsArrivalTime() throws Exception {
+    deviceClass = DeviceClasses.builtIn("gpu").orElseThrow();
+    var pipe =
+        new ByteArrayInputStream("#Entity  POWER\nID  W\nGPU 0  71.5\nGPU 1  30\n".getBytes(UTF_8));
+    send(StreamSource.start(pipe, parser(UTC), () -> START_S * 1_000, 12_000), 1);
+    assertThat(parts(0).get("gpu1").value(0, 0)).isEqualTo(30_000);
   }
 
   @Test

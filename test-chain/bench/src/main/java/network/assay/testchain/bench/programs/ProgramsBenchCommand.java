@@ -70,7 +70,7 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
   private boolean full;
 
   @Option(names = "--seed", description = "For the data and the scene. Default: ${DEFAULT-VALUE}.")
-  private int seed = 1;
+  private int seed = 2;
 
   private final Results results = Results.empty();
 

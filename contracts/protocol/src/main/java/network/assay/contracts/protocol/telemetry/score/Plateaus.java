@@ -39,6 +39,7 @@ final class Plateaus {
       if (length >= needed
           && value(run) < exemptFrom
           && !isCoarse(run)
+          && !hasCoarseSteps(run)
           && (!flat.catchUp() || catchesUp(run))) {
         unreliable.set(runs.first(run) + 1, runs.last(run) + 1);
         Findings.Breach breach = Findings.Breach.counted("flat", field, length, needed - 1, "");
@@ -81,6 +82,14 @@ final class Plateaus {
   private boolean isCoarse(int run) {
     return flat.coarseAt() > 0
         && nearby(run, runs.size()).allMatch(other -> value(other) % flat.coarseAt() == 0);
+  }
+
+  /** The smallest change shows a sensor's resolution, in whatever unit it measures. */
+  private boolean hasCoarseSteps(int run) {
+    return flat.coarseStep() > 0
+        && nearby(run, runs.size() - 1)
+            .mapToLong(other -> Math.abs(value(other + 1) - value(other)))
+            .allMatch(step -> step == 0 || step >= flat.coarseStep());
   }
 
   /**

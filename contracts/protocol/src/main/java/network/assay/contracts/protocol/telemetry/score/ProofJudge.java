@@ -30,4 +30,20 @@ public interface ProofJudge {
   /** The platform's identity, if the evidence is valid and covers {@code reportData}. */
   Optional<Bytes32> attests(
       Device device, Readings readings, Bytes32 reportData, byte[] attestation);
+
+  /** Confirms the same classes, and attests nothing. */
+  default ProofJudge withoutQuotes() {
+    return new ProofJudge() {
+      @Override
+      public boolean confirms(Device device, Readings readings, byte[] confirmation) {
+        return ProofJudge.this.confirms(device, readings, confirmation);
+      }
+
+      @Override
+      public Optional<Bytes32> attests(
+          Device device, Readings readings, Bytes32 reportData, byte[] attestation) {
+        return Optional.empty();
+      }
+    };
+  }
 }

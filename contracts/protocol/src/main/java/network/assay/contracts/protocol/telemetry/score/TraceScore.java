@@ -62,7 +62,11 @@ public record TraceScore(
 
   private static int quality(CheckedSeries series, long hour) {
     long fromMs = Math.max(Schedule.DEFAULT.hourStartS(hour) * 1000, series.timeMs(0));
-    long endMs = series.timeMs(series.readings() - 1) + series.deviceClass().periodS() * 1000;
+    // A period longer than a slot would reach into a window that the trace does not cover.
+    long periodS = series.deviceClass().periodS();
+    long endMs =
+        series.timeMs(series.readings() - 1)
+            + (periodS > Schedule.DEFAULT.slotS() ? 1 : periodS * 1000);
     long toMs = Math.min(Schedule.DEFAULT.hourEndS(hour) * 1000, endMs);
     return series.coverage(fromMs, toMs).quality();
   }

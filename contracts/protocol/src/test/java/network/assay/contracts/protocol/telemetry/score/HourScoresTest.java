@@ -3,6 +3,7 @@ package network.assay.contracts.protocol.telemetry.score;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +34,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HourScoresTest {
   private static final Schedule SCHEDULE = Schedule.DEFAULT;
   private static final Eip712Domain DOMAIN = Eip712Domain.assay(1, Address.ZERO);
-  private static final DeviceClass WEATHER = DeviceClasses.builtIn("weather").orElseThrow();
+
+  /** With a reading due in every slot. */
+  private static final DeviceClass WEATHER =
+      DeviceClass.parse(
+          new String(DeviceClasses.builtIn("weather").orElseThrow().file(), StandardCharsets.UTF_8)
+              .replace("\"periodS\": 900", "\"periodS\": 300")
+              .getBytes(StandardCharsets.UTF_8));
+
   private static final DeviceClass GPU = DeviceClasses.builtIn("gpu").orElseThrow();
   private static final DeviceClass HOTSPOT = DeviceClasses.builtIn("hotspot").orElseThrow();
   private static final List<DeviceClass> CLASSES = List.of(WEATHER, GPU, HOTSPOT);

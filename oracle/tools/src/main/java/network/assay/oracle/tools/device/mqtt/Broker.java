@@ -15,6 +15,7 @@ import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -40,7 +41,7 @@ public final class Broker implements AutoCloseable {
    *
    * @param url {@code mqtt[s]://[USER@]HOST[:PORT][/PREFIX]}
    */
-  public record Address(URI url, Optional<String> password) {
+  public record Address(URI url, Optional<String> password, BrokerTls tls) {
     public Address {
       if (!String.valueOf(url.getScheme()).matches("mqtts?")
           || url.getHost() == null
@@ -88,11 +89,18 @@ public final class Broker implements AutoCloseable {
       builder =
           builder.simpleAuth().username(url.getUserInfo()).password(password).applySimpleAuth();
     }
-    return tls ? builder.sslWithDefaultConfig() : builder;
+    return tls ? builder.sslConfig(address.tls().config()) : builder;
   }
 
   private void lost(MqttClientDisconnectedContext context) {
-    var _ = context.getReconnector().reconnect(reconnects).delay(1, TimeUnit.SECONDS);
+    var next = context.getReconnector();
+    var _ = next.reconnect(reconnects).delay(pauseMs(next.getAttempts()), TimeUnit.MILLISECONDS);
+  }
+
+  /** Doubles up to about a minute. It is random, so that a fleet does not return all at once. */
+  static long pauseMs(int failures) {
+    long mostMs = 1_000L << Math.min(failures, 6);
+    return ThreadLocalRandom.current().nextLong(mostMs / 2, mostMs);
   }
 
   /**

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Series;
@@ -19,7 +20,7 @@ public record FileSource(Path file, TraceParser parser, boolean isOpen) implemen
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new IllegalArgumentException(file + " is not a readable file. For a pipe, pass -.");
     }
-    return parser.explained(parser.parse(bothEnds(), file.toString(), deviceClass));
+    return parser.explained(parser.parse(bothEnds(), file.toString(), deviceClass, List.of()));
   }
 
   /** Leaves out the middle lines of a long log. The header and the newest lines are at its ends. */

@@ -5,27 +5,30 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Series;
-import network.assay.oracle.tools.device.trace.Trace;
 
 /**
- * CSV from a pipe, such as that of {@code nvidia-smi -l}. It keeps the header and the recent lines.
- * If it has no times, each line gets the time at which it arrives.
+ * Text from a pipe, such as that of {@code nvidia-smi -l}. It keeps the header and the recent
+ * lines. If it has no times, each line gets the time at which it arrives.
  */
 public final class StreamSource implements ReadingSource {
   private static final String NAME = "standard input";
-  private static final String UTF8_BOM = "\u00ef\u00bb\u00bf";
+
   private static final int LINE_BYTES_MAX = 64 * 1024;
   private static final int KEPT_BYTES_MAX = 16 << 20;
 
-  /** The reader dates a trace without times from 1970. */
-  private static final long UNDATED_BEFORE_MS = 365L * 86_400_000;
+  /** A tool may print its first reading some time after its first lines. */
+  private static final int START_TRIES = 10;
+
+  private static final long START_PAUSE_MS = 300;
 
   private record Line(long arrivedMs, String text) {}
 
@@ -33,7 +36,7 @@ public final class StreamSource implements ReadingSource {
   private final LongSupplier nowMs;
   private final long keptMs;
   private final Deque<Line> lines = new ArrayDeque<>();
-  private String header = "";
+  private Line header = new Line(0, "");
   private String failure = "";
   private long keptBytes;
   private boolean ended;
@@ -60,7 +63,7 @@ public final class StreamSource implements ReadingSource {
           add(line.toString());
           line.setLength(0);
         } else if (next == 0 || line.append((char) next).length() > LINE_BYTES_MAX) {
-          throw new IOException("It is not CSV in UTF-8 with lines of at most 64 KiB.");
+          throw new IOException("It is not text in UTF-8 with lines of at most 64 KiB.");
         }
       }
       add(line.toString());
@@ -71,9 +74,9 @@ public final class StreamSource implements ReadingSource {
   }
 
   private synchronized void add(String text) {
-    if (header.isBlank()) {
-      header = text.replaceFirst("^" + UTF8_BOM, "");
-    } else if (!text.isBlank() && !text.equals(header)) {
+    if (header.text.isBlank()) {
+      header = new Line(nowMs.getAsLong(), text);
+    } else if (!text.isBlank()) {
       long now = nowMs.getAsLong();
       lines.addLast(new Line(now, text));
       keptBytes += text.length();
@@ -93,27 +96,35 @@ public final class StreamSource implements ReadingSource {
   @Override
   public Map<String, Series> read(DeviceClass deviceClass)
       throws IOException, InterruptedException {
-    Trace trace = parser.parse(csv(false), NAME, deviceClass);
-    boolean isUndated =
-        trace.devices().values().stream().allMatch(series -> series.timeMs(0) < UNDATED_BEFORE_MS);
-    return parser.explained(isUndated ? parser.parse(csv(true), NAME, deviceClass) : trace);
+    for (int tries = 1; ; tries++) {
+      boolean last = tries == START_TRIES || !isOpen();
+      List<Line> all = kept();
+      byte[] text =
+          all.stream()
+              .map(line -> line.text + "\n")
+              .collect(Collectors.joining())
+              .getBytes(ISO_8859_1);
+      try {
+        return parser.explained(
+            parser.parse(text, NAME, deviceClass, all.stream().map(Line::arrivedMs).toList()));
+      } catch (IllegalArgumentException e) {
+        if (last) {
+          throw e;
+        }
+        Thread.sleep(START_PAUSE_MS);
+      }
+    }
   }
 
   /** Waits for the first line of readings. */
-  private synchronized byte[] csv(boolean addsTimes) throws IOException, InterruptedException {
+  private synchronized List<Line> kept() throws IOException, InterruptedException {
     while (lines.isEmpty() && !ended) {
       wait();
     }
     if (!failure.isEmpty()) {
       throw new IOException(failure);
     }
-    String separator = header.contains(";") ? ";" : header.contains("\t") ? "\t" : ",";
-    StringBuilder csv = new StringBuilder(addsTimes ? "timestamp" + separator : "").append(header);
-    for (Line line : lines) {
-      String time = addsTimes ? Instant.ofEpochMilli(line.arrivedMs()) + separator : "";
-      csv.append('\n').append(time).append(line.text());
-    }
-    return csv.append('\n').toString().getBytes(ISO_8859_1);
+    return Stream.concat(Stream.of(header), lines.stream()).toList();
   }
 
   @Override

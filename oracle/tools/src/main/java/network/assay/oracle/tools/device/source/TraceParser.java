@@ -1,7 +1,10 @@
 package network.assay.oracle.tools.device.source;
 
 import java.time.ZoneId;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Series;
@@ -13,19 +16,28 @@ public final class TraceParser {
   private final ZoneId zone;
   private final Map<String, String> renames;
   private final Consumer<String> notes;
+  private final boolean refusesDoubts;
+  private final Set<String> told = new HashSet<>();
   private boolean explained;
 
-  public TraceParser(ZoneId zone, Map<String, String> renames, Consumer<String> notes) {
+  public TraceParser(
+      ZoneId zone, Map<String, String> renames, boolean refusesDoubts, Consumer<String> notes) {
+    this.refusesDoubts = refusesDoubts;
     this.zone = zone;
     this.renames = renames;
     this.notes = notes;
   }
 
-  Trace parse(byte[] bytes, String name, DeviceClass deviceClass) {
-    return TraceReader.read(bytes, name, deviceClass, zone, renames);
+  Trace parse(byte[] bytes, String name, DeviceClass deviceClass, List<Long> arrivalsMs) {
+    return TraceReader.read(bytes, name, deviceClass, zone, renames, arrivalsMs);
   }
 
   Map<String, Series> explained(Trace trace) {
+    if (refusesDoubts && !trace.doubts().isEmpty()) {
+      throw new IllegalArgumentException(
+          "Nothing is signed while the input is in doubt. " + String.join(" ", trace.doubts()));
+    }
+    trace.doubts().stream().filter(told::add).forEach(doubt -> notes.accept("In doubt: " + doubt));
     if (!explained) {
       explained = true;
       trace

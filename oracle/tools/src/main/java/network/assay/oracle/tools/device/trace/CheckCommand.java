@@ -23,7 +23,7 @@ import tools.jackson.databind.json.JsonMapper;
     name = "check",
     description = {
       "Score a recorded trace offline with the rules of a device class.",
-      "The trace is a CSV file or an nvidia-smi log, and may hold several devices. Columns, units "
+      "The trace is a CSV file or a GPU tool's output, and may hold several devices. Columns, units "
           + "and time formats are detected, and the output lists what was assumed."
     },
     exitCodeListHeading = "%nExit codes:%n",

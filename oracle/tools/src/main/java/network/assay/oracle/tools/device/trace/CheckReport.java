@@ -4,9 +4,13 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.contracts.protocol.telemetry.score.Deduction;
 import network.assay.contracts.protocol.telemetry.score.TraceScore;
@@ -21,6 +25,7 @@ record CheckReport(
     BigDecimal flaggedPercent,
     Map<String, String> columns,
     List<String> notes,
+    List<String> doubts,
     List<DeviceResult> devices) {
   private static final int DEDUCTIONS_SHOWN_MAX = 10;
 
@@ -31,7 +36,10 @@ record CheckReport(
       int quality,
       int hours,
       int activeHours,
+      Map<String, Quantity> firstReading,
       List<Span> deductions) {}
+
+  record Quantity(BigDecimal value, String unit) {}
 
   /** A deduction, with the lines of the file that hold its first and last reading. */
   record Span(
@@ -49,7 +57,7 @@ record CheckReport(
   static CheckReport of(DeviceClass type, Trace trace) {
     List<DeviceResult> devices = new ArrayList<>();
     TraceScore.of(type, trace.devices())
-        .forEach((name, score) -> devices.add(result(name, score, trace)));
+        .forEach((name, score) -> devices.add(result(name, score, trace, type)));
     long readings = devices.stream().mapToLong(DeviceResult::readings).sum();
     long flagged = devices.stream().mapToLong(DeviceResult::flagged).sum();
     List<String> notes = new ArrayList<>(trace.notes());
@@ -68,6 +76,7 @@ record CheckReport(
         BigDecimal.valueOf(100 * flagged).divide(BigDecimal.valueOf(readings), 2, RoundingMode.UP),
         trace.columns(),
         notes,
+        trace.doubts(),
         devices);
   }
 
@@ -76,7 +85,15 @@ record CheckReport(
     return spanMs > series.size() * type.periodS() * 1100;
   }
 
-  private static DeviceResult result(String name, TraceScore score, Trace trace) {
+  private static DeviceResult result(String name, TraceScore score, Trace trace, DeviceClass type) {
+    Series series = Objects.requireNonNull(trace.devices().get(name));
+    Map<String, Quantity> first = new LinkedHashMap<>();
+    for (int index = 0; index < type.fields().size(); index++) {
+      Field field = type.fields().get(index);
+      if (series.has(index, 0)) {
+        first.put(field.name(), new Quantity(field.decimal(series.value(index, 0)), field.unit()));
+      }
+    }
     Map<Long, Integer> lines = trace.lines().getOrDefault(name, Map.of());
     return new DeviceResult(
         name,
@@ -85,6 +102,7 @@ record CheckReport(
         score.quality(),
         score.hours(),
         score.activeHours(),
+        first,
         score.deductions().stream().map(deduction -> span(deduction, lines)).toList());
   }
 
@@ -104,12 +122,16 @@ record CheckReport(
 
   List<String> text() {
     List<String> text = new ArrayList<>();
+    if (devices.stream().allMatch(device -> device.quality == 0)) {
+      text.add("No reading counts: each is flagged, or lacks a field that the class requires.");
+    }
     text.add(
         String.format(
             "Class %s%s: %s of %s readings flagged (%s %%).",
             className, selfReported ? " (self-reported)" : "", flagged, readings, flaggedPercent));
     columns.forEach((field, column) -> text.add("  " + field + " from " + column));
     notes.forEach(note -> text.add("Note: " + note));
+    doubts.forEach(doubt -> text.add("In doubt: " + doubt));
     for (DeviceResult device : devices) {
       text.add(
           String.format(
@@ -120,6 +142,16 @@ record CheckReport(
               device.quality,
               device.activeHours,
               device.hours));
+      text.add(
+          device.firstReading.entrySet().stream()
+              .map(each ->
+                  (each.getKey()
+                          + " "
+                          + each.getValue().value.toPlainString()
+                          + " "
+                          + each.getValue().unit)
+                      .strip())
+              .collect(Collectors.joining(", ", "  first reading: ", "")));
       device.deductions.stream()
           .limit(DEDUCTIONS_SHOWN_MAX)
           .forEach(span -> text.add("  line " + span.firstLine + ", " + span.description));

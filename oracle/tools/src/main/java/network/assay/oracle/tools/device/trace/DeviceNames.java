@@ -19,7 +19,7 @@ record DeviceNames(List<Heading> columns, List<String> names) {
   private static final String ONLY = "device";
   private static final Pattern IDENTIFIER =
       Pattern.compile(
-          "(gpu ?)?(index|idx|uuid|serial|id|name)|pci bus id|mmsi|source key|(device|station|gpu"
+          "(gpu ?)?(index|idx|uuid|serial|id|name)|entity|pci bus id|mmsi|source key|(device|station|gpu"
               + "|vehicle|trip|track|traj|trajectory|sensor|site|inverter|system|host|node|bus|car"
               + "|taxi|plant) ?(id|name|no|nr|number|code|ref)?");
   private static final int CARDS_MAX = 16;
@@ -32,7 +32,10 @@ record DeviceNames(List<Heading> columns, List<String> names) {
         DeviceNames finer = found.with(sheet, heading);
         // A column named "id" or "index" may just number the rows.
         boolean numbersRows = 2 * finer.count() > times.size() && times.size() > CARDS_MAX;
-        boolean needless = finer.count() == times.size() && found.repeats(times) == 0;
+        boolean needless =
+            finer.count() == times.size()
+                && found.repeats(times) == 0
+                && !heading.name().matches("device|gpu|entity");
         found = finer.count() > found.count() && !numbersRows && !needless ? finer : found;
       }
     }

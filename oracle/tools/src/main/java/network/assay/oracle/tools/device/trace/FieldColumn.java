@@ -1,11 +1,16 @@
 package network.assay.oracle.tools.device.trace;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.Rule;
@@ -15,6 +20,10 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
   /** Units that weather exports often leave unstated, most common first. */
   private static final List<String> UNSTATED = List.of("hPa", "kPa", "inHg", "K", "F");
 
+  private static final int CHOICES_MAX = 4;
+  private static final Pattern MARKER =
+      Pattern.compile("-?9{3,}(\\.9+)?|-99(\\.9+)?|-?[67]999|-?3276\\.?[78]|6553\\.?5");
+
   /** Gives each field the best column that holds numbers. */
   static List<FieldColumn> find(Sheet sheet, DeviceClass type, List<Heading> taken, Notes notes) {
     List<Heading> free = new ArrayList<>(sheet.headings());
@@ -23,26 +32,51 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
     for (int index = 0; index < type.fields().size(); index++) {
       Field field = type.fields().get(index);
       Optional<Heading> heading =
-          byName(sheet, field, free).or(() -> byUnit(sheet, type, field, free, notes));
+          byName(sheet, field, free, notes).or(() -> byUnit(sheet, type, field, free, notes));
       if (heading.isPresent()) {
         free.remove(heading.get());
         FieldColumn stated =
-            new FieldColumn(index, field, heading.get(), heading.get().unitFor(field));
+            new FieldColumn(
+                index,
+                field,
+                heading.get(),
+                heading.get().unitFor(field).or(() -> Vendors.unit(sheet, field)));
         found.add(
             stated.unit.isPresent() || type.compute()
                 ? stated
-                : stated.inferred(sheet, type, notes));
+                : stated.inferred(sheet, type, notes).doubted(sheet, notes));
       }
     }
     return found;
   }
 
-  private static Optional<Heading> byName(Sheet sheet, Field field, List<Heading> free) {
-    return free.stream()
-        .filter(heading -> heading.rank(field) != Heading.NO_MATCH)
-        .sorted(Comparator.comparingInt(heading -> heading.rank(field)))
-        .filter(heading -> !quantities(sheet, heading).isEmpty())
-        .findFirst();
+  private static Optional<Heading> byName(
+      Sheet sheet, Field field, List<Heading> free, Notes notes) {
+    List<Heading> fitting =
+        free.stream()
+            .filter(heading -> heading.rank(field) != Heading.NO_MATCH)
+            .sorted(Comparator.comparingInt(heading -> heading.rank(field)))
+            .filter(heading -> !quantities(sheet, heading).isEmpty())
+            .limit(CHOICES_MAX)
+            .toList();
+    if (fitting.size() > 1 && !fitting.getFirst().isPreferredTo(fitting.get(1), field)) {
+      notes.doubt(
+          fitting.stream()
+              .map(each ->
+                  each.label()
+                      + " with "
+                      + each.option(
+                          field.name()
+                              + each.unitFor(field)
+                                  .map(unit -> " [" + unit.name().replace("°", "") + "]")
+                                  .orElse("")))
+              .collect(
+                  Collectors.joining(
+                      ", or ",
+                      "Several columns fit " + field.name() + ", and the first was used. Choose ",
+                      ".")));
+    }
+    return fitting.stream().findFirst();
   }
 
   /**
@@ -70,8 +104,10 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
                         && field.unit().equals("Cel")
                         && isBareTemperature(sheet, heading)))
             .min(Comparator.comparing(h -> isConstant(sheet, h) && !isZero(sheet, h)));
-    match.ifPresent(h ->
-        notes.add("The file has no header: " + h.label() + " was taken as " + field.name() + "."));
+    match.ifPresent(h -> {
+      notes.add("The file has no header: " + h.label() + " was taken as " + field.name() + ".");
+      notes.doubt("Confirm " + h.label() + " with " + h.option(field.name()) + ".");
+    });
     return match;
   }
 
@@ -102,6 +138,10 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
   /** Assumes another unit only if the median is impossible in the class's own. */
   private FieldColumn inferred(Sheet sheet, DeviceClass type, Notes notes) {
     List<Numbers.Quantity> sample = new ArrayList<>(quantities(sheet, heading));
+    sample.removeIf(quantity -> quantity.value().signum() < 0 && isMarker(quantity, type));
+    if (sample.isEmpty()) {
+      return this;
+    }
     sample.sort(Comparator.comparing(Numbers.Quantity::value));
     Numbers.Quantity median = sample.get(sample.size() / 2);
     if (isPossible(median, type)) {
@@ -115,6 +155,52 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
       }
     }
     return this;
+  }
+
+  private FieldColumn doubted(Sheet sheet, Notes notes) {
+    List<String> units = Unit.of(unitName()).map(Unit::confusedWith).orElse(List.of());
+    if (!units.isEmpty() && !hasUnits(sheet, heading, _ -> true)) {
+      notes.doubt(
+          "%s states no unit, and was read as %s. Confirm that with %s, or name another of %s."
+              .formatted(
+                  heading.label(),
+                  unitName(),
+                  heading.option(field.name() + " [" + unitName().replace("°", "") + "]"),
+                  String.join(", ", units)));
+    }
+    return this;
+  }
+
+  /** Whether a logger wrote this impossible number, such as -9999, for a missing value. */
+  boolean isMarker(Numbers.Quantity quantity, DeviceClass type) {
+    return MARKER.matcher(quantity.value().stripTrailingZeros().toPlainString()).matches()
+        && (quantity.value().intValue() <= -9999 || !isPossible(quantity, type));
+  }
+
+  /** Derives a class's first field, in watts, from the energy of each row's interval. */
+  static Optional<FieldColumn> meanPower(Sheet sheet, DeviceClass type, List<OptionalLong> times) {
+    Field field = type.fields().getFirst();
+    long[] ms = times.stream().flatMapToLong(OptionalLong::stream).sorted().distinct().toArray();
+    long stepS =
+        IntStream.range(1, ms.length)
+            .mapToLong(i -> (ms[i] - ms[i - 1]) / 1000)
+            .sorted()
+            .skip(Math.max(0, ms.length - 2) / 2)
+            .findFirst()
+            .orElse(0);
+    return sheet.headings().stream()
+        .filter(heading -> stepS > 0 && field.unit().equals("W") && Vendors.isEnergyPerRow(heading))
+        .findFirst()
+        .flatMap(heading ->
+            Unit.of(heading.unit())
+                .filter(energy -> energy.dimension().equals("energy"))
+                .map(energy ->
+                    new Unit(
+                        energy.name() + " per " + stepS + " s",
+                        "power",
+                        energy.factor().divide(BigDecimal.valueOf(stepS), MathContext.DECIMAL64),
+                        BigDecimal.ZERO))
+                .map(power -> new FieldColumn(0, field, heading, Optional.of(power))));
   }
 
   private boolean isPossible(Numbers.Quantity quantity, DeviceClass type) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.telemetry.Field;
 
@@ -13,8 +12,11 @@ import network.assay.contracts.protocol.telemetry.Field;
  * A column's name, split into lower-case words without accents, and the unit in its brackets.
  *
  * @param column counted from zero
+ * @param qualifier the words in its other brackets
+ * @param mapped whether the user gave this name
  */
-record Heading(int column, String text, List<String> words, String unit) {
+record Heading(
+    int column, String text, List<String> words, String unit, String qualifier, boolean mapped) {
   static final int NO_MATCH = Integer.MAX_VALUE;
 
   private static final Pattern BRACKETS = Pattern.compile("[\\[(]([^\\])]*)[\\])]");
@@ -29,14 +31,44 @@ record Heading(int column, String text, List<String> words, String unit) {
               + "|outdoor|outside|air|ambient|surface|gps|position|vehicle|inv|inverter|ac|pv|deg"
               + "|degrees|in|hourly|system");
 
-  private static final int LOOSE_MATCH = 100;
+  private static final Pattern OTHER_SENSOR =
+      Pattern.compile("(in|indoor|inside|memory|gust)|sensor(memory|hbm.*)");
+  private static final int CLASS_MATCH = 1_000;
+  private static final int LOOSE_MATCH = 2_000;
   private static final int LENGTH_MAX = 200;
 
   static Heading of(int column, String cell, String unitBelow) {
     String text = cell.substring(0, Math.min(cell.length(), LENGTH_MAX));
-    Matcher brackets = BRACKETS.matcher(text);
-    String unit = brackets.find() ? brackets.group(1) : unitBelow.replaceAll("[\\[\\]()]", "");
-    return new Heading(column, text, words(brackets.replaceAll(" ").replace("%", " pct")), unit);
+    List<String> inBrackets =
+        new ArrayList<>(BRACKETS.matcher(text).results().map(found -> found.group(1)).toList());
+    String unit =
+        inBrackets.reversed().stream()
+            .filter(each -> Unit.of(each).isPresent())
+            .findFirst()
+            .orElse(
+                inBrackets.isEmpty() || Unit.of(unitBelow).isPresent()
+                    ? unitBelow.replaceAll("[\\[\\]()]", "")
+                    : inBrackets.getLast());
+    inBrackets.removeIf(each -> Unit.of(each).isPresent());
+    // Data loggers put their processing after the unit.
+    String name = BRACKETS.matcher(text).replaceAll(" ").replaceFirst("_(Avg|Smp)$", "");
+    return new Heading(
+        column,
+        text,
+        words(name.replace("%", " pct")),
+        unit,
+        String.join("", words(inBrackets.toString())),
+        false);
+  }
+
+  Heading renamed(String name) {
+    Heading given = of(column, name, unit);
+    return new Heading(column, given.text, given.words, given.unit, "", true);
+  }
+
+  /** The option that renames this column, quoted for a shell. */
+  String option(String name) {
+    return "--map '" + (column + 1) + "=" + name + "'";
   }
 
   private static List<String> words(String text) {
@@ -65,7 +97,25 @@ record Heading(int column, String text, List<String> words, String unit) {
     String last = text.replaceFirst(".*[^\\p{L}]", "");
     return Unit.of(unit, field)
         .or(() -> suffix == 1 ? Unit.of(last, field) : Optional.empty())
-        .or(() -> Unit.of(lastWords(suffix), field));
+        .or(() -> Unit.of(lastWords(suffix), field))
+        .or(() -> vendorName(field).flatMap(known -> Unit.of(known.unit, field)));
+  }
+
+  private Optional<Heading> vendorName(Field field) {
+    List<String> spellings =
+        List.of(String.join("", words) + qualifier, String.join("", ownWords(field)) + qualifier);
+    return Vendors.headings(field).stream()
+        .filter(known -> spellings.contains(String.join("", known.words)))
+        .findFirst();
+  }
+
+  /** Whether this column is known to suit the field better than the other, which also fits it. */
+  boolean isPreferredTo(Heading other, Field field) {
+    return rank(field) < Math.min(CLASS_MATCH, other.rank(field));
+  }
+
+  private List<String> ownWords(Field field) {
+    return words.subList(0, words.size() - suffixWords(field));
   }
 
   private int suffixWords(Field field) {
@@ -87,14 +137,26 @@ record Heading(int column, String text, List<String> words, String unit) {
         && Unit.of(unit).filter(u -> !u.fits(field)).isPresent()) {
       return NO_MATCH;
     }
-    List<String> own = words.subList(0, words.size() - suffixWords(field));
+    List<String> own = ownWords(field);
+    if (OTHER_SENSOR.matcher(qualifier).matches()
+        || (!own.isEmpty() && own.getFirst().equals("in"))) {
+      return NO_MATCH;
+    }
+    int rank =
+        vendorName(field)
+            .map(Vendors.headings(field)::indexOf)
+            .orElseGet(() -> classRank(field, own));
+    return mapped && rank != NO_MATCH ? -1 : rank;
+  }
+
+  private static int classRank(Field field, List<String> own) {
     List<String> names = new ArrayList<>(List.of(field.name()));
     names.addAll(field.aliases());
     int best = NO_MATCH;
     for (int i = 0; i < names.size() && !own.isEmpty(); i++) {
       List<String> name = words(names.get(i));
       if (String.join("", name).equals(String.join("", own))) {
-        return i;
+        return CLASS_MATCH + i;
       }
       if (!essence(own).isEmpty() && essence(own).equals(essence(name))) {
         best = Math.min(best, LOOSE_MATCH + i);

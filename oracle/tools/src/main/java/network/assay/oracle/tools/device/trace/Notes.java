@@ -11,8 +11,17 @@ final class Notes {
   private static final int EXCERPT_MAX = 40;
 
   private final List<String> assumptions = new ArrayList<>();
+  private final List<String> doubts = new ArrayList<>();
   private final Map<String, String> examples = new LinkedHashMap<>();
   private final Map<String, Integer> counts = new HashMap<>();
+
+  void doubt(String sentence) {
+    doubts.add(sentence);
+  }
+
+  List<String> doubts() {
+    return List.copyOf(doubts);
+  }
 
   void add(String sentence) {
     assumptions.add(sentence);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
@@ -25,7 +26,7 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     int header = headerIndex(all, deviceClass);
     List<Table.Row> below = all.subList(header + 1, all.size());
     Table.Row none = new Table.Row(0, List.of());
-    Table.Row names = header < 0 ? none : all.get(header);
+    Table.Row names = header < 0 ? none : withRowAbove(all, header);
     Table.Row units =
         header >= 0 && !below.isEmpty() && !isData(below.getFirst()) ? below.getFirst() : none;
     List<Table.Row> data = below.stream().filter(Sheet::isData).toList();
@@ -35,6 +36,21 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     int width = header < 0 ? data.get(data.size() / 2).cells().size() : names.cells().size();
     List<Heading> headings = headings(names, units, width, renames);
     return new Sheet(headings, aligned(data, width, notes), Numbers.of(table), header >= 0);
+  }
+
+  /** If names repeat, the row above may hold their first words, as in "Out" over "Hum". */
+  private static Table.Row withRowAbove(List<Table.Row> all, int header) {
+    Table.Row names = all.get(header);
+    Table.Row above = all.get(Math.max(0, header - 1));
+    List<String> joined =
+        IntStream.range(0, names.cells().size())
+            .mapToObj(column -> (above.cell(column) + " " + names.cell(column)).strip())
+            .toList();
+    return !isData(above)
+            && above.cells().size() == joined.size()
+            && Set.copyOf(joined).size() > Set.copyOf(names.cells()).size()
+        ? new Table.Row(names.line(), joined)
+        : names;
   }
 
   /** The row without numbers that names the most, or else the one just above the data. */
@@ -73,7 +89,7 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     for (int column = 0; column < width; column++) {
       Heading own = Heading.of(column, names.cell(column), units.cell(column));
       String renamed = left.remove(left.containsKey(own.text()) ? own.text() : "" + (column + 1));
-      headings.add(renamed == null ? own : Heading.of(column, renamed, own.unit()));
+      headings.add(renamed == null ? own : own.renamed(renamed));
     }
     if (!left.isEmpty()) {
       throw new IllegalArgumentException("--map names no column of the file: " + left.keySet());

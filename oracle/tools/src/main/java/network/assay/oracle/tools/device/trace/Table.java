@@ -2,6 +2,7 @@ package network.assay.oracle.tools.device.trace;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -12,6 +13,15 @@ import tools.jackson.dataformat.csv.CsvSchema;
 record Table(char delimiter, List<Row> rows) {
   private static final int SAMPLE_LINES = 200;
 
+  /** amd-smi prints its processes between the readings. */
+  private static final Pattern OTHER_TABLE =
+      Pattern.compile("(?m)^PROCESS INFO:\\R.*(?:\\R +\\d.*)*+");
+
+  /** In aligned columns, these spaces lie inside a cell. */
+  private static final Pattern INNER_SPACE =
+      Pattern.compile(
+          "(?m)(?<=\\d|N/A) (?=(W|°C|%|MHz|[KMG]i?B|Mb/s)(\\s|$))|(?<=^GPU) (?=\\d)|(?<=[,/]) ++| : |(?<=Temp) (?=\\()");
+
   /** Stripped cells, and the line on which they start. */
   record Row(int line, List<String> cells) {
     String cell(int column) {
@@ -21,14 +31,17 @@ record Table(char delimiter, List<Row> rows) {
 
   static Table parse(String text) {
     List<String> sample = text.lines().filter(line -> !line.isBlank()).limit(SAMPLE_LINES).toList();
+    boolean framed = sample.stream().filter(line -> line.startsWith("=====")).count() > 2;
     for (char delimiter : "\t;|,".toCharArray()) {
-      if (2 * sample.stream().filter(line -> line.indexOf(delimiter) >= 0).count()
-          > sample.size()) {
+      if (!framed
+          && 2 * sample.stream().filter(line -> line.indexOf(delimiter) >= 0).count()
+              > sample.size()) {
         return new Table(delimiter, rows(text, delimiter));
       }
     }
-    // Aligned columns, as nvidia-smi dmon prints them.
-    return new Table(' ', rows(text.replaceAll("(?m)^[# ]+", "").replaceAll(" +", "\t"), '\t'));
+    String first = OTHER_TABLE.matcher(text).replaceAll(found -> found.group().replaceAll(".", ""));
+    String joined = INNER_SPACE.matcher(first.replaceAll("(?m)^[# ]+", "")).replaceAll("\u00a0");
+    return new Table(' ', rows(joined.replaceAll(" +", "\t"), '\t'));
   }
 
   private static List<Row> rows(String text, char delimiter) {

@@ -1,17 +1,21 @@
 package network.assay.oracle.tools.device.trace;
 
 import java.math.BigDecimal;
+import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Each row's time, and the columns that it came from.
@@ -41,6 +45,13 @@ record Times(List<Heading> columns, List<OptionalLong> ms) {
     Optional<Heading> full = column(sheet, text -> text.hasDate() && text.hasClock());
     Optional<Heading> date = column(sheet, text -> text.hasDate() && !text.hasClock());
     Optional<Heading> clock = column(sheet, text -> !text.hasDate());
+    if (full.filter(Times::isNamed).isEmpty()
+        && sheet.headings().stream()
+            .filter(Times::isNamed)
+            .limit(1)
+            .anyMatch(h -> isUnixTime(sheet, h))) {
+      return counted(sheet, zone, notes);
+    }
     if (full.isPresent()) {
       return Optional.of(written(sheet, List.of(full.get()), zone, notes));
     }
@@ -54,8 +65,40 @@ record Times(List<Heading> columns, List<OptionalLong> ms) {
     if (pieces.size() >= 4 && pieces.get(3).name().equals("hour")) {
       return Optional.of(written(sheet, pieces, zone, notes));
     }
-    return counted(sheet, zone, notes)
+    return byDayOfYear(sheet, zone)
+        .or(() -> counted(sheet, zone, notes))
         .or(() -> clock.or(() -> date).map(only -> written(sheet, List.of(only), zone, notes)));
+  }
+
+  /** A year, a day of the year and a time as HHMM, as data loggers write them. */
+  private static Optional<Times> byDayOfYear(Sheet sheet, ZoneId zone) {
+    List<Heading> columns =
+        Stream.of("year", "day of year|doy|julian day|jday", "hour minute|hh ?mm|hr ?min|time")
+            .flatMap(name -> sheet.headings().stream().filter(h -> h.name().matches(name)).limit(1))
+            .toList();
+    return columns.size() < 3
+        ? Optional.empty()
+        : Optional.of(
+            new Times(
+                columns,
+                sheet.rows().stream().map(row -> byDayOfYear(row, columns, zone)).toList()));
+  }
+
+  private static OptionalLong byDayOfYear(Table.Row row, List<Heading> columns, ZoneId zone) {
+    try {
+      int[] parts =
+          columns.stream()
+              .mapToInt(h ->
+                  Integer.parseInt(row.cell(h.column()).replaceFirst(":(\\d\\d)(:00)?$", "$1")))
+              .toArray();
+      return DateText.of(
+              LocalDate.ofYearDay(parts[0], parts[1])
+                  + String.format(Locale.ROOT, " %d:%02d", parts[2] / 100, parts[2] % 100))
+          .map(text -> text.epochMs(false, zone))
+          .orElse(OptionalLong.empty());
+    } catch (NumberFormatException | DateTimeException _) {
+      return OptionalLong.empty();
+    }
   }
 
   /** Prefers a column that is named as a time. Plain numbers count only in such a column. */

@@ -11,9 +11,11 @@ import network.assay.contracts.protocol.telemetry.Series;
  * @param lines for each device, the line of the file from which each time's reading came
  * @param columns for each field that was found, its column and unit
  * @param notes what was assumed or skipped
+ * @param doubts guesses that may be wrong, each with the option that settles it
  */
 public record Trace(
     Map<String, Series> devices,
     Map<String, Map<Long, Integer>> lines,
     Map<String, String> columns,
-    List<String> notes) {}
+    List<String> notes,
+    List<String> doubts) {}

@@ -20,12 +20,13 @@ import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.contracts.protocol.text.SavedText;
 
 /**
- * Reads a CSV file or an nvidia-smi log as readings of a class. An unusable file is refused with an
+ * Reads a table or a GPU tool's output as readings of a class. An unusable file is refused with an
  * {@link IllegalArgumentException} whose message is meant for the user.
  */
 public final class TraceReader {
   public static final int BYTES_MAX = 32 << 20;
 
+  private static final long UNDATED_BEFORE_MS = 365L * 86_400_000;
   private static final int UNUSED_SHOWN_MAX = 12;
 
   private final DeviceClass deviceClass;
@@ -62,19 +63,36 @@ public final class TraceReader {
       DeviceClass deviceClass,
       ZoneId zone,
       Map<String, String> renames) {
+    return read(bytes, name, deviceClass, zone, renames, List.of());
+  }
+
+  /** Rows without a date get the time at which their line arrived, if those times are given. */
+  public static Trace read(
+      byte[] bytes,
+      String name,
+      DeviceClass deviceClass,
+      ZoneId zone,
+      Map<String, String> renames,
+      List<Long> arrivalsMs) {
     String text = SavedText.decode(bytes, name).text();
     try {
-      return new TraceReader(deviceClass, zone, renames).read(Table.parse(text));
+      return new TraceReader(deviceClass, zone, renames)
+          .read(Records.parse(text).orElseGet(() -> Table.parse(text)), arrivalsMs);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("Cannot read " + name + ": " + e.getMessage() + ".", e);
     }
   }
 
-  private Trace read(Table table) {
+  private Trace read(Table table, List<Long> arrivalsMs) {
     Sheet sheet = Sheet.of(table, deviceClass, renames, notes);
     Optional<Times> times = Times.of(sheet, zone, notes);
     List<Heading> timeColumns = times.map(Times::columns).orElse(List.of());
     List<FieldColumn> fields = FieldColumn.find(sheet, deviceClass, timeColumns, notes);
+    if (fields.stream().noneMatch(column -> column.index() == 0)) {
+      times
+          .flatMap(each -> FieldColumn.meanPower(sheet, deviceClass, each.ms()))
+          .ifPresent(fields::addFirst);
+    }
     if (fields.isEmpty()) {
       throw noFields(sheet);
     }
@@ -85,7 +103,16 @@ public final class TraceReader {
     DeviceNames devices = DeviceNames.of(sheet, free, ms);
     devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
     free.removeAll(devices.columns());
-    ms = times.isPresent() ? ms : spacedByDevice(sheet, devices);
+    if (!arrivalsMs.isEmpty() && ms.stream().allMatch(time -> time.orElse(0) < UNDATED_BEFORE_MS)) {
+      ms =
+          sheet.rows().stream()
+              .map(row ->
+                  OptionalLong.of(arrivalsMs.get(Math.min(row.line(), arrivalsMs.size()) - 1)))
+              .toList();
+      devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
+    } else if (times.isEmpty()) {
+      ms = spacedByDevice(sheet, devices);
+    }
     for (int row = 0; row < ms.size(); row++) {
       add(sheet, fields, sheet.rows().get(row), devices.names().get(row), ms.get(row));
     }
@@ -131,9 +158,11 @@ public final class TraceReader {
     long timeMs = time.getAsLong() + earlier.size() - 1;
     for (FieldColumn column : fields) {
       String cell = row.cell(column.heading().column());
-      OptionalLong value =
-          sheet.numbers().read(cell).map(column::scaled).orElse(OptionalLong.empty());
-      if (value.isPresent()) {
+      Optional<Numbers.Quantity> quantity = sheet.numbers().read(cell);
+      OptionalLong value = quantity.map(column::scaled).orElse(OptionalLong.empty());
+      if (value.isPresent() && column.isMarker(quantity.orElseThrow(), deviceClass)) {
+        notes.skipped("markers for a missing value of " + column.heading().label(), row, cell);
+      } else if (value.isPresent()) {
         Series.Builder builder = series.computeIfAbsent(device, _ -> Series.builder(deviceClass));
         var _ = builder.putScaled(timeMs, column.index(), value.getAsLong());
         lines.computeIfAbsent(device, _ -> new HashMap<>()).put(timeMs, row.line());
@@ -166,7 +195,7 @@ public final class TraceReader {
       String unit = column.unitName().isEmpty() ? "" : " in " + column.unitName();
       columns.put(column.field().name(), column.heading().label() + unit);
     }
-    return new Trace(devices, lines, columns, notes.sentences());
+    return new Trace(devices, lines, columns, notes.sentences(), notes.doubts());
   }
 
   private IllegalArgumentException noFields(Sheet sheet) {

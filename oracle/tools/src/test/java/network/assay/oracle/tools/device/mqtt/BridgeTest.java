@@ -15,8 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -51,22 +53,22 @@ class BridgeTest implements BatchTransport {
 
   private Broker.Address address(String user) {
     URI url = URI.create("mqtt://" + user + "127.0.0.1:" + port + "/farm/assay");
-    return new Broker.Address(url, Optional.of("wrong"));
+    return new Broker.Address(url, Optional.of("wrong"), BrokerTls.of(Map.of()));
   }
 
   @BeforeEach
   void start() throws IOException {
-    start(true);
+    start("allow_anonymous true");
   }
 
-  private void start(boolean anonymous) throws IOException {
+  private void start(String access) throws IOException {
     Optional<Path> program =
         Stream.of((System.getenv("PATH") + ":/usr/sbin").split(":", -1))
             .map(directory -> Path.of(directory, "mosquitto"))
             .filter(Files::isExecutable)
             .findFirst();
     assumeTrue(program.isPresent(), "Install the package mosquitto.");
-    String settings = "listener %d 127.0.0.1\nallow_anonymous %b\n".formatted(port, anonymous);
+    String settings = "listener %d 127.0.0.1\n%s\n".formatted(port, access);
     Path config = Files.writeString(folder.resolve("mosquitto.conf"), settings);
     mosquitto =
         new ProcessBuilder(program.get().toString(), "-c", config.toString())
@@ -140,11 +142,57 @@ class BridgeTest implements BatchTransport {
   void anAbsentBrokerOrARefusedLoginIsNamed() throws Exception {
     stop();
     assertThatThrownBy(this::bridge).hasMessageContainingAll("Cannot connect to", "refused");
-    start(false);
+    start("allow_anonymous false");
     assertThatThrownBy(this::bridge).hasMessageContaining("NOT_AUTHORIZED");
     assertThatThrownBy(() -> address("user:secret@"))
         .isInstanceOf(ConfigProblem.class)
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void aPrivateAuthorityAndAClientCertificateAreBothNeeded() throws Exception {
+    String make =
+        "for n in broker client; do openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=$n -addext subjectAltName=IP:127.0.0.1 -keyout $n.key -out $n.pem || exit; done; chmod -R a+rX .";
+    assertThat(new ProcessBuilder("sh", "-c", make).directory(folder.toFile()).start().waitFor())
+        .isZero();
+    stop();
+    start(
+        "allow_anonymous true\nrequire_certificate true\ncafile %1$s/client.pem\ncertfile %1$s/broker.pem\nkeyfile %1$s/broker.key"
+            .formatted(folder));
+    Broker.Address both = secure("127.0.0.1", "broker.pem", "client.pem");
+    try (Bridge _ = Bridge.connect(both, "bridge", this, _ -> {});
+        MqttTransport device = MqttTransport.connect(both, KEY.address())) {
+      assertThat(device.post(batch(9).encode()).accepted()).isEqualTo(4);
+    }
+    for (Broker.Address wrong :
+        List.of(
+            secure("127.0.0.1", "", "client.pem"),
+            secure("127.0.0.1", "broker.pem", ""),
+            secure("localhost", "broker.pem", "client.pem"))) {
+      assertThatThrownBy(() -> Bridge.connect(wrong, "other", this, _ -> {}))
+          .hasMessageContaining("Cannot connect");
+    }
+  }
+
+  private Broker.Address secure(String host, String authority, String certificate) {
+    UnaryOperator<String> path = name -> name.isEmpty() ? "" : folder.resolve(name).toString();
+    return new Broker.Address(
+        URI.create("mqtts://" + host + ":" + port),
+        Optional.empty(),
+        BrokerTls.of(
+            Map.of(
+                "ASSAY_MQTT_CA",
+                path.apply(authority),
+                "ASSAY_MQTT_CERT",
+                path.apply(certificate),
+                "ASSAY_MQTT_KEY",
+                path.apply("client.key"))));
+  }
+
+  @Test
+  void reconnectionsBackOff() {
+    assertThat(Broker.pauseMs(0)).isLessThan(1_000);
+    assertThat(Broker.pauseMs(99)).isBetween(32_000L, 64_000L);
   }
 
   @Override

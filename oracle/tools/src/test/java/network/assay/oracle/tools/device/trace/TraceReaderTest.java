@@ -45,6 +45,9 @@ class TraceReaderTest {
         "Date\tTime\tOutdoor Temp~1/31/26\t1:05 PM\t21.5 °C",
         "MESS_DATUM;Lufttemperatur~202601311305;  21.5",
         ",temperature_2m~\"Jan 31, 2026 1:05:00 pm\",\"21,5\"",
+        "Year,DOY,HHMM,temp~2026,31,1305,21.5",
+        "Date,Time,temp~1/31/26,1:05 p,21.5",
+        "UNIXTime,Data,temp~1769864700,1/31/2026 12:00:00 AM,21.5",
         "year,month,day,hour,minute,temp_air~2026,1,31,13,5,2.15E1",
         "Station export~Latitude,51.0~~time,dew point,temp~,°C,°F~31-Jan-2026 13:05,3,70.7~,,",
         "sep=;~\ufefftime;temp~2026/01/31 13:05:00.000;294.65"

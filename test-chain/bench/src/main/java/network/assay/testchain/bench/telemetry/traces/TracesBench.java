@@ -101,10 +101,35 @@ public final class TracesBench {
       int healthy = series.size() - unusable.cardinality();
       flagged.andNot(unusable);
       falseAlarms.merge(type.name(), new Tally(flagged.cardinality(), healthy), Tally::plus);
+      if (type.name().equals("weather")) {
+        Series coarse = coarsened(type, series, unusable);
+        falseAlarms.merge(
+            "coarse weather",
+            new Tally(flagged(type, coarse).cardinality(), coarse.size()),
+            Tally::plus);
+      }
       unusable.or(flagged);
       unusable.or(type.name().equals("solar") ? night(series) : new BitSet());
       inject(type, new Injector(type, series, unusable, random));
     });
+  }
+
+  /** As an amateur station would report it: in whole degrees Fahrenheit, every 15 minutes. */
+  private static Series coarsened(DeviceClass type, Series series, BitSet outages) {
+    Series.Builder coarse = Series.builder(type);
+    long dueMs = 0;
+    for (int row = 0; row < series.size(); row++) {
+      if (series.timeMs(row) >= dueMs && series.has(0, row) && !outages.get(row)) {
+        dueMs = series.timeMs(row) + 900_000;
+        long milliCelsius = Math.round(Math.rint(series.value(0, row) * 0.0018) / 0.0018);
+        for (int field = 0; field < type.fields().size(); field++) {
+          var _ =
+              coarse.putScaled(
+                  series.timeMs(row), field, field == 0 ? milliCelsius : series.value(field, row));
+        }
+      }
+    }
+    return coarse.build();
   }
 
   private void inject(DeviceClass type, Injector injector) {

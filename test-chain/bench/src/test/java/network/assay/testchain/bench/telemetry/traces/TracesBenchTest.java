@@ -26,7 +26,7 @@ class TracesBenchTest {
 
     TracesBench.measure(DATA, 0, 1, progress, results);
 
-    assertThat(results.goals()).hasSize(4).allMatch(Goal::met);
+    assertThat(results.goals()).hasSize(5).allMatch(Goal::met);
   }
 
   @Test
@@ -36,7 +36,7 @@ class TracesBenchTest {
 
     TracesBench.measure(DATA, 10, 1, progress, results);
 
-    assertThat(results.goals()).hasSize(4 + Fault.values().length).allMatch(Goal::met);
+    assertThat(results.goals()).hasSize(5 + Fault.values().length).allMatch(Goal::met);
   }
 
   @Test
