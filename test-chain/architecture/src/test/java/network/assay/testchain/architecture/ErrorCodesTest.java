@@ -39,6 +39,7 @@ class ErrorCodesTest {
               // A value in PEFT's configuration, and a placeholder in a hint.
               "CAUSAL_LM|YOUR_KEY",
               // Environment variables and system properties.
+              "NVIDIA_DRIVER_ROOT",
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",
               "(ETHERSCAN|VLLM)_API_KEY|REGISTRY_AUTH_FILE|NVIDIA_VISIBLE_DEVICES",

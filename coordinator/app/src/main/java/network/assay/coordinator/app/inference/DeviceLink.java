@@ -222,7 +222,8 @@ final class DeviceLink {
 
     /** Whether a delta is waiting. */
     boolean hasDelta() {
-      return events.peek() instanceof InferenceEvent event && event.hasDelta();
+      InferenceEvent event = events.peek();
+      return event != null && event.hasDelta();
     }
 
     /** Asks the device to stop. It still sends a result for what it generated. */

@@ -91,7 +91,7 @@ public final class Contract {
         .or(() ->
             paths
                 .propertyStream()
-                .filter(each -> path.matches(each.getKey().replaceAll("\\{[a-z]+}", "[^/]+")))
+                .filter(each -> path.matches(each.getKey().replaceAll("\\{[a-zA-Z0-9]+}", "[^/]+")))
                 .map(Map.Entry::getValue)
                 .findFirst())
         .map(found -> found.path(method.toLowerCase(java.util.Locale.ROOT)))

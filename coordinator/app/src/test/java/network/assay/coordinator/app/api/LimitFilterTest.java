@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.ResponseEntity;
+import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
 
 /** The limits on a real web server. */
 @Tag("integration")
@@ -30,7 +30,7 @@ class LimitFilterTest {
   private final AtomicLong nowMs = new AtomicLong();
   private int port;
 
-  @RestController
+  @Controller
   static final class Routes {
     final Semaphore entered = new Semaphore(0);
     final CountDownLatch release = new CountDownLatch(1);

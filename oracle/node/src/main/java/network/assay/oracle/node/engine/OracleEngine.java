@@ -191,6 +191,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     InferenceAudits.Node node =
         new InferenceAudits.Node(parts.key(), parts.store(), chain, parts.hardware());
     inference = audits.map(each -> new InferenceAudits(node, each, links::channel, metrics));
+    metrics.gauge("inference_backlog", () -> inference.map(InferenceAudits::backlog).orElse(0));
     learnKnownPins();
     servers =
         Servers.start(

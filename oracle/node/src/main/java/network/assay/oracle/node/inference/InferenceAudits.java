@@ -60,9 +60,11 @@ public final class InferenceAudits implements AutoCloseable {
       markets.add(new MarketAudits(context, peers, node.hardware(), parts.clock()));
       markets.getLast().reruns.start();
     }
-    metrics.gauge(
-        "inference_backlog",
-        () -> markets.stream().mapToInt(market -> market.reruns.backlog()).sum());
+  }
+
+  /** The responses that wait for their re-run. */
+  public int backlog() {
+    return markets.stream().mapToInt(market -> market.reruns.backlog()).sum();
   }
 
   public Servers.LargeServices services() {

@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.telemetry.Senml;
 import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.oracle.tools.device.trace.Trace;
 
 /** Turns a trace into the SenML of one device's slots. */
 final class Payloads {
@@ -31,6 +32,8 @@ final class Payloads {
           "Name one of the input's devices with --select: "
               + NetworkDescription.printable(String.join(", ", trace.keySet())));
     }
+    // The first line of a pipe has one GPU, which gets its name only when another follows.
+    partNames.keySet().removeIf(name -> name.equals(Trace.UNNAMED) && !trace.containsKey(name));
     Map<String, Series> parts = new TreeMap<>();
     chosen.forEach((name, series) -> {
       String next = (deviceClass.compute() ? "gpu" : "part") + partNames.size();

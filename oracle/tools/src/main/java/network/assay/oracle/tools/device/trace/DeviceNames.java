@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * @param names one for each row of the sheet
  */
 record DeviceNames(List<Heading> columns, List<String> names) {
-  private static final String ONLY = "device";
   private static final Pattern IDENTIFIER =
       Pattern.compile(
           "(gpu ?)?(index|idx|uuid|serial|id|name)|entity|pci bus id|mmsi|source key|(device|station|gpu"
@@ -26,7 +25,8 @@ record DeviceNames(List<Heading> columns, List<String> names) {
 
   /** Looks among the {@code free} columns, which hold neither a time nor a field. */
   static DeviceNames of(Sheet sheet, List<Heading> free, List<OptionalLong> times) {
-    DeviceNames found = new DeviceNames(List.of(), Collections.nCopies(sheet.rows().size(), ONLY));
+    DeviceNames found =
+        new DeviceNames(List.of(), Collections.nCopies(sheet.rows().size(), Trace.UNNAMED));
     for (Heading heading : free) {
       if (IDENTIFIER.matcher(heading.name()).matches()) {
         DeviceNames finer = found.with(sheet, heading);

@@ -39,7 +39,8 @@ record Table(char delimiter, List<Row> rows) {
         return new Table(delimiter, rows(text, delimiter));
       }
     }
-    String first = OTHER_TABLE.matcher(text).replaceAll(found -> found.group().replaceAll(".", ""));
+    String first =
+        OTHER_TABLE.matcher(text).replaceAll(found -> found.group().replaceAll("\\V", ""));
     String joined = INNER_SPACE.matcher(first.replaceAll("(?m)^[# ]+", "")).replaceAll("\u00a0");
     return new Table(' ', rows(joined.replaceAll(" +", "\t"), '\t'));
   }

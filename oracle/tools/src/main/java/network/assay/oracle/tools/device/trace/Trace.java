@@ -18,4 +18,7 @@ public record Trace(
     Map<String, Map<Long, Integer>> lines,
     Map<String, String> columns,
     List<String> notes,
-    List<String> doubts) {}
+    List<String> doubts) {
+  /** The name of the only device. */
+  public static final String UNNAMED = "device";
+}
