@@ -259,14 +259,19 @@ public final class Devnet implements AutoCloseable {
       List<ProviderSetup> providers,
       Progress progress,
       UnaryOperator<DeploymentPlan> adjust) {
+    return prepare(kind, folder, providers, progress, MarketParams.development(), adjust);
+  }
+
+  static Devnet prepare(
+      TestChain.Kind kind,
+      Path folder,
+      List<ProviderSetup> providers,
+      Progress progress,
+      MarketParams market,
+      UnaryOperator<DeploymentPlan> adjust) {
     Devnet devnet =
         new Devnet(
-            folder,
-            providers,
-            progress,
-            MarketParams.development(),
-            CourtParams.development(),
-            DevnetFiles.ORACLES);
+            folder, providers, progress, market, CourtParams.development(), DevnetFiles.ORACLES);
     // The demo loads a model meanwhile, which can delay an honest device.
     devnet.files.acceptWindowS = 20;
     return devnet.prepared(

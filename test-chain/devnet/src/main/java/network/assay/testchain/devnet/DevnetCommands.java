@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import network.assay.contracts.client.assay.MarketParams;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -244,13 +245,10 @@ final class DevnetCommands implements Runnable {
                 folder,
                 providers,
                 progress,
-                plan ->
-                    ShortCalendar.MINUTES.applyTo(
-                        programs == null
-                            ? plan
-                            : plan.withMarkets(
-                                plan.params().liableFor(DevnetPrograms.LIABILITY_WINDOW_S),
-                                plan.rate())));
+                programs == null
+                    ? MarketParams.development()
+                    : MarketParams.development().liableFor(DevnetPrograms.LIABILITY_WINDOW_S),
+                ShortCalendar.MINUTES::applyTo);
         var _ = programs == null ? null : DevnetPrograms.start(devnet, programs)) {
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());
