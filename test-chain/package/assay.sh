@@ -33,7 +33,7 @@ export ASSAY_HOME="$home" ASSAY_ANVIL="${ASSAY_ANVIL:-$home/libexec/anvil}"
 # The machine's own PostgreSQL and micromamba come first.
 export PATH="${PATH:+$PATH:}$home/postgres/bin:$home/libexec"
 if wants_llama "$@"; then "$home/libexec/install-llama.sh" || exit; fi
-case $1 in agent | oracle) export ASSAY_LLAMA_INSTALLER="$home/libexec/install-llama.sh" ;; esac
+case $1 in agent | oracle | coordinator) export ASSAY_LLAMA_INSTALLER="$home/libexec/install-llama.sh" ;; esac
 
 # The JVM ignores a cache that no longer matches the jars or the options.
 cache=-Dassay.cache=none

@@ -82,7 +82,7 @@ starts_network() {
 # Whether the command line $@ installs llama.cpp, which runs chat models, if it is missing.
 wants_llama() {
   ! asks_for_help "$@" || return 1
-  case "$1 ${2:-}" in "bench inference" | "bench engines" | "bench gateway" | "bench cheats" | "models add") return 0 ;; *) starts_network "$@" ;; esac
+  case "$1 ${2:-}" in "bench inference" | "bench engines" | "bench gateway" | "bench cheats" | "models add" | "models prepare") return 0 ;; *) starts_network "$@" ;; esac
 }
 
 # OpenCL drivers take over signals that the JVM needs, unless libjsig is loaded first.
@@ -104,5 +104,5 @@ exec_java() {
   exec "$java_home/bin/java" $heap "$cache_option" -Xlog:cds=off -Xlog:cds+dynamic=off -Xlog:aot=off \
     --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
     -Dassay.home="$ASSAY_HOME" -Dassay.state="$state" -Dfile.encoding=UTF-8 -Dsun.net.httpserver.nodelay=true \
-    ${ASSAY_JAVA_OPTS:-} "$class_path_option" "$main" "$@"
+    -Dassay.launcher="${self:-assay}" ${ASSAY_JAVA_OPTS:-} "$class_path_option" "$main" "$@"
 }

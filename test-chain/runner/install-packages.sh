@@ -36,6 +36,9 @@ if [[ $1 != build ]]; then
 fi
 
 if [[ $1 == deep ]]; then
+  # The testnet story has a network namespace for each role, and a TLS proxy.
+  [[ -x /usr/sbin/nginx ]] || packages+=(nginx)
+  has ip || packages+=(iproute2)
   # A container job trains a model with real PyTorch.
   [[ -d /usr/lib/python3/dist-packages/torch ]] || packages+=(python3-torch python3-numpy)
 fi

@@ -23,6 +23,9 @@ interface IAggregatorFeed {
         view
         returns (uint80 roundId, int256 answer, uint256 startedAt, uint256 updatedAt, uint80 answeredInRound);
 
+    /// @notice The value of `latestRoundData`, for readers of Chainlink's older interface.
+    function latestAnswer() external view returns (int256 answer);
+
     /// @notice The latest value. Reverts if its `updatedAt` is more than `maxAgeS` seconds ago.
     function freshAnswer(uint256 maxAgeS) external view returns (int256 answer);
 }

@@ -30,6 +30,10 @@ interface IModelRegistry {
     error ZeroHash();
     /// @notice Only the governor may call this function.
     error NotGovernor(address got, address want);
+    /// @notice Only the deployer may list the first models.
+    error NotFounder(address got, address want);
+    /// @notice The first models can be listed only up to and including `want`.
+    error FoundingEnded(uint256 got, uint40 want);
     /// @notice A precision profile has 1 to `max` bytes.
     error WrongProfileLength(uint256 got, uint256 max);
     /// @notice The tolerance band is zero or above its limit.
@@ -66,6 +70,8 @@ interface IModelRegistry {
     function governor() external view returns (address);
     function bond() external view returns (uint96);
     function bondS() external view returns (uint32);
+    function founder() external view returns (address);
+    function foundingEndsAt() external view returns (uint40);
 
     function idOf(bytes32 weightsHash, bytes32 tokenizerHash, string calldata profile) external pure returns (bytes32);
     function modelOf(address registrar, bytes32 id) external view returns (Model memory);
@@ -79,6 +85,17 @@ interface IModelRegistry {
     /// @notice Registers the next version of the caller's family. Effects: `bond` of the caller's credit is held for
     /// bondS, unless he is the governor.
     function register(
+        bytes32 family,
+        bytes32 weightsHash,
+        bytes32 tokenizerHash,
+        string calldata profile,
+        uint32 bandPpb,
+        uint8 margin
+    ) external returns (bytes32 id);
+
+    /// @notice Registers an entry as the governor's, so that a new network need not wait for its timelock. Only the
+    /// founder, for one day after the deployment.
+    function registerFirst(
         bytes32 family,
         bytes32 weightsHash,
         bytes32 tokenizerHash,

@@ -10,20 +10,26 @@ contract ModelRegistry is IModelRegistry {
     /// @dev A tenth: a band that wide would accept other weights.
     uint32 private constant BAND_PPB_MAX = 100_000_000;
 
+    uint40 private constant FOUNDING_S = 1 days;
+
     address public immutable vault;
     address public immutable governor;
     uint96 public immutable bond;
     uint32 public immutable bondS;
+    address public immutable founder;
+    uint40 public immutable foundingEndsAt;
 
     mapping(address registrar => mapping(bytes32 id => Model)) private _models;
     mapping(address registrar => mapping(bytes32 family => bytes32[])) private _versions;
 
-    constructor(address vault_, address governor_, uint96 bond_, uint32 bondS_) {
+    constructor(address vault_, address governor_, uint96 bond_, uint32 bondS_, address founder_) {
         if (vault_ == address(0) || governor_ == address(0)) revert ZeroAddress();
         vault = vault_;
         governor = governor_;
         bond = bond_;
         bondS = bondS_;
+        founder = founder_;
+        foundingEndsAt = uint40(block.timestamp) + FOUNDING_S;
     }
 
     function idOf(bytes32 weightsHash, bytes32 tokenizerHash, string calldata profile) public pure returns (bytes32) {
@@ -57,28 +63,20 @@ contract ModelRegistry is IModelRegistry {
         uint32 bandPpb,
         uint8 margin
     ) external returns (bytes32 id) {
-        if (weightsHash == 0 || tokenizerHash == 0) revert ZeroHash();
-        uint256 length = bytes(profile).length;
-        if (length == 0 || length > PROFILE_BYTES_MAX) revert WrongProfileLength(length, PROFILE_BYTES_MAX);
-        if (bandPpb == 0 || bandPpb > BAND_PPB_MAX) revert BandOutOfRange(bandPpb, BAND_PPB_MAX);
-        if (margin == 0) revert WrongMargin(margin);
-        id = idOf(weightsHash, tokenizerHash, profile);
-        Model storage model = _models[msg.sender][id];
-        if (model.version != 0) revert AlreadyRegistered(msg.sender, id);
-        _versions[msg.sender][family].push(id);
-        uint96 held = msg.sender == governor ? 0 : bond;
-        model.family = family;
-        model.version = uint32(_versions[msg.sender][family].length);
-        model.bandPpb = bandPpb;
-        model.margin = margin;
-        model.registeredAt = uint40(block.timestamp);
-        model.bondUntil = held == 0 ? 0 : uint40(block.timestamp) + bondS;
-        model.bonded = held != 0;
-        model.weightsHash = weightsHash;
-        model.tokenizerHash = tokenizerHash;
-        model.profile = profile;
-        _announce(id, model, held);
-        if (held != 0) ITokenVault(vault).takeCredit(msg.sender, held);
+        return _register(msg.sender, family, weightsHash, tokenizerHash, profile, bandPpb, margin);
+    }
+
+    function registerFirst(
+        bytes32 family,
+        bytes32 weightsHash,
+        bytes32 tokenizerHash,
+        string calldata profile,
+        uint32 bandPpb,
+        uint8 margin
+    ) external returns (bytes32 id) {
+        if (msg.sender != founder) revert NotFounder(msg.sender, founder);
+        if (block.timestamp > foundingEndsAt) revert FoundingEnded(block.timestamp, foundingEndsAt);
+        return _register(governor, family, weightsHash, tokenizerHash, profile, bandPpb, margin);
     }
 
     function revoke(address registrar, bytes32 id, bytes32 reason) external {
@@ -101,9 +99,42 @@ contract ModelRegistry is IModelRegistry {
         ITokenVault(vault).giveCredit(registrar, bond);
     }
 
-    function _announce(bytes32 id, Model storage model, uint96 held) private {
+    function _register(
+        address registrar,
+        bytes32 family,
+        bytes32 weightsHash,
+        bytes32 tokenizerHash,
+        string calldata profile,
+        uint32 bandPpb,
+        uint8 margin
+    ) private returns (bytes32 id) {
+        if (weightsHash == 0 || tokenizerHash == 0) revert ZeroHash();
+        uint256 length = bytes(profile).length;
+        if (length == 0 || length > PROFILE_BYTES_MAX) revert WrongProfileLength(length, PROFILE_BYTES_MAX);
+        if (bandPpb == 0 || bandPpb > BAND_PPB_MAX) revert BandOutOfRange(bandPpb, BAND_PPB_MAX);
+        if (margin == 0) revert WrongMargin(margin);
+        id = idOf(weightsHash, tokenizerHash, profile);
+        Model storage model = _models[registrar][id];
+        if (model.version != 0) revert AlreadyRegistered(registrar, id);
+        _versions[registrar][family].push(id);
+        uint96 held = registrar == governor ? 0 : bond;
+        model.family = family;
+        model.version = uint32(_versions[registrar][family].length);
+        model.bandPpb = bandPpb;
+        model.margin = margin;
+        model.registeredAt = uint40(block.timestamp);
+        model.bondUntil = held == 0 ? 0 : uint40(block.timestamp) + bondS;
+        model.bonded = held != 0;
+        model.weightsHash = weightsHash;
+        model.tokenizerHash = tokenizerHash;
+        model.profile = profile;
+        _announce(registrar, id, model, held);
+        if (held != 0) ITokenVault(vault).takeCredit(registrar, held);
+    }
+
+    function _announce(address registrar, bytes32 id, Model storage model, uint96 held) private {
         emit ModelRegistered(
-            msg.sender,
+            registrar,
             id,
             model.family,
             model.version,

@@ -13,6 +13,10 @@ abstract contract AggregatorFeed is IAggregatorFeed {
         return getRoundData(_latestRound());
     }
 
+    function latestAnswer() external view returns (int256 answer) {
+        (, answer,,,) = getRoundData(_latestRound());
+    }
+
     function freshAnswer(uint256 maxAgeS) external view returns (int256) {
         (, int256 answer,, uint256 updatedAt,) = getRoundData(_latestRound());
         uint256 ageS = block.timestamp - updatedAt;

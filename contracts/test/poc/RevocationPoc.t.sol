@@ -53,8 +53,9 @@ contract RevocationPocTest is World {
 
     /// @dev And of a model's weights: its registrar cannot list them again.
     function test_poc_aRevokedModelIsListedAgain() public {
-        IModelRegistry models =
-            IModelRegistry(deploy("ModelRegistry.sol:ModelRegistry", abi.encode(vault, governor.addr, 0, 1 days)));
+        IModelRegistry models = IModelRegistry(
+            deploy("ModelRegistry.sol:ModelRegistry", abi.encode(vault, governor.addr, 0, 1 days, address(0)))
+        );
         vm.startPrank(governor.addr);
         bytes32 id = models.register("family", "weights", "tokenizer", "fp32", 10_000, 4);
         models.revoke(governor.addr, id, "backdoor");

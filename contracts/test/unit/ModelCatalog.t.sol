@@ -14,7 +14,9 @@ contract ModelCatalogTest is Test {
 
     /// @dev This contract is the governor, whose entries need no deposit.
     function setUp() public {
-        registry = IModelRegistry(deploy("ModelRegistry.sol:ModelRegistry", abi.encode(makeAddr("vault"), this, 1, 1)));
+        registry = IModelRegistry(
+            deploy("ModelRegistry.sol:ModelRegistry", abi.encode(makeAddr("vault"), this, 1, 1, address(0)))
+        );
         catalog = IModelCatalog(deploy("ModelCatalog.sol:ModelCatalog", abi.encode(registry)));
         id = registry.register("family", sha256(MANIFEST), "tokenizer", "Q8_0", 1, 1);
     }

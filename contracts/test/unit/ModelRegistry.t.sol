@@ -15,7 +15,7 @@ contract ModelRegistryTest is World {
 
     function setUp() public override {
         super.setUp();
-        bytes memory arguments = abi.encode(vault, governor.addr, BOND, BOND_S);
+        bytes memory arguments = abi.encode(vault, governor.addr, BOND, BOND_S, address(this));
         registry = IModelRegistry(deploy("ModelRegistry.sol:ModelRegistry", arguments));
         _addModule(address(registry));
         _fundCredit(stranger.addr, 100e6);
@@ -23,7 +23,25 @@ contract ModelRegistryTest is World {
 
     function test_constructor_refusesNoGovernor() public {
         vm.expectRevert(IModelRegistry.ZeroAddress.selector);
-        deploy("ModelRegistry.sol:ModelRegistry", abi.encode(vault, address(0), BOND, BOND_S));
+        deploy("ModelRegistry.sol:ModelRegistry", abi.encode(vault, address(0), BOND, BOND_S, address(this)));
+    }
+
+    function test_registerFirst_listsUnderTheGovernorForOneDay() public {
+        uint40 endsAt = registry.foundingEndsAt();
+        assertEq(endsAt, block.timestamp + 1 days);
+        vm.warp(endsAt);
+        bytes32 id = registry.registerFirst(FAMILY, WEIGHTS, TOKENIZER, "fp32", 10_000, 4);
+        assertTrue(registry.isListed(governor.addr, id));
+        assertFalse(registry.modelOf(governor.addr, id).bonded);
+        vm.warp(endsAt + 1);
+        vm.expectRevert(abi.encodeWithSelector(IModelRegistry.FoundingEnded.selector, endsAt + 1, endsAt));
+        registry.registerFirst(FAMILY, WEIGHTS, TOKENIZER, "bf16", 10_000, 4);
+    }
+
+    function test_registerFirst_refusesAnotherCaller() public {
+        vm.expectRevert(abi.encodeWithSelector(IModelRegistry.NotFounder.selector, stranger.addr, address(this)));
+        vm.prank(stranger.addr);
+        registry.registerFirst(FAMILY, WEIGHTS, TOKENIZER, "fp32", 10_000, 4);
     }
 
     function test_register_refusesAZeroHash() public {

@@ -96,6 +96,7 @@ contract NetworkReportsTest is ReportWorld {
         price.getRoundData(2);
         uint256 ageS = vm.getBlockTimestamp() - updatedAt;
         assertEq(price.freshAnswer(ageS), 7);
+        assertEq(price.latestAnswer(), 7);
         vm.expectRevert(abi.encodeWithSelector(IAggregatorFeed.StaleAnswer.selector, ageS, ageS - 1));
         price.freshAnswer(ageS - 1);
     }

@@ -164,6 +164,9 @@ final class DeployCommand implements Callable<Integer> {
           .ifPresent(problem -> warnings.add(problem + " Lower funds.emissionBps."));
       warnings.forEach(warning -> progress("Warning: " + warning));
       if (planOnly) {
+        read.models()
+            .filter(names -> !names.isEmpty() && upgrade.isEmpty())
+            .ifPresent(names -> progress("Two more transactions list each of " + names + "."));
         List<Upgrade.Proposal> proposals = upgrade.map(Upgrade::proposals).orElse(List.of());
         page.print(spec.commandLine().getOut(), json, proposals, warnings);
         return 0;
@@ -184,10 +187,22 @@ final class DeployCommand implements Callable<Integer> {
     Optional<Deployment> known =
         Files.exists(book) ? Optional.of(DeploymentFile.read(book)) : Optional.empty();
     known.ifPresent(found -> requireSamePlan(found, steps, book));
+    List<FirstModel> models =
+        file.models().orElse(List.of()).stream().map(FirstModel::prepare).toList();
     Deployment deployment = known.orElseGet(() -> deploy(rpc, signer, plan, book));
+    List<CheckResult> listed =
+        models.stream()
+            .map(model -> withDeployer(rpc, signer, deployer -> model.list(deployer, deployment)))
+            .toList();
     Map<String, Path> sources = sources(deployment, book, rpc.chainId() + "-sources");
     return report(
-        file, rpc, deployment, book, known.isPresent() ? "Already deployed" : "Deployed", sources);
+        file,
+        rpc,
+        deployment,
+        book,
+        known.isPresent() ? "Already deployed" : "Deployed",
+        sources,
+        listed);
   }
 
   /** Takes the steps of an upgrade that are possible now, and says what it waits for. */
@@ -203,7 +218,7 @@ final class DeployCommand implements Callable<Integer> {
       DurableFile.write(book, done.get().toJson());
       Deployment created = upgrade.createdPart(done.get());
       Map<String, Path> sources = sources(created, book, rpc.chainId() + "-upgraded-sources");
-      return report(file, rpc, done.get(), book, "Upgraded", sources);
+      return report(file, rpc, done.get(), book, "Upgraded", sources, List.of());
     }
     if (json) {
       text.println(Json.write(Map.of("status", "waiting", "proposals", upgrade.proposals())));
@@ -265,11 +280,14 @@ final class DeployCommand implements Callable<Integer> {
       Deployment deployment,
       Path book,
       String status,
-      Map<String, Path> sources) {
+      Map<String, Path> sources,
+      List<CheckResult> models) {
     DescriptionFile published = DescriptionFile.write(file, deployment, book);
     List<CheckResult> checks = new ArrayList<>(DeploymentCheck.run(rpc, deployment));
     // An upgrade has sources only for the contracts that it created.
-    checks.addAll(verification.run(deployment, sources.keySet()));
+    checks.addAll(
+        verification.run(deployment, sources.keySet(), () -> Deployer.creations(rpc, deployment)));
+    checks.addAll(models);
     boolean bad = checks.stream().anyMatch(CheckResult::isBad);
     PrintWriter text = spec.commandLine().getOut();
     if (json) {

@@ -3,6 +3,7 @@ package network.assay.contracts.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,16 +14,20 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.client.assay.CommitteeCalls;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.check.LivenessCheck;
+import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.service.network.NetworkAddress;
+import network.assay.contracts.service.network.NetworkDescription;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +40,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "doctor",
     sortOptions = false,
-    description = "Check this machine and, with --rpc and --deployment, a chain and its contracts.")
+    description =
+        "Check this machine and, with --network or --rpc, a chain, its contracts and the models on sale.")
 final class DoctorCommand implements Callable<Integer> {
   /** A head older than this means that the chain or the endpoint stands still. */
   private static final long HEAD_AGE_MAX_S = 60;
@@ -48,6 +54,16 @@ final class DoctorCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description = "Deployment file with the contract addresses.")
   private @Nullable Path deployment;
+
+  @Option(names = "--network", paramLabel = "URL|FILE", description = NetworkAddress.HELP)
+  private @Nullable String network;
+
+  @Option(
+      names = "--model",
+      paramLabel = "NAME",
+      description =
+          "Fail unless this model is on sale, and say who must act. Uses $ASSAY_NETWORK without --network.")
+  private @Nullable String model;
 
   @Option(
       names = "--account",
@@ -79,24 +95,51 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!chain.isGiven() && (deployment != null || !accounts.isEmpty() || !payers.isEmpty())) {
+    Optional<NetworkDescription> described =
+        Optional.ofNullable(
+                network == null && model != null ? System.getenv("ASSAY_NETWORK") : network)
+            .map(address -> NetworkAddress.parse(address).loadCached());
+    if (model != null && described.flatMap(NetworkDescription::coordinator).isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--model needs a coordinator's address in --network.");
+    }
+    boolean hasChain = chain.isGiven() || described.isPresent();
+    if (!hasChain && (deployment != null || !accounts.isEmpty() || !payers.isEmpty())) {
       throw new ParameterException(spec.commandLine(), "Specify the chain with --rpc URL.");
     }
     List<CheckResult> results =
         new ArrayList<>(
             MachineCheck.run(Optional.ofNullable(System.getenv("PATH")).orElse(""), anvil()));
-    if (chain.isGiven()) {
-      try (RpcEndpoints rpc = chain.open()) {
+    if (hasChain) {
+      try (RpcEndpoints rpc = chain.isGiven() ? chain.open() : open(described.orElseThrow())) {
         results.addAll(chain(rpc));
-        Path book = deployment;
-        if (book != null) {
-          contracts(rpc, book, results);
-        }
+        Optional<Deployment> book = Optional.ofNullable(deployment).map(DoctorCommand::read);
+        described.ifPresent(each -> book.ifPresent(each::requireSameAs));
+        book.or(() -> described.map(NetworkDescription::deployment))
+            .ifPresent(at -> contracts(rpc, at, results));
+        described
+            .flatMap(NetworkDescription::coordinator)
+            .ifPresent(
+                url -> results.addAll(sales(rpc, described.orElseThrow().deployment(), url)));
       } catch (RpcException e) {
         results.add(new CheckResult.Inconclusive("chain", String.valueOf(e.getMessage())));
       }
     }
     return report(results);
+  }
+
+  private static RpcEndpoints open(NetworkDescription described) {
+    return RpcEndpoints.open(
+        RpcConfig.of(described.rpcOr(List.of()), described.deployment().chainId()));
+  }
+
+  private List<CheckResult> sales(RpcEndpoints rpc, Deployment at, URI coordinator) {
+    CommitteeCalls calls = new AssayContracts(rpc, at).committee();
+    return SaleCheck.run(
+        coordinator,
+        calls.committee(calls.currentEpoch()),
+        Optional.ofNullable(model),
+        rpc.read("the head", RpcNode::head).timestampS());
   }
 
   private static Map<String, Path> anvil() {
@@ -135,15 +178,11 @@ final class DoctorCommand implements Callable<Integer> {
     results.add(
         fresh
             ? new CheckResult.Accepted("head", at)
-            : new CheckResult.Noted(
-                "head",
-                at
-                    + ": the chain has stopped (normal for an idle development chain), or a clock is wrong"));
+            : new CheckResult.Noted("head", at + ": " + ClockCheck.explain(rpc, head)));
     return results;
   }
 
-  private void contracts(RpcEndpoints rpc, Path book, List<CheckResult> results) {
-    Deployment at = read(book);
+  private void contracts(RpcEndpoints rpc, Deployment at, List<CheckResult> results) {
     List<CheckResult> checks = DeploymentCheck.run(rpc, at, allEvents);
     results.addAll(checks);
     if (checks.stream()

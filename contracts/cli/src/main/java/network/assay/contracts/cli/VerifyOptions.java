@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import network.assay.contracts.cli.explorer.ContractSource;
 import network.assay.contracts.cli.explorer.Etherscan;
 import network.assay.contracts.cli.explorer.Explorer;
@@ -20,6 +21,7 @@ import network.assay.contracts.cli.explorer.Sourcify;
 import network.assay.contracts.cli.explorer.Submissions;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.DeploymentFile;
@@ -82,7 +84,7 @@ final class VerifyOptions {
 
   /** Fails now, and not after the deployment is paid for, if something is missing. */
   void requireUsable() {
-    if (!explorers().isEmpty()) {
+    if (!explorers(Map::of).isEmpty()) {
       var _ = inputs();
     }
   }
@@ -98,7 +100,7 @@ final class VerifyOptions {
           spec.commandLine(), "Use --deployment with --verify, and without --yes or --plan.");
     }
     Deployment deployment = DeploymentFile.read(existing);
-    List<CheckResult> results = run(deployment, deployment.contracts().keySet());
+    List<CheckResult> results = run(deployment, deployment.contracts().keySet(), Map::of);
     boolean good = results.stream().noneMatch(CheckResult::isBad);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
@@ -110,8 +112,9 @@ final class VerifyOptions {
   }
 
   /** Publishes the named contracts. Does nothing without {@code --verify}. */
-  List<CheckResult> run(Deployment deployment, Set<String> names) {
-    List<Explorer> explorers = explorers();
+  List<CheckResult> run(
+      Deployment deployment, Set<String> names, Supplier<Map<Address, String>> creations) {
+    List<Explorer> explorers = explorers(creations);
     List<CheckResult> results = new ArrayList<>();
     if (explorers.isEmpty()) {
       return results;
@@ -143,12 +146,12 @@ final class VerifyOptions {
         .orElseThrow(() -> new ConfigProblem("--verify needs a checkout with compiled contracts."));
   }
 
-  private List<Explorer> explorers() {
+  private List<Explorer> explorers(Supplier<Map<Address, String>> creations) {
     return services.stream()
         .distinct()
         .<Explorer>map(service ->
             switch (service) {
-              case SOURCIFY -> new Sourcify(checked(sourcify, "--sourcify-url"));
+              case SOURCIFY -> new Sourcify(checked(sourcify, "--sourcify-url"), creations.get());
               case ETHERSCAN -> new Etherscan(checked(etherscan, "--etherscan-url"), key());
             })
         .toList();

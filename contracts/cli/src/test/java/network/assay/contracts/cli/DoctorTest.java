@@ -4,16 +4,30 @@ import static network.assay.contracts.cli.DeployedNetwork.oracle;
 import static network.assay.contracts.cli.DeployedNetwork.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.FreePlans;
 import network.assay.contracts.client.testing.HostedPlan;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.SaleStatus;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -22,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Breaks one thing of a healthy deployment after the other; the doctor must name each. */
 @Tag("integration")
@@ -264,5 +280,68 @@ class DoctorTest {
         .endsWith("exit 1")
         .contains("????  roles: the address book has no Governance")
         .contains("????  code hashes: the address book lists no contracts");
+  }
+
+  @Test
+  void aClockBehindTheChainIsNamed() {
+    chain.ask("evm_mine", Instant.now().getEpochSecond() + 600);
+    assertThat(doctor()).containsPattern("this machine's clock is [56][0-9]{2} s behind the chain");
+  }
+
+  @Test
+  void ofTwoClocksTheOneThatDisagreesWithTheChainIsNamed() {
+    assertThat(ClockCheck.againstCoordinator(1_000, 1_020, 1_000).isBad()).isFalse();
+    assertThat(ClockCheck.againstCoordinator(1_090, 1_000, 995).toString())
+        .contains("this machine's clock 90 s off");
+    assertThat(ClockCheck.againstCoordinator(1_000, 910, 995).toString())
+        .contains("the coordinator's clock 90 s off");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {
+        "4, 4, , The protocol team must",
+        "2, 2, NONE, does not reach the oracles",
+        "4, 2, NONE, only 2 of the 3 required oracles",
+        "3, 3, NONE, A provider must",
+        "4, 4, NO_TOKENIZER, coordinator's operator must",
+        "4, 4, PAUSED, agent qualify",
+        "4, 4, ON_SALE, tiny: on sale"
+      })
+  void aModelThatIsNotOnSaleNamesWhoMustAct(
+      int answering, int loaded, SaleStatus.@Nullable OfferState offer, String expected)
+      throws IOException {
+    List<Bytes32> pins =
+        IntStream.range(0, 4).mapToObj(i -> Bytes32.fromHex(DeployedNetwork.pin(i))).toList();
+    var status =
+        new SaleStatus(
+            Instant.now().getEpochSecond(),
+            pins.subList(0, answering),
+            offer == null
+                ? List.of()
+                : List.of(
+                    new SaleStatus.ModelStatus(
+                        Bytes32.ZERO, "tiny", pins.subList(0, loaded), offer)));
+    HttpServer coordinator =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            0,
+            SaleStatus.PATH,
+            HttpHandlers.of(200, new Headers(), Json.write(status)));
+    coordinator.start();
+    try {
+      URI url = URI.create("http://127.0.0.1:" + coordinator.getAddress().getPort());
+      Path file =
+          Files.write(
+              folder.resolve("sales.json"),
+              NetworkDescription.of(at, List.of(chain.url()), List.of(), Optional.of(url))
+                  .toJson());
+      assertThat(run("doctor", "--network=" + file, "--model=tiny"))
+          .contains(expected)
+          .endsWith(offer == SaleStatus.OfferState.ON_SALE ? "exit 0" : "exit 1");
+    } finally {
+      coordinator.stop(0);
+    }
   }
 }

@@ -119,7 +119,7 @@ public final class AgentCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-      AgentConfig loaded = AgentSettings.load(config, System.getenv());
+      LoadedAgent loaded = AgentSettings.load(config, System.getenv());
       LoggingSystem logging = LoggingSystem.get(AgentCommand.class.getClassLoader());
       logging.beforeInitialize();
       logging.initialize(new LoggingInitializationContext(new StandardEnvironment()), null, null);

@@ -95,17 +95,17 @@ class AgentConfiguration {
   }
 
   @Bean
-  RpcEndpoints rpc(AgentConfig config) {
+  RpcEndpoints rpc(LoadedAgent config) {
     return RpcEndpoints.open(RpcConfig.of(config.settings().rpc(), config.deployment().chainId()));
   }
 
   @Bean
-  AssayContracts contracts(RpcEndpoints rpc, AgentConfig config) {
+  AssayContracts contracts(RpcEndpoints rpc, LoadedAgent config) {
     return new AssayContracts(rpc, config.deployment());
   }
 
   @Bean
-  TransactionSender sender(RpcEndpoints rpc, AgentConfig config, SqliteStore store) {
+  TransactionSender sender(RpcEndpoints rpc, LoadedAgent config, SqliteStore store) {
     TransactionSender sender =
         new TransactionSender(
             rpc,
@@ -118,19 +118,19 @@ class AgentConfiguration {
   }
 
   @Bean
-  DeviceSigner signer(AgentConfig config, SqliteJournal journal) {
+  DeviceSigner signer(LoadedAgent config, SqliteJournal journal) {
     return new DeviceSigner(config.deviceKey(), config.deployment().markets(), journal);
   }
 
   @Bean
-  ModelsRuntime runtime(AgentConfig config, AssayContracts contracts) {
+  ModelsRuntime runtime(LoadedAgent config, AssayContracts contracts) {
     ListedModels.require(config.models(), contracts);
     return ModelsRuntime.load(config.models());
   }
 
   @Bean
   @Nullable Containers containers(
-      AgentConfig config,
+      LoadedAgent config,
       SqliteJournal journal,
       InputKeyRing keys,
       Gpu gpu,
@@ -171,7 +171,7 @@ class AgentConfiguration {
   }
 
   @Bean
-  Tee tee(AgentConfig config, Gpu gpu, GrpcOracles oracles, AssayContracts contracts) {
+  Tee tee(LoadedAgent config, Gpu gpu, GrpcOracles oracles, AssayContracts contracts) {
     return config
         .settings()
         .tee()
@@ -201,7 +201,7 @@ class AgentConfiguration {
   }
 
   @Bean
-  GrpcOracles oracles(AgentConfig config, Channels channels) {
+  GrpcOracles oracles(LoadedAgent config, Channels channels) {
     return new GrpcOracles(
         config.settings().oracleEndpoints(), channels, config.deviceKey().address());
   }
@@ -232,17 +232,23 @@ class AgentConfiguration {
     return Engines.open(choice.engine(), choice.card());
   }
 
+  @Bean
+  DescribedOracles describedOracles(AgentSettings settings) {
+    return new DescribedOracles(settings.network(), settings.dataFolder());
+  }
+
   /** The committee can rotate while the agent runs. */
   @Bean
   FollowedSetting<Map<Address, Endpoint>> followedOracles(
       AgentSettings settings,
       OracleBook book,
+      DescribedOracles described,
       GrpcOracles oracles,
       Optional<ChallengeLoop> challenges) {
     return new FollowedSetting<>(
         "oracles",
         settings.oracleEndpoints(),
-        book::read,
+        () -> described.with(book.read()),
         now -> {
           oracles.listenAt(now);
           challenges.ifPresent(loop -> loop.listenTo(now.keySet()));
@@ -261,14 +267,14 @@ class AgentConfiguration {
   }
 
   @Bean
-  GrpcCoordinator coordinator(AgentConfig config, Channels channels, DeviceSigner signer) {
+  GrpcCoordinator coordinator(LoadedAgent config, Channels channels, DeviceSigner signer) {
     return new GrpcCoordinator(
         config.openCoordinator(channels), signer, new SystemClock(), config.settings().name());
   }
 
   @Bean
   Ports ports(
-      AgentConfig config,
+      LoadedAgent config,
       ModelsRuntime runtime,
       Gpu gpu,
       Tee tee,
@@ -297,7 +303,7 @@ class AgentConfiguration {
 
   @Bean
   AgentService service(
-      AgentConfig config,
+      LoadedAgent config,
       Ports ports,
       PortsWrapper wrapper,
       DeviceSigner signer,
@@ -322,7 +328,7 @@ class AgentConfiguration {
   /** After the service, which registers the device. */
   @Bean
   @Nullable SessionLoop sessions(
-      AgentConfig config,
+      LoadedAgent config,
       Channels channels,
       DeviceSigner signer,
       Ports plain,
@@ -352,7 +358,7 @@ class AgentConfiguration {
 
   @Bean
   @Nullable Appeals appeals(
-      AgentConfig config,
+      LoadedAgent config,
       AssayContracts contracts,
       SqliteStore store,
       TransactionSender sender,

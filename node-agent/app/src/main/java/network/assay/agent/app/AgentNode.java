@@ -34,7 +34,7 @@ public final class AgentNode implements AutoCloseable {
    *
    * @throws ServiceStartException with the reason in one sentence
    */
-  public static AgentNode start(AgentConfig config) {
+  public static AgentNode start(LoadedAgent config) {
     return start(config, ports -> ports);
   }
 
@@ -44,7 +44,7 @@ public final class AgentNode implements AutoCloseable {
    *
    * @param ports gets the real ones and answers with those to be used
    */
-  public static AgentNode start(AgentConfig config, UnaryOperator<Ports> ports) {
+  public static AgentNode start(LoadedAgent config, UnaryOperator<Ports> ports) {
     return start(config, ports, AgentNode::openEngine);
   }
 
@@ -54,7 +54,7 @@ public final class AgentNode implements AutoCloseable {
    * @param engines replaces {@link #openEngine}
    */
   public static AgentNode start(
-      AgentConfig config,
+      LoadedAgent config,
       UnaryOperator<Ports> ports,
       BiFunction<LocalModel, EngineOptions, Engine> engines) {
     return start(config, config.settings()::oracleEndpoints, ports, engines);
@@ -66,7 +66,7 @@ public final class AgentNode implements AutoCloseable {
    * @param oracles where they listen by now; asked every few seconds
    */
   static AgentNode start(
-      AgentConfig config,
+      LoadedAgent config,
       Supplier<Map<Address, Endpoint>> oracles,
       UnaryOperator<Ports> ports,
       BiFunction<LocalModel, EngineOptions, Engine> engines) {

@@ -51,7 +51,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   private static final int RECENT_JOBS = 20;
   private static final int ENGINE_CHARS_MAX = 32;
 
-  private final AgentConfig config;
+  private final LoadedAgent config;
   private final Ports ports;
   private final AgentLoop loop;
   private final List<OfferPublisher> offers;
@@ -61,7 +61,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   private final Supplier<String> challenge;
 
   private AgentService(
-      AgentConfig config,
+      LoadedAgent config,
       Ports ports,
       AgentLoop loop,
       List<OfferPublisher> offers,
@@ -87,7 +87,7 @@ final class AgentService implements AgentControl, AutoCloseable {
    * @param challenge what the last GPU challenge came to
    */
   static AgentService start(
-      AgentConfig config,
+      LoadedAgent config,
       Ports plain,
       UnaryOperator<Ports> wrap,
       DeviceSigner signer,
@@ -137,7 +137,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         .orElse(List.of(ContainerJob.CAPABILITY));
   }
 
-  private static OfferPublisher.Headroom headroom(AgentConfig config, Ports ports, AgentLoop loop) {
+  private static OfferPublisher.Headroom headroom(LoadedAgent config, Ports ports, AgentLoop loop) {
     if (config.offer().pricePerRequest().isEmpty()) {
       return () -> 0;
     }
@@ -148,7 +148,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   private static OfferPublisher publisher(
-      AgentConfig config,
+      LoadedAgent config,
       OfferTerms terms,
       Ports ports,
       DeviceSigner signer,
@@ -170,7 +170,7 @@ final class AgentService implements AgentControl, AutoCloseable {
    * One that takes a job at a time gives it the whole node, and containers are given whole cards;
    * else nobody has one.
    */
-  private static NodeHardware hardware(AgentConfig config, Ports ports) {
+  private static NodeHardware hardware(LoadedAgent config, Ports ports) {
     int tee = config.settings().tee().map(choice -> choice.gpus() ? 2 : 1).orElse(0);
     List<Bytes32> cpuModels = ports.runtime().cpuModels();
     boolean usesGpu =
@@ -185,7 +185,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         limits(config, ports));
   }
 
-  private static Resources limits(AgentConfig config, Ports ports) {
+  private static Resources limits(LoadedAgent config, Ports ports) {
     Resources limits = ports.capabilities().limits();
     return config
         .settings()
@@ -233,7 +233,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   private static JobBook book(
-      AgentConfig config, Ports ports, DeviceSigner signer, long bucketS, AgentLoop loop) {
+      LoadedAgent config, Ports ports, DeviceSigner signer, long bucketS, AgentLoop loop) {
     Deployment deployment = config.deployment();
     DeviceProfile self =
         DeviceProfile.in(

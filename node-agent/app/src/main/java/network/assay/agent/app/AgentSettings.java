@@ -26,6 +26,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The configuration file {@code agent.json}, with its paths resolved against the file's folder.
  * docs/reference/configuration.md explains each key. Amounts are token base units.
  *
+ * @param network the network address whose description names further oracles
  * @param deviceClass a name; its keccak256 is the class on chain
  * @param healthPort on loopback; 0 picks a free port
  * @param managementListen a separate {@code host:port} for probes and metrics
@@ -43,6 +44,7 @@ public record AgentSettings(
     Optional<Path> passwordFile,
     CoordinatorAt coordinator,
     List<OracleAt> oracles,
+    Optional<String> network,
     List<String> models,
     String deviceClass,
     OfferSettings offer,
@@ -143,9 +145,9 @@ public record AgentSettings(
    *
    * @throws ConfigProblem with a message for the operator
    */
-  public static AgentConfig load(Path file, Map<String, String> environment) {
+  public static LoadedAgent load(Path file, Map<String, String> environment) {
     try {
-      return AgentConfig.of(read(file, environment));
+      return LoadedAgent.of(read(file, environment));
     } catch (IllegalArgumentException e) {
       throw new ConfigProblem(file + ": " + e.getMessage(), e);
     }

@@ -70,7 +70,7 @@ final class EarningsCommand implements Runnable {
 
   @Override
   public void run() {
-    AgentConfig config = AgentSettings.load(file, System.getenv());
+    LoadedAgent config = AgentSettings.load(file, System.getenv());
     Deployment at = config.deployment();
     try (RpcEndpoints rpc =
         RpcEndpoints.open(RpcConfig.of(config.settings().rpc(), at.chainId()))) {

@@ -63,7 +63,7 @@ final class EnrollCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    AgentConfig config = AgentSettings.load(file, System.getenv());
+    LoadedAgent config = AgentSettings.load(file, System.getenv());
     Secp256k1.PrivateKey owner =
         KeyFiles.load(keyFile, KeyFiles.password(passwordFile, Optional.empty(), Map.of()));
     if (!owner.address().equals(config.provider())) {
@@ -94,7 +94,7 @@ final class EnrollCommand implements Callable<Integer> {
   }
 
   private static void enroll(
-      AgentConfig config, AssayContracts contracts, TransactionSender sender, Path folder)
+      LoadedAgent config, AssayContracts contracts, TransactionSender sender, Path folder)
       throws PortException, InterruptedException {
     var onboarding = new Onboarding(contracts, sender, config.deviceKey(), config.provider());
     onboarding.stake(config.settings().stake(), folder);
@@ -113,7 +113,7 @@ final class EnrollCommand implements Callable<Integer> {
     }
   }
 
-  private void report(AgentConfig config) {
+  private void report(LoadedAgent config) {
     Address device = config.deviceKey().address();
     String text =
         leave

@@ -30,7 +30,7 @@ import org.springframework.context.annotation.Configuration;
 class InferenceConfiguration {
   /** A file of its own, so that a request never waits for a job's write. */
   @Bean
-  @Nullable SqliteStore inferenceStore(AgentConfig config) {
+  @Nullable SqliteStore inferenceStore(LoadedAgent config) {
     boolean deployed = config.deployment().find(InferenceCalls.CONTRACT).isPresent();
     if (config.inference().isPresent() && !deployed) {
       String problem =
@@ -49,7 +49,7 @@ class InferenceConfiguration {
   /** Depends on the job service, which registers the device and stakes. */
   @Bean
   @Nullable InferenceService inference(
-      AgentConfig config,
+      LoadedAgent config,
       @Qualifier("inferenceStore") Optional<SqliteStore> store,
       AgentService registered,
       DeviceSigner signer,

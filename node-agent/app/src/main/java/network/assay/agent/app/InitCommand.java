@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.util.stream.Collectors;
 import network.assay.agent.app.AgentSettings.OracleAt;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
@@ -30,6 +32,7 @@ import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.AgentEndpoint;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -41,6 +44,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class InitCommand implements Callable<Integer> {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([a-z]+)}");
+
+  private static final BigInteger JOB_STAKE = BigInteger.valueOf(10_000_000);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -64,6 +69,8 @@ final class InitCommand implements Callable<Integer> {
       description = "Your own JSON-RPC endpoint, instead of the published ones. Can be repeated.")
   private List<URI> rpc = List.of();
 
+  @Mixin private InitialSale selling = new InitialSale();
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -74,14 +81,16 @@ final class InitCommand implements Callable<Integer> {
       throw new ConfigProblem(file + " already exists. Choose a folder without an agent.json.");
     }
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
+    Optional<InitialSale.Sale> sale = selling.check(checked);
+    BigInteger stake = sale.map(each -> JOB_STAKE.add(each.bond())).orElse(JOB_STAKE);
     Address device = key("device.key");
     Address provider = key("provider.key");
     if (checked.isPresent()) {
-      checked.get().write(file, config(device, checked.get()));
+      checked.get().write(file, config(device, checked.get(), sale, stake));
     } else {
       NewFiles.create(file, template().getBytes(UTF_8));
     }
-    print(file, device, provider, checked.map(CheckedNetwork::description));
+    print(file, device, provider, stake, checked.map(CheckedNetwork::description));
     return 0;
   }
 
@@ -112,7 +121,22 @@ final class InitCommand implements Callable<Integer> {
     return given.withAgentEndpoint(endpoint.get());
   }
 
-  private static String config(Address device, CheckedNetwork checked) throws IOException {
+  /** A file names its coordinator, whose description stays current. */
+  private String followed(NetworkDescription description) {
+    String given = NetworkAddress.parse(Objects.requireNonNull(network)).location();
+    String location =
+        given.contains("://")
+            ? given
+            : description
+                .coordinator()
+                .map(url -> "" + url.resolve("/"))
+                .orElseGet(() -> "" + Path.of(given).toAbsolutePath());
+    return location + "#" + description.id();
+  }
+
+  private String config(
+      Address device, CheckedNetwork checked, Optional<InitialSale.Sale> sale, BigInteger stake)
+      throws IOException {
     List<OracleAt> oracles =
         checked.description().oracles().stream()
             .map(oracle -> new OracleAt(oracle.key(), oracle.ingress().toString()))
@@ -121,7 +145,14 @@ final class InitCommand implements Callable<Integer> {
         "agent-" + device.hex().substring(2, 8),
         checked.rpc(),
         checked.description().agentEndpoint().orElseThrow(),
-        oracles);
+        oracles,
+        Map.of(
+            "network",
+            "\"network\": " + Json.write(followed(checked.description())),
+            "inference",
+            sale.map(each -> "\n  \"inference\": " + Json.write(each.section()) + ",").orElse(""),
+            "stake",
+            stake.toString()));
   }
 
   private String template() throws IOException {
@@ -129,12 +160,23 @@ final class InitCommand implements Callable<Integer> {
         "my-first-agent",
         rpc.isEmpty() ? List.of(URI.create("http://127.0.0.1:8545")) : rpc,
         new AgentEndpoint("127.0.0.1:8481", Bytes32.ZERO),
-        List.of(new OracleAt(Address.ZERO, "127.0.0.1:7701")));
+        List.of(new OracleAt(Address.ZERO, "127.0.0.1:7701")),
+        Map.of(
+            "network",
+            "// \"network\": \"https://assay.example#…\"",
+            "inference",
+            "",
+            "stake",
+            JOB_STAKE.toString()));
   }
 
   /** Values are inserted as JSON and in one pass, so none can add a setting. */
   private static String fill(
-      String name, List<URI> urls, AgentEndpoint coordinator, List<OracleAt> oracles)
+      String name,
+      List<URI> urls,
+      AgentEndpoint coordinator,
+      List<OracleAt> oracles,
+      Map<String, String> more)
       throws IOException {
     Map<String, String> values =
         Map.of(
@@ -148,17 +190,24 @@ final class InitCommand implements Callable<Integer> {
       return PLACEHOLDER
           .matcher(template)
           .replaceAll(found ->
-              Matcher.quoteReplacement(Objects.requireNonNull(values.get(found.group(1)))));
+              Matcher.quoteReplacement(
+                  Objects.requireNonNull(
+                      values.getOrDefault(found.group(1), more.get(found.group(1))))));
     }
   }
 
   private void print(
-      Path file, Address device, Address provider, Optional<NetworkDescription> joined) {
+      Path file,
+      Address device,
+      Address provider,
+      BigInteger stake,
+      Optional<NetworkDescription> joined) {
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("device", device);
       result.put("provider", provider);
+      result.put("stake", stake);
       result.put("config", file.toString());
       joined.ifPresent(description -> result.put("network", description.id()));
       out.println(Json.write(result));
@@ -167,6 +216,7 @@ final class InitCommand implements Callable<Integer> {
     joined.ifPresent(description -> out.println("network       " + description.summary()));
     out.println("device key    " + device + " (signs offers and work)");
     out.println("provider key  " + provider + " (stakes, pays gas and is paid)");
+    out.println("stake         " + Amounts.dollars(stake));
     out.println(
         (joined.isPresent() ? "Fund" : "Fill in " + file + ", fund")
             + " the provider key with dollars and ETH, then run: assay agent up --config "

@@ -38,7 +38,7 @@ class TelemetryConfiguration {
 
   @Bean
   @Nullable ReadingsPublisher readings(
-      AgentConfig config,
+      LoadedAgent config,
       AgentService service,
       AssayContracts contracts,
       GrpcOracles oracles,

@@ -49,7 +49,7 @@ class AgentCommandTest {
   @Test
   void initMakesTwoKeysAndAConfigurationThatLoads() throws Exception {
     Path file = initialised();
-    AgentConfig config = AgentSettings.load(file, Map.of());
+    LoadedAgent config = AgentSettings.load(file, Map.of());
     assertThat(config.deviceKey().address()).isNotEqualTo(config.provider());
     assertThat(out.toString())
         .contains(config.deviceKey().address().hex(), config.provider().hex());
@@ -150,7 +150,7 @@ class AgentCommandTest {
         Files.readString(file)
             .replaceAll("(?m)^  // (\"inference\"|  (?!\"diskBytes)|},)", "$1")
             .replace("[\"all-MiniLM-L6-v2\"]", "[]"));
-    AgentConfig config = AgentSettings.load(file, Map.of());
+    LoadedAgent config = AgentSettings.load(file, Map.of());
     assertThat(config.models()).isEmpty();
     assertThat(config.inference().orElseThrow().models())
         .containsExactly(

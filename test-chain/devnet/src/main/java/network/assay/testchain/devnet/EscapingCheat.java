@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import network.assay.agent.app.AgentConfig;
 import network.assay.agent.app.AgentSettings;
+import network.assay.agent.app.LoadedAgent;
 import network.assay.agent.execute.DeviceSigner;
 import network.assay.agent.execute.Oracles;
 import network.assay.agent.execute.PortException;
@@ -35,7 +35,7 @@ public final class EscapingCheat implements Oracles {
   /** The jobs that it has not yet escaped from. */
   private final Map<Long, Ticket> tickets = new ConcurrentHashMap<>();
 
-  private EscapingCheat(Ports honest, AgentConfig config) {
+  private EscapingCheat(Ports honest, LoadedAgent config) {
     this.honest = honest;
     this.signer =
         new DeviceSigner(config.deviceKey(), config.deployment().markets(), honest.journal());

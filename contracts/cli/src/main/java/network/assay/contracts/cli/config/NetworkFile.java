@@ -56,6 +56,8 @@ import tools.jackson.databind.node.ObjectNode;
  *     none: nobody
  * @param inference the inference market; none: defaults that suit {@code market}
  * @param telemetry the schedule of device readings; none: five-minute slots and hourly reports
+ * @param models what {@code deploy} lists, each as {@code HUB_ID[@REVISION]}, a folder or a GGUF
+ *     file
  */
 public record NetworkFile(
     long chainId,
@@ -79,7 +81,8 @@ public record NetworkFile(
     OracleParams oracles,
     FundParams funds,
     Optional<InferenceParams> inference,
-    Optional<Telemetry> telemetry) {
+    Optional<Telemetry> telemetry,
+    Optional<List<String>> models) {
   private static final int FILE_BYTES_MAX = 1 << 20;
   private static final int RPC_MAX = 8;
   private static final int PANEL_MAX = 31;

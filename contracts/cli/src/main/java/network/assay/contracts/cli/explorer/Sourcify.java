@@ -2,13 +2,19 @@ package network.assay.contracts.cli.explorer;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.Map;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.Json;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Sourcify's API v2. Source: argotorg/sourcify, services/server/src/apiv2.yaml. */
-public record Sourcify(URI server) implements Explorer {
+/**
+ * Sourcify's API v2. Source: argotorg/sourcify, services/server/src/apiv2.yaml.
+ *
+ * @param creations the creating transactions, as far as they are known
+ */
+public record Sourcify(URI server, Map<Address, String> creations) implements Explorer {
   private static final String ALREADY_VERIFIED = "already_verified";
 
   @Override
@@ -22,6 +28,9 @@ public record Sourcify(URI server) implements Explorer {
     request.set("stdJsonInput", Json.mapper().readTree(source.standardJson()));
     request.put("compilerVersion", source.compilerVersion());
     request.put("contractIdentifier", source.identifier());
+    if (creations.containsKey(source.address())) {
+      request.put("creationTransactionHash", creations.get(source.address()));
+    }
     BoundedHttp.Answer answer =
         http.postJson(verify(chainId + "/" + source.address()), Json.write(request));
     JsonNode body = Explorer.json(answer);

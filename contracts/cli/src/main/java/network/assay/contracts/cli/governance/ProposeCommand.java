@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.governance.Draft;
 import network.assay.contracts.client.governance.Drafts;
@@ -107,7 +108,21 @@ public final class ProposeCommand implements Runnable {
           @Nullable List<String> members)
       throws InterruptedException {
     proposing.run(
-        subcommand(), session -> rotation(session, members == null ? List.of() : members));
+        subcommand(),
+        session -> {
+          Draft draft = rotation(session, members == null ? List.of() : members);
+          if (members == null && !proposing.planOnly()) {
+            Path file =
+                DescriptionFile.write(
+                        session.network().orElseThrow(),
+                        session.deployment(),
+                        session.book().orElseThrow())
+                    .file();
+            session.progress(
+                file + " names the new members. Send it to the coordinators' operators.");
+          }
+          return draft;
+        });
   }
 
   private static Draft rotation(Session session, List<String> members) {

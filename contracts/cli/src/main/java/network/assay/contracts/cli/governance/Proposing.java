@@ -22,6 +22,10 @@ final class Proposing {
   @Option(names = "--wait", description = "Wait until the delay has passed, and then execute it.")
   private boolean wait;
 
+  boolean planOnly() {
+    return signer.planOnly();
+  }
+
   void run(CommandSpec command, Function<Session, Draft> drafting) throws InterruptedException {
     run(command, false, drafting);
   }

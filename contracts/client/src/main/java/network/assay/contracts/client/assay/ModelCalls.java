@@ -137,4 +137,24 @@ public final class ModelCalls {
                 terms.margin())
             .data());
   }
+
+  /** The last second at which {@link #registerFirst} works. Released registries lack it. */
+  public long foundingEndsAtS() {
+    return reader.read(registry, ModelRegistryAbi.foundingEndsAt());
+  }
+
+  /** Registers an entry as the governor's. Only the deployer may send it. */
+  public TxIntent registerFirst(String id, Terms terms) {
+    return TxIntent.call(
+        id,
+        registry,
+        ModelRegistryAbi.registerFirst(
+                terms.family(),
+                terms.weightsHash(),
+                terms.tokenizerHash(),
+                terms.profile(),
+                terms.bandPpb(),
+                terms.margin())
+            .data());
+  }
 }

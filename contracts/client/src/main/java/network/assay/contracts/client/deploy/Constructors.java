@@ -316,7 +316,8 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
             "bond",
             plan.funds().modelBond(),
             "token base units staked on a privately registered model"),
-        a.add("bondS", plan.funds().modelBondS(), "seconds for which it answers"));
+        a.add("bondS", plan.funds().modelBondS(), "seconds for which it answers"),
+        a.add("founder", steps.deployer(), "lists the first models, for one day"));
   }
 
   String callbackRouter() {

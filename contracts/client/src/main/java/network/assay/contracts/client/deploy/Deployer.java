@@ -1,6 +1,7 @@
 package network.assay.contracts.client.deploy;
 
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.ContractFactoryAbi;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.CatalogCalls;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeploymentException;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.DeploymentStep;
+import network.assay.contracts.client.assay.ModelCalls;
+import network.assay.contracts.client.rpc.ChainLog;
+import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.rpc.TxReceipt;
 import network.assay.contracts.client.send.GasLimits;
 import network.assay.contracts.client.send.TransactionSender;
@@ -122,6 +130,45 @@ public final class Deployer {
       contracts.put(step.name(), contract(step));
     }
     return contracts;
+  }
+
+  /**
+   * Lists a model of a new deployment as the governor's. Sends only what is missing.
+   *
+   * @return false if the time for that has ended, so that the model needs a proposal
+   */
+  public boolean listFirst(Deployment at, ModelCalls.Terms terms, byte[] manifest) {
+    AssayContracts contracts = new AssayContracts(rpc, at);
+    ModelCalls registry = contracts.models();
+    Address governor = registry.governor();
+    String model = "model " + terms.id() + " of " + governor;
+    if (registry.find(governor, terms.id()).isEmpty()) {
+      if (rpc.read("the head", RpcNode::head).timestampS() >= registry.foundingEndsAtS()) {
+        return false;
+      }
+      await(model, submit(registry.registerFirst("register " + model, terms)));
+    }
+    CatalogCalls catalog = contracts.catalog();
+    if (LongStream.range(0, catalog.count())
+        .mapToObj(catalog::entry)
+        .noneMatch(entry -> entry.registrar().equals(governor) && entry.id().equals(terms.id()))) {
+      await(model, submit(catalog.publish("publish " + model, governor, terms.id(), manifest)));
+    }
+    return true;
+  }
+
+  /** The transaction that created each contract. Empty if the endpoints cannot search that far. */
+  public static Map<Address, String> creations(RpcEndpoints rpc, Deployment at) {
+    var deployed = ContractFactoryAbi.ContractDeployed.TYPE;
+    Map<Address, String> hashes = new HashMap<>();
+    for (ChainLog log :
+        rpc.logs()
+            .allIfAffordable(
+                LogFilter.of(List.of(DeploymentSteps.factory())).events(deployed), at.deployBlock())
+            .orElse(List.of())) {
+      log.decode(deployed).ifPresent(event -> hashes.put(event.made(), log.transactionHash()));
+    }
+    return hashes;
   }
 
   /** Sends a call and waits until it is mined. */

@@ -98,6 +98,10 @@ public final class DeploymentSteps {
     return upgraded.isPresent() && !Upgrade.created(upgraded.get()).contains(name);
   }
 
+  Address deployer() {
+    return deployer;
+  }
+
   Address token() {
     return plan.token().map(DeploymentPlan.Token::address).orElseGet(() -> at("TestDollar"));
   }

@@ -28,6 +28,7 @@ public final class InferenceModule implements AutoCloseable {
   private final SessionKeeper keeper;
   private final Sessions sessions;
   private final Probes probes;
+  private final SaleDiagnosis diagnosis;
   private final AuditRecords auditRecords;
   private final Receipts receipts;
   private final InterruptedRequests interrupted;
@@ -74,6 +75,7 @@ public final class InferenceModule implements AutoCloseable {
                 with.clockMs()));
     keeper = new SessionKeeper(chain, sessionStore, offers, executor);
     sessions = new Sessions(chain, offers, sessionStore, keeper);
+    diagnosis = new SaleDiagnosis(this, oracles, with.clockMs());
     probes = new Probes(this, with.key(), with.clockMs());
     receipts = new Receipts(chain, receiptStore, oracles, with.clockMs(), probes::onFailure);
     interrupted = new InterruptedRequests(chain, with.jdbc(), receiptStore, oracles);
@@ -126,6 +128,10 @@ public final class InferenceModule implements AutoCloseable {
 
   public OfferBook offers() {
     return offers;
+  }
+
+  public SaleDiagnosis diagnosis() {
+    return diagnosis;
   }
 
   public Sessions sessions() {

@@ -12,12 +12,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.service.network.SaleStatus.OfferState;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.routing.Router;
 
@@ -169,27 +171,52 @@ public final class OfferBook {
     Set<Bytes32> listed = models.listed().stream().map(ListedModel::id).collect(Collectors.toSet());
     List<Available> all = new ArrayList<>();
     for (DeviceLink link : links.values()) {
-      if (link.isSelling()
-          && hiddenUntilMs.getOrDefault(link.device(), 0L) <= clockMs.getAsLong()) {
-        link.offers()
-            .forEach((id, offer) ->
-                models
-                    .loaded(id)
-                    .filter(_ -> !isPaused(link.device(), id))
-                    .filter(_ -> listed.contains(id) && offer.terms().expiry() > nowS)
-                    .ifPresent(model ->
-                        all.add(
-                            new Available(
-                                offer,
-                                model,
-                                link.freeSlots(id),
-                                router.figures(new Router.Target(link.device(), id))))));
-      }
+      link.offers()
+          .forEach((id, offer) -> {
+            if (listed.contains(id)
+                && state(link, offer, nowS).compareTo(OfferState.REDUCED_ONLY) >= 0) {
+              all.add(
+                  new Available(
+                      offer,
+                      models.loaded(id).orElseThrow(),
+                      link.freeSlots(id),
+                      router.figures(new Router.Target(link.device(), id))));
+            }
+          });
     }
     all.sort(
         Comparator.comparing(OfferBook::millionOfEach)
             .thenComparing(Available::freeSlots, Comparator.reverseOrder()));
     return all;
+  }
+
+  /** The state of the model's offer that is closest to a sale. */
+  OfferState bestState(Bytes32 model, long nowS) {
+    return links.values().stream()
+        .flatMap(link ->
+            Stream.ofNullable(link.offers().get(model)).map(offer -> state(link, offer, nowS)))
+        .max(Comparator.naturalOrder())
+        .orElse(OfferState.NONE);
+  }
+
+  private OfferState state(DeviceLink link, DeviceOffer offer, long nowS) {
+    Bytes32 model = offer.terms().model();
+    if (!link.isSelling()) {
+      return OfferState.PROVIDER_BARRED;
+    }
+    if (offer.terms().expiry() <= nowS) {
+      return OfferState.EXPIRED;
+    }
+    if (isPaused(link.device(), model)
+        || hiddenUntilMs.getOrDefault(link.device(), 0L) > clockMs.getAsLong()) {
+      return OfferState.PAUSED;
+    }
+    if (models.loaded(model).isEmpty()) {
+      return OfferState.NO_TOKENIZER;
+    }
+    return offer.rules().tier() == InferenceTier.REDUCED
+        ? OfferState.REDUCED_ONLY
+        : OfferState.ON_SALE;
   }
 
   private static BigInteger millionOfEach(Available available) {

@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditQuery;
 import network.assay.contracts.wire.AuditState;
@@ -59,6 +60,14 @@ final class OracleAuditClient {
   Map<Bytes32, AuditStates> audits(List<Bytes32> requests) {
     AuditQuery query = AuditQuery.newBuilder().addAllRequests(bytes(requests)).build();
     return ask(channels.get(), TIMEOUT, stub -> stub.getAudits(query));
+  }
+
+  /** The models that each oracle that answered has loaded, by its pin. */
+  Map<Bytes32, Set<ByteString>> models() {
+    return ask(
+        channels.get(),
+        TIMEOUT,
+        stub -> Set.copyOf(stub.listModels(Accepted.getDefaultInstance()).getModelsList()));
   }
 
   /** The seeds of a committed window that oracles reveal and that match its certificate. */

@@ -2,6 +2,7 @@ package network.assay.coordinator.client.cli;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +25,18 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.Json;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.KnownModels;
 import network.assay.coordinator.client.OwnTransaction;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.verify.work.Band;
 import picocli.CommandLine;
@@ -69,7 +74,7 @@ final class ModelCommands implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Choose a command: models add, ls, pull or register.");
+        spec.commandLine(), "Choose a command: models add, ls, prepare, pull or register.");
   }
 
   @Command(
@@ -224,6 +229,30 @@ final class ModelCommands implements Runnable {
             Map.of("model", model.id().hex(), "name", model.manifest().name(), "files", files)),
         model.manifest().name() + " is ready: " + local.path(Manifest.WEIGHTS));
     return 0;
+  }
+
+  @Command(
+      name = "prepare",
+      mixinStandardHelpOptions = true,
+      description = "Download, convert and calibrate a model without listing it. Needs no chain.")
+  void prepare(
+      @Parameters(
+              paramLabel = "SOURCE",
+              description = "HUB_ID[@REVISION], a folder or a GGUF file.")
+          String source,
+      @Option(names = "--json", description = "Print the result as JSON.") boolean json) {
+    Manifest manifest =
+        new ModelImport(ModelStore.standard())
+            .run(source, Optional.empty(), Optional.empty(), progress(spec))
+            .manifest();
+    ModelCalls.Terms terms = ModelRegistration.terms(manifest);
+    String text = new String(ManifestJson.write(manifest), StandardCharsets.UTF_8);
+    spec.commandLine()
+        .getOut()
+        .println(
+            json
+                ? Json.write(Map.of("name", manifest.name(), "terms", terms, "manifest", text))
+                : manifest.name() + " can be listed as " + terms.id());
   }
 
   /** Progress goes to standard error, so that standard output stays valid JSON. */

@@ -21,10 +21,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.agent.app.AgentCommand;
-import network.assay.agent.app.AgentConfig;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
 import network.assay.agent.app.AgentStatus;
+import network.assay.agent.app.LoadedAgent;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Signed;
@@ -67,7 +67,7 @@ class AgentNodeTest {
   private final Secp256k1.PrivateKey providerKey = FakeNet.key("provider");
   private final Secp256k1.PrivateKey consumerKey = FakeNet.key("consumer");
 
-  private AgentConfig config(AnvilMarket market, FakeNet net, NetServers servers)
+  private LoadedAgent config(AnvilMarket market, FakeNet net, NetServers servers)
       throws IOException {
     PrintWriter ignored = new PrintWriter(new StringWriter());
     AgentCommand.execute(ignored, ignored, "agent", "init", "--folder", folder.toString());
@@ -76,7 +76,7 @@ class AgentNodeTest {
         servers.oracles.entrySet().stream()
             .map(at -> new AgentSettings.OracleAt(at.getKey(), "127.0.0.1:" + at.getValue().port()))
             .toList();
-    AgentConfig loaded =
+    LoadedAgent loaded =
         AgentSettings.load(
             folder.resolve("agent.json"),
             Map.of(
@@ -96,7 +96,7 @@ class AgentNodeTest {
                 "false",
                 "ASSAY_AGENT_HEALTH_PORT",
                 "0"));
-    return new AgentConfig(
+    return new LoadedAgent(
         loaded.settings(),
         loaded.deployment(),
         net.deviceKey,
@@ -155,7 +155,7 @@ class AgentNodeTest {
       net.state = JobState.RUNNING;
       market.anvil.fund(providerKey.address());
       try (NetServers servers = new NetServers(net, certificates)) {
-        AgentConfig config = config(market, net, servers);
+        LoadedAgent config = config(market, net, servers);
         assertThatThrownBy(() -> AgentNode.start(config))
             .isInstanceOf(ServiceStartException.class)
             .hasMessageContaining("has too few tokens to stake: it has 0 and needs " + STAKE);
@@ -226,7 +226,7 @@ class AgentNodeTest {
         });
   }
 
-  private void runOneJob(AnvilMarket market, FakeNet net, AgentConfig config) throws Exception {
+  private void runOneJob(AnvilMarket market, FakeNet net, LoadedAgent config) throws Exception {
     try (AgentNode node = AgentNode.start(config, AgentNodeTest::withACard)) {
       assertThat(market.contracts.devices().device(net.deviceKey.address()).provider())
           .isEqualTo(providerKey.address());

@@ -16,9 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import network.assay.agent.app.AgentCommand;
-import network.assay.agent.app.AgentConfig;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
+import network.assay.agent.app.LoadedAgent;
 import network.assay.agent.app.MonitoringFilesTest;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -53,7 +53,7 @@ class InferenceOnlyAgentTest {
         .untilAsserted(() -> assertThat(assay(node, "status")).contains(lines));
   }
 
-  private AgentConfig config(
+  private LoadedAgent config(
       AnvilMarket market, NetServers servers, Bytes32 coordinatorPin, BigInteger stake)
       throws IOException {
     AgentCommand.execute(
@@ -93,7 +93,7 @@ class InferenceOnlyAgentTest {
             new AnvilMarket(folder, net.committee.keys(), NetServers.oraclePins(certificates));
         NetServers servers = new NetServers(net, certificates)) {
       BigInteger bond = market.contracts.inference().params().bond();
-      AgentConfig config = config(market, servers, certificates.get(4).pin(), bond);
+      LoadedAgent config = config(market, servers, certificates.get(4).pin(), bond);
       Address provider = config.provider();
       market.anvil.fund(provider);
       market.giveTokens(provider, bond.longValueExact() + 3 * RESERVE);

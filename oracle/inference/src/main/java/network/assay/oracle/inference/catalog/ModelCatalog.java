@@ -18,6 +18,7 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ManifestRules;
 import network.assay.oracle.inference.manifest.ModelException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * model comes last.
  */
 public final class ModelCatalog {
+  /** Selects the models that the governor lists. No model can have this name. */
+  public static final String OF_NETWORK = "@network";
+
   private static final Logger LOG = LoggerFactory.getLogger(ModelCatalog.class);
 
   private static final double BAND_MAX = 10;
@@ -39,6 +43,8 @@ public final class ModelCatalog {
   private final List<Optional<ListedModel>> entries = new ArrayList<>();
 
   private final Supplier<List<ListedModel>> listing;
+
+  private @Nullable Address governor;
 
   public ModelCatalog(AssayContracts contracts) {
     this(contracts, UnaryOperator.identity());
@@ -74,13 +80,22 @@ public final class ModelCatalog {
       }
     }
     if (listed.size() > 1) {
-      Address governor = contracts.models().governor();
+
       listed.sort(
           Comparator.comparingInt(model ->
-              model.registrar().equals(governor) ? 0 : degradesHubName(model.manifest()) ? 2 : 1));
+              model.registrar().equals(governor())
+                  ? 0
+                  : degradesHubName(model.manifest()) ? 2 : 1));
     }
     Set<Bytes32> seen = new HashSet<>();
     return listed.stream().filter(model -> seen.add(model.id())).toList();
+  }
+
+  private synchronized Address governor() {
+    if (governor == null) {
+      governor = contracts.models().governor();
+    }
+    return governor;
   }
 
   /** Whether a hub name carries a band that any answer meets, or weights cut below 8 bits. */
@@ -134,7 +149,13 @@ public final class ModelCatalog {
     if (namesOrIds.contains("*")) {
       return listed;
     }
-    return namesOrIds.stream().flatMap(name -> resolve(listed, name).stream()).distinct().toList();
+    return namesOrIds.stream()
+        .flatMap(name ->
+            name.equals(OF_NETWORK)
+                ? listed.stream().filter(model -> model.registrar().equals(governor()))
+                : resolve(listed, name).stream())
+        .distinct()
+        .toList();
   }
 
   /** Looks up a name or id in a result of {@link #listed}. */

@@ -218,6 +218,10 @@ class ModelRegistrationTest {
     Address governor =
         listAsGovernor(ModelRegistration.terms(official), ManifestJson.id(official), official);
     assertThat(catalog.find("acme/tiny").orElseThrow().registrar()).isEqualTo(governor);
+    assertThat(catalog.select(List.of(ModelCatalog.OF_NETWORK)))
+        .allMatch(model -> model.registrar().equals(governor))
+        .extracting(ListedModel::manifest)
+        .contains(official);
   }
 
   @Test

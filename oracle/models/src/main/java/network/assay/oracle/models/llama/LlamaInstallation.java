@@ -49,9 +49,7 @@ public record LlamaInstallation(Path server, Path quantize, Path library) {
             new ModelException(home + " does not hold llama-server, llama-quantize and libllama."));
   }
 
-  /**
-   * The launcher names its installer for agents and oracles, which need it only for a chat model.
-   */
+  /** The launcher names its installer for the services, which need it only for a chat model. */
   private static synchronized Optional<LlamaInstallation> install() {
     Optional<String> script = CacheFiles.variable(System.getenv(), "ASSAY_LLAMA_INSTALLER");
     try {

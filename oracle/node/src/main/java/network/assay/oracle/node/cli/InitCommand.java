@@ -24,6 +24,8 @@ import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
+import network.assay.oracle.node.bond.BondTarget;
+import network.assay.oracle.node.bond.Dollars;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -45,6 +47,8 @@ import picocli.CommandLine.Spec;
       "  assay oracle init --folder oracle --network 31337-network.json"
     })
 public final class InitCommand implements Callable<Integer> {
+  private static final int STAKE_TIMEOUT_S = 180;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -81,6 +85,24 @@ public final class InitCommand implements Callable<Integer> {
       description = "Your own JSON-RPC endpoint, instead of the published ones. Can be repeated.")
   private List<String> rpc = List.of();
 
+  @Option(
+      names = "--operator-key",
+      paramLabel = "FILE",
+      description = "The wallet that stakes and is paid. It is created if it is missing.")
+  private @Nullable Path operatorKey;
+
+  @Option(
+      names = "--operator-password-file",
+      paramLabel = "FILE",
+      description = "File with that wallet's password.")
+  private @Nullable Path operatorPassword;
+
+  @Option(
+      names = "--stake",
+      paramLabel = "TOTAL",
+      description = "With --network and --operator-key: top up the stake to this many dollars.")
+  private @Nullable String stake;
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -92,6 +114,12 @@ public final class InitCommand implements Callable<Integer> {
     if (network != null && deployment != null) {
       throw new ParameterException(spec.commandLine(), "Give --network or --deployment, not both.");
     }
+    if (stake != null && (network == null || operatorKey == null)) {
+      throw new ParameterException(
+          spec.commandLine(), "--stake needs --network and --operator-key.");
+    }
+    Optional<BondTarget> staked =
+        Optional.ofNullable(stake).map(Dollars::parse).map(BondTarget.Stake::new);
     Optional<HostPort> given =
         Optional.ofNullable(address).map(text -> HostPort.parse(text, Oracle.DEFAULT_PORT));
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
@@ -109,7 +137,18 @@ public final class InitCommand implements Callable<Integer> {
         given
             .filter(_ -> checked.filter(it -> it.committee().keys().contains(key)).isEmpty())
             .map(at -> new Member(key, pin, at.toString()));
-    print(key, pin, member, checked.map(CheckedNetwork::description), next);
+    Optional<Address> operator =
+        Optional.ofNullable(operatorKey)
+            .map(file ->
+                KeyFiles.loadOrGenerate(
+                        file,
+                        KeyFiles.password(
+                            Optional.ofNullable(operatorPassword), Optional.empty(), Map.of()))
+                    .address());
+    staked.ifPresent(target ->
+        new OperatorAccess(configFile(), operatorKey, operatorPassword, STAKE_TIMEOUT_S)
+            .carryOut(target, spec.commandLine().getErr()::println));
+    print(key, pin, operator, member, checked.map(CheckedNetwork::description), next);
     return 0;
   }
 
@@ -138,7 +177,8 @@ public final class InitCommand implements Callable<Integer> {
     }
     checked.write(configFile(), config.forNetwork(checked));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
-        + "Stake with assay oracle bond stake, then run: assay oracle up --config "
+        + (stake == null ? "Stake with assay oracle bond stake, then run" : "Now run")
+        + ": assay oracle up --config "
         + configFile();
   }
 
@@ -162,6 +202,7 @@ public final class InitCommand implements Callable<Integer> {
   private void print(
       Address key,
       Bytes32 pin,
+      Optional<Address> operator,
       Optional<Member> member,
       Optional<NetworkDescription> joined,
       String next) {
@@ -170,6 +211,7 @@ public final class InitCommand implements Callable<Integer> {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("address", key);
       result.put("tlsPin", pin);
+      operator.ifPresent(wallet -> result.put("operator", wallet));
       result.put("config", configFile().toString());
       member.ifPresent(entry -> result.put("member", entry));
       joined.ifPresent(description -> result.put("network", description.id()));
@@ -178,6 +220,7 @@ public final class InitCommand implements Callable<Integer> {
       joined.ifPresent(description -> out.println("network  " + description.summary()));
       out.println("address  " + key + "   (signs verdicts and pays for gas)");
       out.println("TLS pin  " + pin);
+      operator.ifPresent(wallet -> out.println("operator " + wallet + "   (stakes and is paid)"));
       if (Files.exists(configFile())) {
         out.println("config   " + configFile());
       }

@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
+import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.node.config.ConfigReference;
 
 /**
@@ -40,6 +42,9 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
         local(address.or(() -> published), CheckedNetwork.ADDRESS_BOOK, network.rpc());
     values.put("peers", entries(others, Oracle::peer));
     values.put("disputes", "{\"oracles\": " + entries(others, Oracle::ingress) + "}");
+    if (network.description().deployment().find(InferenceCalls.CONTRACT).isPresent()) {
+      values.put("inference", Json.write(Map.of("models", List.of(ModelCatalog.OF_NETWORK))));
+    }
     long twoBlocksS = Math.round(2 * network.pace().intervalMs() / 1_000.0);
     values.put("staggerMs", "" + 1_000 * Math.clamp(twoBlocksS, STAGGER_MIN_S, STAGGER_MAX_S));
     return ConfigReference.template(values);

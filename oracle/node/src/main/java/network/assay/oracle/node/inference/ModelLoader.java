@@ -71,7 +71,7 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   /**
    * Creates a loader that does nothing until it is polled.
    *
-   * @param wanted hub ids, model ids or {@code *}
+   * @param wanted hub ids, model ids, {@code *} or {@link ModelCatalog#OF_NETWORK}
    * @param catalog the listed models among them
    * @param opener downloads and opens a model, and reports its progress
    */
@@ -166,7 +166,9 @@ public final class ModelLoader implements Auditors, AutoCloseable {
   public List<Model> status() {
     List<Model> all = new ArrayList<>(models.values());
     for (String name : wanted) {
-      if (!name.equals("*") && all.stream().noneMatch(model -> isNamed(model, name))) {
+      if (!name.equals("*")
+          && !name.equals(ModelCatalog.OF_NETWORK)
+          && all.stream().noneMatch(model -> isNamed(model, name))) {
         all.add(new Model(name, Bytes32.ZERO, State.NOT_LISTED, ""));
       }
     }
@@ -180,7 +182,8 @@ public final class ModelLoader implements Auditors, AutoCloseable {
    */
   public HealthReading health() {
     for (Model model : status()) {
-      boolean named = wanted.stream().anyMatch(name -> isNamed(model, name));
+      boolean named =
+          !wanted.contains("*") || wanted.stream().anyMatch(name -> isNamed(model, name));
       if (model.state() == State.LOADING && (named || auditors.isEmpty())) {
         return HealthReading.degraded("loading model " + model.name() + ": " + model.detail());
       }

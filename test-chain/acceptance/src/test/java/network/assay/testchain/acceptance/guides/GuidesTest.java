@@ -328,11 +328,11 @@ class GuidesTest {
     return all(oracles.stream().<Callable<String>>map(oracle -> () -> step.run(oracle)).toList());
   }
 
-  private static void together(Callable<?>... tasks) throws Exception {
+  static void together(Callable<?>... tasks) throws Exception {
     all(Stream.of(tasks).<Callable<Object>>map(task -> task::call).toList());
   }
 
-  private static <T> List<T> all(List<Callable<T>> tasks) throws Exception {
+  static <T> List<T> all(List<Callable<T>> tasks) throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<T> results = new ArrayList<>();
       for (Future<T> task : threads.invokeAll(tasks)) {
@@ -342,7 +342,7 @@ class GuidesTest {
     }
   }
 
-  private static String find(String regex, String output) {
+  static String find(String regex, String output) {
     Matcher found = Pattern.compile(regex).matcher(output);
     assertThat(found.find()).as("%s in:%n%s", regex, output).isTrue();
     return found.group(1);

@@ -29,7 +29,7 @@ final class Launcher {
     Path script = folder.resolve("assay");
     Files.writeString(
         script,
-        "#!/bin/sh\ncase $1 in\n%sesac\nexec '%s' '@%s' \"$main\" \"$@\"\n"
+        "#!/bin/sh\ncase $1 in\n%sesac\nexec '%s' '@%s' -Dassay.launcher=\"$0\" \"$main\" \"$@\"\n"
             .formatted(routes, java.getFirst(), arguments));
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }

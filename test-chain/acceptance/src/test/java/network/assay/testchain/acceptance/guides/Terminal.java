@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /** One reader's shell, in an empty folder with only {@code ./assay}. */
@@ -24,6 +25,8 @@ final class Terminal implements AutoCloseable {
   private final Map<String, String> variables = new HashMap<>();
   private final StringBuilder exports = new StringBuilder();
   private final List<Started> started = new ArrayList<>();
+
+  private List<String> prefix = List.of();
 
   private record Started(String line, Process process, Path log) {
     String output() throws IOException {
@@ -48,6 +51,12 @@ final class Terminal implements AutoCloseable {
         .pollInterval(Duration.ofMillis(500))
         .pollInSameThread()
         .dontCatchUncaughtExceptions();
+  }
+
+  /** Runs every command in this network namespace. */
+  Terminal inside(String namespace) {
+    prefix = List.of("nsenter", "--net=" + namespace);
+    return this;
   }
 
   Path file(String name) {
@@ -107,7 +116,8 @@ final class Terminal implements AutoCloseable {
   private synchronized Started spawn(String line) throws IOException {
     Path log = folder.resolve("command-" + started.size() + ".log");
     ProcessBuilder shell =
-        new ProcessBuilder("sh", "-euc", exports + line)
+        new ProcessBuilder(
+                Stream.concat(prefix.stream(), Stream.of("sh", "-euc", exports + line)).toList())
             .directory(folder.toFile())
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.payment.AccountSignature;
+import network.assay.contracts.service.network.SaleStatus;
 import network.assay.coordinator.app.api.model.ExternalFormats;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
@@ -73,6 +74,13 @@ public class InferenceController {
                 .map(InferenceViews.Offer::of)
                 .toList();
     return InferenceViews.Market.of(inference.chain().terms(), nowS, offers);
+  }
+
+  @Operation(summary = "Which oracles have loaded each model, and how far its best offer gets")
+  @GetMapping(SaleStatus.PATH)
+  SaleStatus status(
+      @Parameter(description = "A name or id") @RequestParam("model") Optional<String> name) {
+    return inference.diagnosis().of(name);
   }
 
   private Bytes32 modelId(String nameOrId) {

@@ -26,12 +26,12 @@ import network.assay.testchain.bench.cheats.profit.CpuTime;
 
 /**
  * A program's job of 40 units, under the real rules. Its re-run is a stand-in that misses every
- * twentieth forged unit. {@code bench programs} requires at least that of each real forgery, and
- * none of those is cheaper than this one.
+ * fourth forged unit, the lowest rate that {@code bench programs} measures for a forgery that does
+ * not adapt. None of those is cheaper than this one.
  */
 public final class ProgramKind implements JobKind, ModelRunner.Program {
   private static final int UNITS = 40;
-  private static final int MISSED_EVERY = 20;
+  private static final int MISSED_EVERY = 4;
   private static final byte[] RIGHT = {1};
   private static final byte[] WRONG = {2};
   private static final ContainerJob ANY = ContainerJobs.spec().container().orElseThrow();
@@ -94,7 +94,7 @@ public final class ProgramKind implements JobKind, ModelRunner.Program {
 
   @Override
   public List<Forgery> forgeries() {
-    return List.of(new Forgery("makes up units of which 95 % fail a re-run", 0));
+    return List.of(new Forgery("makes up units of which 75 % fail a re-run", 0));
   }
 
   @Override

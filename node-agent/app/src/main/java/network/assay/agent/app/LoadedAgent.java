@@ -27,7 +27,7 @@ import network.assay.oracle.replay.ModelRegistry;
  * @param models the built-in models that are loaded and offered
  * @param inference what is sold in the inference market; with it, {@code models} may be empty
  */
-public record AgentConfig(
+public record LoadedAgent(
     AgentSettings settings,
     Deployment deployment,
     Secp256k1.PrivateKey deviceKey,
@@ -36,7 +36,7 @@ public record AgentConfig(
     OfferTerms offer,
     Optional<InferenceConfig> inference) {
 
-  public AgentConfig {
+  public LoadedAgent {
     if (providerKey
         .map(Secp256k1.PrivateKey::address)
         .or(settings::provider)
@@ -46,14 +46,14 @@ public record AgentConfig(
     }
   }
 
-  static AgentConfig of(AgentSettings settings) {
+  static LoadedAgent of(AgentSettings settings) {
     var password = KeyFiles.password(settings.passwordFile(), Optional.empty(), Map.of());
-    return new AgentConfig(
+    return new LoadedAgent(
         settings,
         deployment(settings.deploymentFile()),
         KeyFiles.load(settings.deviceKeyFile(), password),
         settings.providerKeyFile().map(file -> KeyFiles.load(file, password)),
-        settings.models().stream().map(AgentConfig::model).toList(),
+        settings.models().stream().map(LoadedAgent::model).toList(),
         settings.offerTerms(),
         settings.inference().map(InferenceSettings::resolve));
   }

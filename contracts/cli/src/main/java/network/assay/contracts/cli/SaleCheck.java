@@ -1,0 +1,121 @@
+package network.assay.contracts.cli;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.client.assay.CheckResult;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.service.BoundedHttp;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.JsonProblem;
+import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.service.network.SaleStatus;
+
+/** Says why a model is not on sale, and which role must act. */
+final class SaleCheck {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final int ANSWER_BYTES_MAX = 1 << 20;
+
+  private SaleCheck() {}
+
+  /** Without a name, a model that is not on sale is only noted, because anyone can list one. */
+  static List<CheckResult> run(
+      URI coordinator, Committee committee, Optional<String> name, long chainS) {
+    SaleStatus status;
+    try {
+      status = ask(coordinator, name);
+    } catch (IOException | JsonProblem e) {
+      return List.of(
+          new CheckResult.Inconclusive(
+              "models",
+              "%s gave no status (%s). The coordinator's operator must start or upgrade it"
+                  .formatted(coordinator, NetworkDescription.printable("" + e.getMessage()))));
+    }
+    List<CheckResult> results = new ArrayList<>();
+    results.add(
+        ClockCheck.againstCoordinator(Instant.now().getEpochSecond(), status.clockS(), chainS));
+    if (status.models().isEmpty()) {
+      results.add(
+          missing(
+              name.map(each -> "model " + each).orElse("models"),
+              name.isPresent(),
+              "it is not listed. The protocol team must run assay models add, and then assay governance propose list-model"));
+    }
+    for (SaleStatus.ModelStatus model : status.models()) {
+      String check = "model " + NetworkDescription.printable(model.name());
+      results.add(
+          obstacle(model, status.answering(), committee)
+              .map(cause -> missing(check, name.isPresent(), cause))
+              .orElseGet(() -> new CheckResult.Accepted(check, "on sale")));
+    }
+    return results;
+  }
+
+  private static CheckResult missing(String check, boolean required, String cause) {
+    return required
+        ? new CheckResult.Rejected(check, "no offer (" + cause + ")", "an offer")
+        : new CheckResult.Noted(check, "not on sale: " + cause);
+  }
+
+  private static SaleStatus ask(URI coordinator, Optional<String> name) throws IOException {
+    String query =
+        name.map(each -> "?model=" + URLEncoder.encode(each, StandardCharsets.UTF_8)).orElse("");
+    try (BoundedHttp http = new BoundedHttp(TIMEOUT, ANSWER_BYTES_MAX)) {
+      BoundedHttp.Answer answer = http.get(coordinator.resolve(SaleStatus.PATH + query));
+      if (!answer.isOk()) {
+        throw new IOException("HTTP " + answer.status());
+      }
+      return Json.read(answer.body().toArray(), SaleStatus.class, "the status");
+    }
+  }
+
+  private static Optional<String> obstacle(
+      SaleStatus.ModelStatus model, List<Bytes32> answering, Committee committee) {
+    return Optional.ofNullable(
+        switch (model.offer()) {
+          case ON_SALE -> null;
+          case NONE -> whyNoOffer(model, answering, committee);
+          case PROVIDER_BARRED ->
+              "its provider is suspended, unbonded, in debt or paying another coordinator. The provider must check assay agent status";
+          case EXPIRED ->
+              "its offer has expired. The provider must check its clock and RPC endpoint";
+          case PAUSED ->
+              "its offer is paused after a failed check. The provider must run assay agent qualify";
+          case NO_TOKENIZER ->
+              "the coordinator has not loaded its tokenizer. If that lasts, the coordinator's operator must read the cause in its log";
+          case REDUCED_ONLY ->
+              "only the reduced tier is offered. The consumer must ask for that tier, or a provider must serve full weights";
+        });
+  }
+
+  /** An agent offers a model only once a quorum has loaded it. */
+  private static String whyNoOffer(
+      SaleStatus.ModelStatus model, List<Bytes32> answering, Committee committee) {
+    int spare = committee.n() - committee.quorum();
+    List<Address> silent = others(committee, answering);
+    if (silent.size() > spare) {
+      return "the coordinator does not reach the oracles %s. Their operators must start them, or the coordinator's operator must add them to oracles"
+          .formatted(silent);
+    }
+    List<Address> lacking = others(committee, model.auditors());
+    if (lacking.size() > spare) {
+      return "only %d of the %d required oracles have loaded it. The oracle operators of %s must check assay oracle status and inference.models"
+          .formatted(committee.n() - lacking.size(), committee.quorum(), lacking);
+    }
+    return "no device offers it. A provider must run assay agent init --model and assay agent up; assay agent status says what a running agent waits for";
+  }
+
+  private static List<Address> others(Committee committee, List<Bytes32> pins) {
+    return committee.keys().stream()
+        .filter(key -> !pins.contains(committee.pins().get(committee.indexOf(key))))
+        .toList();
+  }
+}

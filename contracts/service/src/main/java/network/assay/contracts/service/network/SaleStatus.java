@@ -1,0 +1,35 @@
+package network.assay.contracts.service.network;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.util.List;
+import network.assay.contracts.protocol.Bytes32;
+
+/**
+ * A coordinator's account of why models are on sale or not. It is a diagnosis, and proves nothing.
+ *
+ * @param clockS the coordinator's own clock
+ * @param answering the TLS pins of the oracles that it reaches
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record SaleStatus(long clockS, List<Bytes32> answering, List<ModelStatus> models) {
+  public static final String PATH = "/v1/inference/status";
+
+  /** How far a model's best offer gets. Each state is closer to a sale than the one before. */
+  public enum OfferState {
+    NONE,
+    PROVIDER_BARRED,
+    EXPIRED,
+    PAUSED,
+    NO_TOKENIZER,
+    REDUCED_ONLY,
+    ON_SALE
+  }
+
+  /**
+   * A listed model.
+   *
+   * @param auditors the TLS pins of the oracles that have loaded it
+   */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  public record ModelStatus(Bytes32 id, String name, List<Bytes32> auditors, OfferState offer) {}
+}

@@ -1,0 +1,69 @@
+package network.assay.coordinator.app.inference;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.network.SaleStatus;
+import network.assay.oracle.inference.catalog.ListedModel;
+
+/** Collects what {@code assay doctor} needs to explain a missing offer. */
+public final class SaleDiagnosis {
+  private static final int MODELS_MAX = 100;
+
+  /** The route is public, so its callers share the oracles' answers. */
+  private static final long REUSE_MS = 5_000;
+
+  private final InferenceModule inference;
+  private final OracleAuditClient oracles;
+  private final LongSupplier clockMs;
+  private Map<Bytes32, Set<ByteString>> answers = Map.of();
+  private long askAgainMs;
+
+  SaleDiagnosis(InferenceModule inference, OracleAuditClient oracles, LongSupplier clockMs) {
+    this.inference = inference;
+    this.oracles = oracles;
+    this.clockMs = clockMs;
+  }
+
+  /** One model, or the first hundred. A name that is not listed gives no entry. */
+  public SaleStatus of(Optional<String> name) {
+    Map<Bytes32, Set<ByteString>> loaded = loaded();
+    long nowS = inference.chain().nowS();
+    Stream<ListedModel> chosen =
+        name.isPresent()
+            ? inference.models().find(name.get()).stream()
+            : inference.models().listed().stream().limit(MODELS_MAX);
+    return new SaleStatus(
+        clockMs.getAsLong() / 1_000,
+        List.copyOf(loaded.keySet()),
+        chosen
+            .map(model ->
+                new SaleStatus.ModelStatus(
+                    model.id(),
+                    model.manifest().name(),
+                    auditors(loaded, model.id()),
+                    inference.offers().bestState(model.id(), nowS)))
+            .toList());
+  }
+
+  private static List<Bytes32> auditors(Map<Bytes32, Set<ByteString>> loaded, Bytes32 model) {
+    ByteString id = ByteString.copyFrom(model.toArray());
+    return loaded.entrySet().stream()
+        .filter(oracle -> oracle.getValue().contains(id))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private synchronized Map<Bytes32, Set<ByteString>> loaded() {
+    if (clockMs.getAsLong() >= askAgainMs) {
+      answers = oracles.models();
+      askAgainMs = clockMs.getAsLong() + REUSE_MS;
+    }
+    return answers;
+  }
+}
