@@ -72,7 +72,8 @@ function addContracts(target) {
   for (const file of filesUnder(join(contracts, "out")).filter((name) => /^(\w+)\.sol\/\1\.json$/.test(name))) {
     const { metadata, bytecode } = JSON.parse(fs.readFileSync(join(contracts, "out", file), "utf8"));
     const [source] = Object.keys(metadata?.settings.compilationTarget ?? {});
-    if (!source?.startsWith("src/") || bytecode.object === "0x") continue;
+    // Governance creates two of OpenZeppelin's contracts.
+    if (!/^src\/|\/(AccessManager|TimelockController)\.sol$/.test(source ?? "") || bytecode.object === "0x") continue;
     for (const path of [join("out", file), ...Object.keys(metadata.sources)]) {
       copy(join(contracts, path), join(target, path));
     }

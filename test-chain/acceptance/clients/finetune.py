@@ -23,6 +23,8 @@ def upload(things):
     return client.files.create(file=("pirate.jsonl", saved), purpose="fine-tune").id
 
 
+dropped = client.fine_tuning.jobs.create(model=os.environ["CHAT_MODEL"], training_file=upload(THINGS.split()[:2]))
+assert client.fine_tuning.jobs.cancel(dropped.id).status == "cancelled"
 job = client.fine_tuning.jobs.create(
     model=os.environ["CHAT_MODEL"],
     training_file=upload(THINGS.split()[:16]),
@@ -35,6 +37,8 @@ while job.status == "running":
     job = client.fine_tuning.jobs.retrieve(job.id)
 events = list(client.fine_tuning.jobs.list_events(job.id, limit=5))
 assert job.fine_tuned_model, (job, events)
+dropped = client.fine_tuning.jobs.retrieve(dropped.id)
+assert (dropped.status, dropped.fine_tuned_model) == ("cancelled", None), dropped
 metrics = [event.data for event in events if event.type == "metrics"]
 answer = client.chat.completions.create(
     model=job.fine_tuned_model, messages=question("spoon"), temperature=0, max_tokens=16

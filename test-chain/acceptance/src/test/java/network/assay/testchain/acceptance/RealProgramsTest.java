@@ -205,7 +205,7 @@ class RealProgramsTest {
                     "proxy",
                     "--port=0",
                     "--json",
-                    "--budget=2",
+                    "--budget=4",
                     "--data=" + own.resolve("proxy")));
     JsonNode result;
     try {

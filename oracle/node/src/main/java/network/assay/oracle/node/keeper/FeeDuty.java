@@ -84,21 +84,26 @@ final class FeeDuty implements Duty {
             Call.collecting(
                 "claim-fees-" + settlements.indexOf(settlement),
                 id -> settlement.claim(id, fees.router()),
-                oraclesShare(claimable)));
+                oraclesShare(fees, claimable)));
       }
     }
-    BigInteger unrouted = contracts.money().credit(fees.router());
-    if (unrouted.signum() > 0) {
-      calls.add(Call.collecting("route-fees", fees::route, oraclesShare(unrouted)));
-    }
+    routing(contracts).ifPresent(calls::add);
     return calls;
+  }
+
+  /** The call that splits the fees that have reached the router, if there are any. */
+  static Optional<Call> routing(AssayContracts contracts) {
+    FeeCalls fees = contracts.fees();
+    return Optional.of(contracts.money().credit(fees.router()))
+        .filter(unrouted -> unrouted.signum() > 0)
+        .map(unrouted -> Call.collecting("route-fees", fees::route, oraclesShare(fees, unrouted)));
   }
 
   private boolean hasPendingFees() {
     return contracts.settlement().pending(fees.router()).amount().signum() > 0;
   }
 
-  private BigInteger oraclesShare(BigInteger amount) {
+  private static BigInteger oraclesShare(FeeCalls fees, BigInteger amount) {
     return amount.multiply(BigInteger.valueOf(fees.oracleBps())).divide(BPS);
   }
 }

@@ -57,6 +57,10 @@ final class InferenceFeeDuty implements Duty {
                         Duty.Call.collecting(
                             "pay-epoch-" + epoch, id -> market.payOracles(id, epoch), fees)))
             .toList();
-    return new Duty.Plan(calls, nowS + params.get().orElseThrow().voteS());
+    // The network's fee arrives with the oracles', so an idle market needs no further read.
+    Stream<Duty.Call> routing =
+        calls.isEmpty() ? Stream.empty() : FeeDuty.routing(contracts).stream();
+    return new Duty.Plan(
+        Stream.concat(routing, calls.stream()).toList(), nowS + params.get().orElseThrow().voteS());
   }
 }
