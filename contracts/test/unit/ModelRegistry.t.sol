@@ -27,6 +27,8 @@ contract ModelRegistryTest is World {
     }
 
     function test_registerFirst_listsUnderTheGovernorForOneDay() public {
+        bytes memory arguments = abi.encode(vault, governor.addr, BOND, BOND_S, address(this));
+        registry = IModelRegistry(deploy("ModelRegistry.sol:ModelRegistry", arguments));
         uint40 endsAt = registry.foundingEndsAt();
         assertEq(endsAt, block.timestamp + 1 days);
         vm.warp(endsAt);

@@ -243,7 +243,9 @@ public record OracleConfig(
 
   /** Audits for the inference market. */
   public record Inference(
-      @Help("hub ids or model ids; `\"*\"` is every listed model") List<String> models,
+      @Help(
+              "hub ids or model ids; `\"*\"` is every listed model, and `\"@network\"` the governor's")
+          List<String> models,
       @Help("CPU threads of one re-run") @DefaultValue("1") @Range(min = 1, max = 256) int threads,
       @Help("megabytes for loaded chat models; by default three quarters of the free memory")
           Optional<Integer> memoryMb,

@@ -33,7 +33,7 @@ class DocsExamplesTest {
   private static final Pattern OPERATOR_PAGES =
       Pattern.compile(
           "docs/((buy|provide)/README|operate/(install|kubernetes|maintenance|oracle|coordinator"
-              + "|protocol-team|upgrade-contracts))\\.md");
+              + "|protocol-team|testnet|upgrade-contracts))\\.md");
 
   private static final Pattern NEEDS_NO_DEVNET =
       Pattern.compile("\\./assay (demo|test|package|devnet up)\\b");
