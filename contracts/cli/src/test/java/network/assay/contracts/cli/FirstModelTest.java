@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A script stands in for {@code assay models prepare}. TestnetTest runs the real command. */
+/** A script replaces {@code assay models prepare}. TestnetTest runs the real command. */
 @Tag("integration")
 class FirstModelTest {
   @TempDir Path folder;
