@@ -1,12 +1,15 @@
 package network.assay.contracts.service;
 
+import java.sql.SQLTransientConnectionException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Commits together what comes at the same time: while one transaction is flushed, the next ones
@@ -84,11 +87,18 @@ public final class GroupCommit<T, R> {
         batch.get(i).done.complete(results.get(i));
       }
     } catch (RuntimeException | Error e) { // else those who wait would do so for ever
-      if (batch.size() == 1) {
-        batch.getFirst().done.completeExceptionally(e);
+      if (batch.size() == 1 || isOutage(e)) {
+        batch.forEach(each -> each.done.completeExceptionally(e));
       } else {
         batch.forEach(each -> together(List.of(each)));
       }
     }
+  }
+
+  /** Without a connection, each single retry would only wait for the pool's timeout again. */
+  private static boolean isOutage(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(10)
+        .anyMatch(SQLTransientConnectionException.class::isInstance);
   }
 }

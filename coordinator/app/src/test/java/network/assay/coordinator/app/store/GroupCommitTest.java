@@ -3,6 +3,7 @@ package network.assay.coordinator.app.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.sql.SQLTransientConnectionException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -99,6 +100,29 @@ class GroupCommitTest {
     assertThat(written).containsExactlyInAnyOrder(0, 1, 2, 4, 6, 7);
     assertThat(commits.run(8)).isEqualTo("8");
     assertThatThrownBy(() -> commits.run(3)).isInstanceOf(StoreException.class);
+  }
+
+  @Test
+  void aGroupWithoutAConnectionIsNotRetriedOneByOne() throws Exception {
+    CountDownLatch go = new CountDownLatch(1);
+    ConcurrentLinkedQueue<Integer> sizes = new ConcurrentLinkedQueue<>();
+    GroupCommit<Integer, String> commits =
+        new GroupCommit<>(
+            THREADS,
+            all -> {
+              sizes.add(all.size());
+              join(go);
+              throw new StoreException("down", new SQLTransientConnectionException("timeout"));
+            });
+    ConcurrentLinkedQueue<String> answers = new ConcurrentLinkedQueue<>();
+    for (int i = 0; i < 5; i++) {
+      Thread writer = Thread.ofPlatform().start(() -> answers.add(answer(commits, 0)));
+      Await.until("a writer to queue", () -> writer.getState() == Thread.State.WAITING);
+    }
+    go.countDown();
+    Await.until("the answers", () -> answers.size() == 5);
+    assertThat(answers).containsOnly("down: timeout");
+    assertThat(sizes).containsExactly(1, 4);
   }
 
   private static String answer(GroupCommit<Integer, String> commits, int what) {
