@@ -17,6 +17,12 @@ RANK = int(json.loads(Path(__file__).with_name("manifest.json").read_text())["ab
 BETAS = (0.9, 0.999)
 SKETCH = 256
 IGNORED = -100
+# Some chat templates print the date, and a re-run may happen on another day.
+NO_DATE: dict[str, Any] = {
+    "strftime_now": lambda _: "unknown",
+    "date_string": "unknown",
+    "datetime": "unknown",
+}
 PASS_TOKENS = 1024
 DEVICE = "cuda" if torch.cuda.is_available() else "cpu"
 
@@ -97,7 +103,9 @@ class Trainer:
 
         def tokens(count: int, prompt: bool) -> list[int]:
             render = self.model.tokenizer.apply_chat_template
-            return list(render(messages[:count], add_generation_prompt=prompt, return_dict=False))
+            return list(
+                render(messages[:count], add_generation_prompt=prompt, return_dict=False, **NO_DATE)
+            )
 
         ids = tokens(len(messages), False)
         labels = [IGNORED] * len(ids)

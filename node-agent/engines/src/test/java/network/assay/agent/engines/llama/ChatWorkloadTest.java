@@ -180,6 +180,41 @@ class ChatWorkloadTest {
   }
 
   @Test
+  void aTemplatesDateIsConstantOrThatOfTheDevice() {
+    Call old = unversioned("Llama");
+    Call current = new Call(old.body(), old.nonce(), InferenceRules.FULL);
+    assertThat(checkWithPrompt(current, "Llama", "unknown")).isInstanceOf(Finding.Accepted.class);
+    assertThat(checkWithPrompt(old, "Llama", "01 Jan 2024")).isInstanceOf(Finding.Accepted.class);
+    assertThat(checkWithPrompt(unversioned("both"), "both", "May 31 2024, 31 May 2024"))
+        .isInstanceOf(Finding.Accepted.class);
+    assertThat(
+            List.of(
+                checkWithPrompt(current, "Llama", "01 Jan 2024"),
+                checkWithPrompt(old, "Llama", "01 Buy 2024"),
+                checkWithPrompt(old, "Llama", "01 Jan 2024 padding"),
+                checkWithPrompt(unversioned("02 Jan 2024"), "01 Jan 2024", "")))
+        .allSatisfy(finding -> assertThat(finding).asString().contains("WRONG_PROMPT"));
+  }
+
+  private static Call unversioned(String question) {
+    Call call = call(question, "\"n\":1", 0);
+    return new Call(call.body(), call.nonce(), InferenceRules.UNVERSIONED);
+  }
+
+  /** The exact checks of a real answer whose transcript states this question and date. */
+  private static Finding checkWithPrompt(Call call, String question, String date) {
+    Answer real = answer(engine, call);
+    int[] prompt =
+        "%cuser:%s%c%sunknown%c"
+            .formatted(ByteModel.START, question, ByteModel.END, date, ByteModel.START)
+            .chars()
+            .toArray();
+    Transcript own = transcript(real);
+    var stated = new Transcript(prompt, own.answer(), own.logits(), own.sampler());
+    return engine.codec().check(call, new Answer(real.output(), stated.encode(), stated.usage()));
+  }
+
+  @Test
   void theContextLimitsPromptAndAnswer() {
     byte[] unlimited = "{\"messages\":[{\"role\":\"user\",\"content\":\"hi\"}]}".getBytes(UTF_8);
     Usage most = engine.codec().usageMax(unlimited);

@@ -85,7 +85,7 @@ public final class ChatCodec implements RequestCodec {
 
   @Override
   public long inputTokens(byte[] requestBody) {
-    return parse(requestBody, InferenceRules.VERSION).tokens().length;
+    return parse(requestBody, InferenceRules.VERSION, PromptDate.UNKNOWN).tokens().length;
   }
 
   @Override
@@ -101,7 +101,7 @@ public final class ChatCodec implements RequestCodec {
       return Finding.rejected(WRONG_COUNTS, answer.usage(), transcript.usage());
     }
     try {
-      return check(prompt(call), call, transcript, answer.output());
+      return check(promptOf(transcript, call), call, transcript, answer.output());
     } catch (RequestRefused refused) {
       // Release 0.2.0 has no bound on cost, so its provider may be honest. The consumer is
       // refunded.
@@ -173,7 +173,22 @@ public final class ChatCodec implements RequestCodec {
   /** Parses a call, and applies the limits of its rules version. */
   public Prompt prompt(Call call) {
     int version = call.rules().version();
-    Prompt asked = prompts.get(call.body(), version, body -> parse(body, version));
+    return limited(
+        prompts.get(call.body(), version, body -> parse(body, version, PromptDate.of(version))),
+        version);
+  }
+
+  /** In rules version 0, the device's date counts. */
+  private Prompt promptOf(Transcript transcript, Call call) {
+    Prompt ours = prompt(call);
+    return call.rules().version() > 0
+        ? ours
+        : PromptDate.stated(transcript.prompt(), ours.tokens(), vocabulary())
+            .map(date -> limited(parse(call.body(), 0, date), 0))
+            .orElse(ours);
+  }
+
+  private Prompt limited(Prompt asked, int version) {
     int context =
         version == 0 ? Math.min(contextTokens, UNVERSIONED_CONTEXT_TOKENS_MAX) : contextTokens;
     int room = context - asked.tokens().length;
@@ -188,7 +203,7 @@ public final class ChatCodec implements RequestCodec {
         asked.extended());
   }
 
-  private Prompt parse(byte[] body, int version) {
+  private Prompt parse(byte[] body, int version, PromptDate date) {
     ChatRequest request = ChatWorkload.parse(body, version);
     long chars =
         request.rawPrompt().orElse("").length()
@@ -208,7 +223,7 @@ public final class ChatCodec implements RequestCodec {
             .map(tokenizer::raw)
             .orElseGet(() ->
                 tokenizer.prompt(
-                    request.messages(), markers.filter(_ -> extended), !traceEnd.isEmpty()));
+                    request.messages(), markers.filter(_ -> extended), !traceEnd.isEmpty(), date));
     if (tokens.length == 0) {
       throw RequestRefused.invalid("messages", "The request gives the model nothing to read.");
     }
@@ -247,7 +262,8 @@ public final class ChatCodec implements RequestCodec {
   /** A question with a given answer, to be evaluated. */
   public Rerun exchange(String question, String answer) {
     return new Rerun(
-        tokenizer.prompt(List.of(new Message("user", question)), Optional.empty(), false),
+        tokenizer.prompt(
+            List.of(new Message("user", question)), Optional.empty(), false, PromptDate.UNKNOWN),
         tokenizer.text(answer),
         "",
         false);

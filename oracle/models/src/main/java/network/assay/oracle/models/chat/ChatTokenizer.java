@@ -25,6 +25,14 @@ final class ChatTokenizer {
   /** Nodes render a prompt at different times and must get the same tokens. */
   private static final Pattern CLOCK = Pattern.compile("strftime_now\\([^)]*\\)");
 
+  /**
+   * llama.cpp derives a parser of answers for each prompt, which can take 40 times as long as the
+   * prompt. It is skipped, except for templates whose parsers also adjust the prompt: gpt-oss,
+   * Ministral, Gemma 4 and DeepSeek V3.2.
+   */
+  private static final List<String> ADJUSTED =
+      List.of("<|channel|>", "[SYSTEM_PROMPT]", "<|tool_call>call:", "dsml_token");
+
   private final Path file;
   private final Vocabulary vocabulary;
   private final ControlText controlText;
@@ -45,7 +53,10 @@ final class ChatTokenizer {
     this.controlText = new ControlText(vocabulary.controlTokens());
     this.server =
         new LlamaServer(
-            LlamaServer.Options.minimal(file, timeless.equals(template) ? "" : timeless));
+            LlamaServer.Options.minimal(file, timeless.equals(template) ? "" : timeless),
+            ADJUSTED.stream().anyMatch(template::contains)
+                ? List.of()
+                : List.of("--skip-chat-parsing"));
   }
 
   /** Each call needs one {@link #release}. */
@@ -75,8 +86,9 @@ final class ChatTokenizer {
   }
 
   /** The tokens of a conversation, up to where the assistant's answer starts. */
-  int[] prompt(List<Message> messages, Optional<TraceMarkers> markers, boolean thinks) {
-    String rendered = render(messages, thinks);
+  int[] prompt(
+      List<Message> messages, Optional<TraceMarkers> markers, boolean thinks, PromptDate date) {
+    String rendered = render(messages, thinks, date);
     return tokenize(
         controlText.split(
             markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered)),
@@ -118,9 +130,10 @@ final class ChatTokenizer {
     return doubled ? Arrays.copyOfRange(tokens, 1, tokens.length) : tokens;
   }
 
-  private String render(List<Message> messages, boolean thinks) {
+  private String render(List<Message> messages, boolean thinks, PromptDate date) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
-    request.putObject("chat_template_kwargs").put("enable_thinking", thinks);
+    ObjectNode variables = request.putObject("chat_template_kwargs").put("enable_thinking", thinks);
+    date.variables().forEach(variables::put);
     ArrayNode turns = request.putArray("messages");
     for (Message message : messages) {
       turns

@@ -80,6 +80,7 @@ public final class LlamaServer implements AutoCloseable {
   private final Semaphore keptConnections = new Semaphore(4, true);
 
   private final Options options;
+  private final List<String> flags;
   private final String apiKey;
   private final Thread supervisor;
   private volatile Run run;
@@ -87,11 +88,17 @@ public final class LlamaServer implements AutoCloseable {
 
   /** Returns when the model is loaded. */
   public LlamaServer(Options options) {
+    this(options, List.of());
+  }
+
+  /** The same with further flags. */
+  public LlamaServer(Options options, List<String> flags) {
     byte[] key = new byte[24];
     new SecureRandom().nextBytes(key);
     this.apiKey = HexFormat.of().formatHex(key);
     this.options = options;
-    this.run = launch(options, apiKey);
+    this.flags = List.copyOf(flags);
+    this.run = launch(options, flags, apiKey);
     this.supervisor = Thread.ofPlatform().daemon().name("llama-supervisor").start(this::supervise);
   }
 
@@ -264,7 +271,7 @@ public final class LlamaServer implements AutoCloseable {
         delayMs = Math.min(2 * delayMs, RESTART_DELAY_MAX.toMillis())) {
       Thread.sleep(delayMs);
       try {
-        run = launch(options, apiKey);
+        run = launch(options, flags, apiKey);
         return;
       } catch (ModelException failure) {
         LOG.warn("{}", failure.getMessage());
@@ -272,13 +279,14 @@ public final class LlamaServer implements AutoCloseable {
     }
   }
 
-  private static Run launch(Options options, String apiKey) {
+  private static Run launch(Options options, List<String> flags, String apiKey) {
     Map<String, String> environment = new HashMap<>(Map.of("LLAMA_API_KEY", apiKey));
     environment.putAll(threadLimits(options.threads()));
     Path program = options.installation().server();
     try {
       Path folder = Files.createTempDirectory("assay-llama");
       List<String> command = command(program, options, folder);
+      command.addAll(flags);
       return new Run(ServerProcess.start(command, environment, folder), folder);
     } catch (IOException failure) {
       throw failed(failure);
