@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.bindings.abi.Bounds;
@@ -166,8 +167,8 @@ public final class InferenceCalls {
   }
 
   private List<ChainLog> logsAt(LogFilter filter, long atS) {
-    return rpc.logs()
-        .between(filter, BlockSearch.lastUpTo(rpc, atS - 1) + 1, BlockSearch.lastUpTo(rpc, atS));
+    LongUnaryOperator lastUpTo = BlockSearch.lastUpTo(rpc);
+    return rpc.logs().between(filter, lastUpTo.applyAsLong(atS - 1) + 1, lastUpTo.applyAsLong(atS));
   }
 
   private static RpcException noLog(Bytes32 window) {

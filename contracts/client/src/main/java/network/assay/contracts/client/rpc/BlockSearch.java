@@ -1,6 +1,9 @@
 package network.assay.contracts.client.rpc;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 
 /** Blocks by their time. */
 public final class BlockSearch {
@@ -32,16 +35,25 @@ public final class BlockSearch {
 
   /** The height of the last block whose time is not after this one; -1 if there is none. */
   public static long lastUpTo(RpcEndpoints rpc, long timeS) {
+    return lastUpTo(rpc).applyAsLong(timeS);
+  }
+
+  /** The same for several times. Their searches share one head, and read no block twice. */
+  public static LongUnaryOperator lastUpTo(RpcEndpoints rpc) {
     BlockHeader head = rpc.heads().poll();
-    if (head.timestampS() <= timeS) {
-      return head.number();
-    }
+    Map<Long, BlockHeader> known = new HashMap<>();
     LongFunction<BlockHeader> at =
         number ->
-            rpc.read(
-                "block " + number,
-                node -> node.header(number).orElseThrow(() -> LogChecks.changed(node, number)));
-    return firstFrom(head, at, timeS + 1).number() - 1;
+            known.computeIfAbsent(
+                number,
+                _ ->
+                    rpc.read(
+                        "block " + number,
+                        node ->
+                            node.header(number)
+                                .orElseThrow(() -> LogChecks.changed(node, number))));
+    return timeS ->
+        head.timestampS() <= timeS ? head.number() : firstFrom(head, at, timeS + 1).number() - 1;
   }
 
   /**

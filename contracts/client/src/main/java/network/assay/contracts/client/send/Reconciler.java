@@ -77,7 +77,12 @@ final class Reconciler {
     if (head.hash().equals(checkedHead)) {
       return;
     }
-    List<InBlock> mined = journal.mined();
+    // A child of the checked head has moved nothing, so only what becomes final is read again.
+    boolean isChild = head.parentHash().equals(checkedHead);
+    List<InBlock> mined =
+        journal.mined().stream()
+            .filter(at -> !isChild || head.number() - at.number() >= config.finalityBlocks())
+            .toList();
     Map<Long, String> hashes = hashes(node, mined, head);
     for (InBlock at : mined) {
       if (!at.hash().equals(hashes.get(at.number()))) {

@@ -40,6 +40,13 @@ public final class InferenceReceiptCheck {
     return List.copyOf(check.problems);
   }
 
+  /** The same for the audit alone, if the rest of the receipt was checked before. */
+  public static List<String> auditProblems(InferenceReceipt receipt) {
+    var check = new InferenceReceiptCheck(receipt);
+    check.checkAudit();
+    return List.copyOf(check.problems);
+  }
+
   /** The key that signed an audit result, if the signature is well formed. */
   public static Optional<Address> auditor(Eip712Domain domain, SignedMessage<AuditResult> result) {
     return Secp256k1.recover(result.message().digest(domain), result.signature());

@@ -45,6 +45,10 @@ public final class Receipts {
   private final ReentrantLock querying = new ReentrantLock();
 
   private final LinkedHashMap<Bytes32, CommittedWindow> windows = new LinkedHashMap<>();
+
+  /** The windows that this query has read. One window spans several batches. */
+  private final Map<Bytes32, Optional<CommittedWindow>> current = new HashMap<>();
+
   private long nextReadQueryMs;
 
   Receipts(
@@ -100,6 +104,7 @@ public final class Receipts {
           store.staleWith(id, nowMs - STATE_AGE_MAX_MS, OracleAuditClient.BATCH_MAX);
       if (!batch.isEmpty()) {
         nextReadQueryMs = nowMs + READ_QUERY_PAUSE_MS;
+        current.clear();
         refresh(batch, chain.nowS(), true);
       }
     }
@@ -113,6 +118,7 @@ public final class Receipts {
     long nowS = chain.nowS();
     querying.lock();
     try {
+      current.clear();
       List<Tracked> batch = store.due(nowS, Optional.empty(), OracleAuditClient.BATCH_MAX);
       while (!batch.isEmpty()) {
         refresh(batch, nowS, false);
@@ -149,7 +155,12 @@ public final class Receipts {
 
   private void refresh(InferenceChain market, List<Tracked> batch, long nowS, boolean stamps) {
     List<Bytes32> ids = batch.stream().map(each -> each.receipt().id()).toList();
-    AuditRound round = new AuditRound(market, oracles.audits(ids), id -> window(market, id), nowS);
+    AuditRound round =
+        new AuditRound(
+            market,
+            oracles.audits(ids),
+            id -> current.computeIfAbsent(id, _ -> window(market, id)),
+            nowS);
     List<InferenceReceipt> updated = new ArrayList<>();
     Map<Bytes32, Long> dueS = new HashMap<>();
     for (Tracked tracked : batch) {

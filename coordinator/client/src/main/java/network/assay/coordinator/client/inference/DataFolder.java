@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.GroupCommit;
 import network.assay.contracts.service.NewFiles;
+import org.jspecify.annotations.Nullable;
 
 /** The client's private files. One process uses a folder at a time. */
 final class DataFolder implements AutoCloseable {
@@ -56,10 +58,14 @@ final class DataFolder implements AutoCloseable {
                 throw new UncheckedIOException(e);
               }
               return waiting;
-            }));
+            }),
+        new AtomicReference<>());
   }
 
-  record Section(Path folder, GroupCommit<Path, Path> syncs) {
+  record EmptyFile(Path path, Instant created) {}
+
+  record Section(
+      Path folder, GroupCommit<Path, Path> syncs, AtomicReference<@Nullable EmptyFile> newest) {
     Path file(Bytes32 id) {
       return folder.resolve(id.hex() + ".json");
     }
@@ -75,10 +81,26 @@ final class DataFolder implements AutoCloseable {
       NewFiles.stage(file(id), content);
     }
 
-    /** Creates an empty file. */
+    /** Creates an empty file, whose time may be a few seconds early. */
     void touch(Bytes32 id) throws IOException {
-      Files.createFile(file(id));
+      if (!link(file(id))) {
+        newest.set(new EmptyFile(Files.createFile(file(id)), Instant.now()));
+      }
       sync();
+    }
+
+    /** A hard link costs far less than a new inode. */
+    private boolean link(Path file) {
+      EmptyFile known = newest.get();
+      if (known == null || known.created().plusSeconds(5).isBefore(Instant.now())) {
+        return false;
+      }
+      try {
+        Files.createLink(file, known.path());
+        return true;
+      } catch (IOException | UnsupportedOperationException _) {
+        return false;
+      }
     }
 
     /** Concurrent requests share one flush of the folder. */

@@ -198,7 +198,11 @@ final class ReceiptStore {
       return ours.get();
     }
     InferenceReceipt merged = ours.map(own -> own.withAudit(theirs.audit())).orElse(theirs);
-    if (!merged.id().equals(id) || !InferenceReceiptCheck.problems(merged).isEmpty()) {
+    List<String> problems =
+        ours.isPresent()
+            ? InferenceReceiptCheck.auditProblems(merged)
+            : InferenceReceiptCheck.problems(merged);
+    if (!merged.id().equals(id) || !problems.isEmpty()) {
       throw Errors.invalidResponse("The coordinator's receipt for " + id + " is not valid.");
     }
     receipts.stage(id, merged.toJson());

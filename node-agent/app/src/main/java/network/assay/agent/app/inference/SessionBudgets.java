@@ -33,10 +33,12 @@ final class SessionBudgets {
     BigInteger spent;
     BigInteger reserved = BigInteger.ZERO;
     int running;
+    boolean finished;
 
-    Entry(InferenceState.Session state, BigInteger spent) {
+    Entry(InferenceState.Session state, BigInteger spent, boolean finished) {
       this.state = state;
       this.spent = spent;
+      this.finished = finished;
     }
   }
 
@@ -122,7 +124,7 @@ final class SessionBudgets {
   Reservation reserve(Bytes32 id, BigInteger budget, BigInteger amount) {
     synchronized (entries) {
       Entry entry = Objects.requireNonNull(entries.get(id));
-      if (context.journal().isFinished(id)) {
+      if (entry.finished) {
         throw Refusals.sessionEnded("The session has ended.");
       }
       BigInteger left = budget.subtract(entry.spent).subtract(entry.reserved);
@@ -148,6 +150,7 @@ final class SessionBudgets {
     synchronized (entries) {
       context.journal().finish(id, expiry);
       Entry entry = Objects.requireNonNull(entries.get(id));
+      entry.finished = true;
       while (entry.running > 0) {
         long leftNs = deadlineNs - System.nanoTime();
         if (leftNs <= 0) {
@@ -194,7 +197,12 @@ final class SessionBudgets {
       synchronized (entries) {
         Entry entry =
             entries.computeIfAbsent(
-                id, _ -> new Entry(state, context.journal().spent(id).max(state.charged())));
+                id,
+                _ ->
+                    new Entry(
+                        state,
+                        context.journal().spent(id).max(state.charged()),
+                        context.journal().isFinished(id)));
         entry.state = state;
         entry.readAtMs = nowMs;
       }
