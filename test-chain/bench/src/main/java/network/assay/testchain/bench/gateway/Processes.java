@@ -12,6 +12,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -207,16 +208,29 @@ final class Processes implements AutoCloseable {
     return total / 1_000;
   }
 
-  /** The live heap after a full collection. */
+  /** The live heap after a full collection. Its classes are listed beside the logs. */
   long heapMb(String name) throws IOException {
-    Process histogram =
+    Process jcmd =
         new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/jcmd",
                 Long.toString(get(name).pid()),
                 "GC.class_histogram")
             .start();
-    return Long.parseLong(
-            histogram.inputReader(UTF_8).readAllLines().getLast().replaceFirst(".* ", ""))
+    List<String> histogram = jcmd.inputReader(UTF_8).readAllLines();
+    Files.write(
+        folder.resolve(name + ".heap"),
+        histogram,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+    // The collector leaves gaps rather than move old objects, and lists them as fillers.
+    return histogram.stream()
+            .map(line -> line.strip().split(" +", -1))
+            .filter(row ->
+                row.length > 3
+                    && row[0].endsWith(":")
+                    && !row[3].contains("jdk.internal.vm.Filler"))
+            .mapToLong(row -> Long.parseLong(row[2]))
+            .sum()
         / 1_000_000;
   }
 
