@@ -21,28 +21,8 @@ abstract contract InferenceSessions is InferenceAccounts {
     }
 
     function open(InferenceSession calldata terms, Payment calldata payment) external returns (bytes32 id) {
-        if (block.timestamp <= pausedUntil) revert NewJobsArePaused();
         bytes32 structHash = InferenceHash.ofSession(terms);
-        id = _digest(structHash);
-        Session storage session = _sessions[id];
-        _requirePhase(id, session.phase, Phase.NONE);
-        if (terms.consumer == address(0) || terms.signer == address(0)) revert ZeroAddress();
-        _requireInRange("budget", terms.budget, 1, type(uint96).max);
-        _requireInRange("expiry", terms.expiry, block.timestamp, block.timestamp + _params.sessionMaxS);
-        (address provider, bool active) = _recordOf(terms.device);
-        if (!active) revert DeviceNotActive(terms.device);
-        _requireNotSuspended(provider);
-        _requireBonded(provider);
-        if (_accounts[provider].debt > _params.bond) revert DebtExceedsBond(provider);
-
-        session.consumer = terms.consumer;
-        session.balance = terms.budget;
-        session.device = terms.device;
-        session.endsAt = terms.expiry;
-        session.epoch = uint40(IOracleCommittee(committee).currentEpoch());
-        session.phase = Phase.OPEN;
-        emit SessionOpened(id, terms.consumer, terms.device, terms);
-
+        id = _begin(terms, structHash);
         if (terms.lane == Lanes.EIP3009 || terms.lane == Lanes.DEPOSIT) {
             ITokenVault(vault).collect(terms.lane, structHash, terms.consumer, terms.budget, payment);
         } else if (terms.lane == Lanes.PRIOR_BALANCE) {
@@ -51,6 +31,36 @@ abstract contract InferenceSessions is InferenceAccounts {
         } else {
             revert UnsupportedLane(terms.lane);
         }
+    }
+
+    function openWithSpare(InferenceSession calldata terms, Payment calldata payment, uint96 spare)
+        external
+        returns (bytes32 id)
+    {
+        if (terms.lane != Lanes.DEPOSIT) revert UnsupportedLane(terms.lane);
+        bytes32 structHash = InferenceHash.ofSession(terms);
+        id = _begin(terms, structHash);
+        _sessions[id].balance += spare;
+        emit SpareAdded(id, spare);
+        ITokenVault(vault).collect(Lanes.DEPOSIT, structHash, terms.consumer, terms.budget + spare, payment);
+    }
+
+    function failOver(InferenceSession calldata terms, InferenceSession calldata next, bytes calldata signature)
+        external
+        returns (bytes32 id)
+    {
+        bytes32 from = _digest(InferenceHash.ofSession(terms));
+        Session storage session = _sessions[from];
+        id = _begin(next, InferenceHash.ofSession(next));
+        // The first device may have served requests, so the rest of its budget stays.
+        uint256 promised = terms.budget - _min(terms.budget, session.charged);
+        if (
+            session.settled || promised + next.budget > session.balance || next.consumer != terms.consumer
+                || next.signer != terms.signer || next.model != terms.model || next.expiry != terms.expiry
+                || next.salt != uint256(terms.salt) + 1 || !_consents(terms.signer, id, signature)
+        ) revert WrongFailover(from);
+        session.balance -= next.budget;
+        emit SpareMoved(from, id, next.budget);
     }
 
     function end(InferenceSession calldata terms, bytes calldata signature) external {
@@ -86,5 +96,29 @@ abstract contract InferenceSessions is InferenceAccounts {
         _requireGovernor();
         if (block.timestamp <= pausedUntil) pausedUntil = uint40(block.timestamp) - 1;
         emit NewJobsResumed();
+    }
+
+    /// @dev Records a session, which the caller must fund.
+    function _begin(InferenceSession calldata terms, bytes32 structHash) private returns (bytes32 id) {
+        if (block.timestamp <= pausedUntil) revert NewJobsArePaused();
+        id = _digest(structHash);
+        Session storage session = _sessions[id];
+        _requirePhase(id, session.phase, Phase.NONE);
+        if (terms.consumer == address(0) || terms.signer == address(0)) revert ZeroAddress();
+        _requireInRange("budget", terms.budget, 1, type(uint96).max);
+        _requireInRange("expiry", terms.expiry, block.timestamp, block.timestamp + _params.sessionMaxS);
+        (address provider, bool active) = _recordOf(terms.device);
+        if (!active) revert DeviceNotActive(terms.device);
+        _requireNotSuspended(provider);
+        _requireBonded(provider);
+        if (_accounts[provider].debt > _params.bond) revert DebtExceedsBond(provider);
+
+        session.consumer = terms.consumer;
+        session.balance = terms.budget;
+        session.device = terms.device;
+        session.endsAt = terms.expiry;
+        session.epoch = uint40(IOracleCommittee(committee).currentEpoch());
+        session.phase = Phase.OPEN;
+        emit SessionOpened(id, terms.consumer, terms.device, terms);
     }
 }

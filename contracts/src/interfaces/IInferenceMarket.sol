@@ -107,6 +107,8 @@ interface IInferenceMarket {
     error WrongConsumerSignature(address consumer);
     /// @notice Neither the session's signer nor its consumer signed the request to end it.
     error WrongCloseSignature(bytes32 session);
+    /// @notice The spare is too small, the terms differ, or the session's signer did not sign them.
+    error WrongFailover(bytes32 session);
     /// @notice The session or window is in another phase than this call needs.
     error WrongPhase(bytes32 id, Phase got, Phase want);
     /// @notice The device is not registered, or was deactivated.
@@ -161,6 +163,8 @@ interface IInferenceMarket {
     event ProviderSuspended(address indexed provider, uint40 until);
     event BondSlashed(address indexed provider, bytes32 indexed request, uint96 taken);
     event SessionOpened(bytes32 indexed id, address indexed consumer, address indexed device, InferenceSession terms);
+    event SpareAdded(bytes32 indexed id, uint96 amount);
+    event SpareMoved(bytes32 indexed from, bytes32 indexed to, uint96 amount);
     event SessionEnded(bytes32 indexed id, uint40 endsAt);
     event SessionCharged(bytes32 indexed id, bytes32 indexed window, uint96 amount);
     event SessionClosed(bytes32 indexed id, address indexed consumer, uint96 refund);
@@ -267,6 +271,19 @@ interface IInferenceMarket {
 
     /// @notice Takes a session's budget into escrow. Anyone may send it; the payment binds the session's digest.
     function open(InferenceSession calldata session, Payment calldata payment) external returns (bytes32 id);
+
+    /// @notice Like `open` from a deposit address, but also takes `spare` from it, for `failOver`. The spare is part of
+    /// the session's balance, and is refunded with it. A device can rely only on the budget.
+    function openWithSpare(InferenceSession calldata session, Payment calldata payment, uint96 spare)
+        external
+        returns (bytes32 id);
+
+    /// @notice Opens `next` from the spare of an unsettled session. It has the same consumer, signer, model and expiry,
+    /// and the following salt.
+    /// @param signature the signer's, over `next`
+    function failOver(InferenceSession calldata session, InferenceSession calldata next, bytes calldata signature)
+        external
+        returns (bytes32 id);
 
     /// @notice Ends a session now. The consumer may call it, and so may anyone with a `SessionClose` that the signer or
     /// the consumer signed.

@@ -244,8 +244,7 @@ abstract class ConsumerStories {
     }
   }
 
-  @Test
-  void anX402ClientBuysWithoutTheProxy(@TempDir Path folder) throws Exception {
+  static JsonNode buyWithX402(Devnet devnet, Path folder) throws Exception {
     Map<String, String> variables =
         Map.of(
             "ASSAY_URL", devnet.coordinatorUrl().toString(),
@@ -253,7 +252,12 @@ abstract class ConsumerStories {
             "ASSAY_NETWORK", "eip155:" + TestChain.CHAIN_ID,
             "ASSAY_TOKEN", devnet.contracts().deployment().token().hex(),
             "CHAT_MODEL", CHAT);
-    JsonNode answer = new PublicClients(folder, variables).node(PublicClients.FOLDER, "listed.mjs");
+    return new PublicClients(folder, variables).node(PublicClients.FOLDER, "listed.mjs");
+  }
+
+  @Test
+  void anX402ClientBuysWithoutTheProxy(@TempDir Path folder) throws Exception {
+    JsonNode answer = buyWithX402(devnet, folder);
     assertThat(answer.at("/choices/0/message/content").asString()).contains("Paris");
     assertThat(answer.at("/usage/completion_tokens").asInt()).isBetween(1, 12);
   }

@@ -79,6 +79,18 @@ public final class ClearingCalls {
             cleared.windows(), BigInteger.valueOf(quorum.bitmask()), quorum.signatures()));
   }
 
+  /** Opens a session from its deposit address, which holds the spare besides the budget. */
+  public TxIntent openWithSpare(
+      String id, InferenceSession session, MarketCalls.Payment payment, BigInteger spare) {
+    return send(id, InferenceMarketAbi.openWithSpare(session, payment.abi(), spare));
+  }
+
+  /** Opens {@code next}, which the session's signer has signed, from the session's spare. */
+  public TxIntent failOver(
+      String id, InferenceSession session, InferenceSession next, Signature signature) {
+    return send(id, InferenceMarketAbi.failOver(session, next, signature.toArray()));
+  }
+
   /** Refunds at once what the device will not charge. */
   public TxIntent settle(
       String id, InferenceSession session, Signature close, SignedMessage<SessionFinal> total) {

@@ -225,6 +225,23 @@ public final class ContractsInferenceChain implements InferenceChain {
   }
 
   @Override
+  public Sent openWithSpare(
+      InferenceSession session, MarketCalls.Payment payment, BigInteger spare) {
+    return send(
+        "open",
+        session.digest(market.domain()),
+        ContractsChain.call(market.clearing().openWithSpare(UNNAMED, session, payment, spare)));
+  }
+
+  @Override
+  public Sent failOver(InferenceSession session, InferenceSession next, Signature signature) {
+    return send(
+        "open",
+        next.digest(market.domain()),
+        ContractsChain.call(market.clearing().failOver(UNNAMED, session, next, signature)));
+  }
+
+  @Override
   public Sent end(InferenceSession session, Signature signature) {
     Bytes32 id = session.digest(market.domain());
     return send("end", id, ContractsChain.call(market.end(UNNAMED, session, signature)));

@@ -82,6 +82,11 @@ public interface InferenceChain {
 
   Sent open(InferenceSession session, MarketCalls.Payment payment);
 
+  Sent openWithSpare(InferenceSession session, MarketCalls.Payment payment, BigInteger spare);
+
+  /** Opens {@code next} from the session's spare. */
+  Sent failOver(InferenceSession session, InferenceSession next, Signature signature);
+
   Sent end(InferenceSession session, Signature signature);
 
   Sent settle(InferenceSession session, Signature close, SignedMessage<SessionFinal> total);

@@ -104,6 +104,11 @@ public final class OfferBook {
     return link;
   }
 
+  boolean hasFreeSlot(InferenceSession session) {
+    DeviceLink link = links.get(session.device());
+    return link != null && link.freeSlots(session.model()) > 0;
+  }
+
   /** The stream of a device that signs the totals of closed sessions. */
   Optional<DeviceLink> settling(Address device) {
     return Optional.ofNullable(links.get(device)).filter(DeviceLink::settles);
@@ -117,6 +122,12 @@ public final class OfferBook {
   boolean isPaused(Address device, Bytes32 model) {
     Router.Target offer = new Router.Target(device, model);
     return paused.contains(offer) || replicas.isPausedElsewhere(offer);
+  }
+
+  void requireUnpaused(InferenceSession session) {
+    if (isPaused(session.device(), session.model())) {
+      throw Refusals.deviceUnavailable(session.device(), "has failed an audit of this model");
+    }
   }
 
   /** Keeps new sessions away from a device for a while. */

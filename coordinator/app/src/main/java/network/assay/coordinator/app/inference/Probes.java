@@ -161,7 +161,8 @@ final class Probes {
                   session,
                   new SignedMessage<>(request, request.sign(domain, key)),
                   payload.toBytes()),
-              _ -> {})
+              _ -> {},
+              () -> false)
           .receipt();
     } finally {
       var _ = module.sessions().end(id, new SessionClose(id).sign(domain, key));

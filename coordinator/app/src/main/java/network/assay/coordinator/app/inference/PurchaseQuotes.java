@@ -5,10 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes;
@@ -18,17 +17,12 @@ import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.InferenceOffer;
-import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.pay.ExactPayment;
 import network.assay.coordinator.pay.Requirements;
-import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
-import network.assay.oracle.inference.workload.Call;
-import network.assay.oracle.inference.workload.RequestRefused;
-import network.assay.oracle.inference.workload.Usage;
 
 /**
  * Prices OpenAI requests for x402 clients. A quote is a session for one request, paid through its
@@ -56,7 +50,12 @@ final class PurchaseQuotes {
   private final Bytes32 secret;
   private final SecureRandom random = new SecureRandom();
 
-  record Quote(InferenceSession session, long refundableAt) {}
+  /** The spare is zero unless a second device could take over; see {@link Failover}. */
+  record Quote(InferenceSession session, BigInteger spare, long refundableAt) {
+    BigInteger amount() {
+      return session.budget().add(spare);
+    }
+  }
 
   PurchaseQuotes(InferenceChain chain, OfferBook book, Secp256k1.PrivateKey key) {
     this.chain = chain;
@@ -67,39 +66,25 @@ final class PurchaseQuotes {
   }
 
   /**
-   * Validates the request, and quotes its maximum cost on the best device, or the deposit if that
-   * is more.
+   * Validates the request, and quotes its maximum cost on the two best devices, or the deposit if
+   * that is more.
    */
   Requirements quote(Purchases.Ask ask, Address payer) {
     long nowS = chain.nowS();
-    String name = ask.model().manifest().name();
-    List<OfferBook.Available> offers =
-        book.available(nowS).stream()
-            .filter(each -> each.offer().terms().model().equals(ask.model().id()))
-            .toList();
-    if (offers.isEmpty()) {
-      throw Refusals.of(
-          503, Refusals.DEVICE_UNAVAILABLE, "No device offers " + name + " at the moment.");
-    }
-    Map<InferenceRules, Usage> usages = usages(offers, ask);
-    Usage usage =
-        new Usage(
-            usages.values().stream().mapToLong(Usage::inputTokens).max().orElseThrow(),
-            usages.values().stream().mapToLong(Usage::outputTokens).max().orElseThrow());
-    offers = offers.stream().filter(each -> usages.containsKey(each.offer().rules())).toList();
-    if (offers.stream().noneMatch(each -> fits(each, usage))) {
-      throw RequestRefused.tooLong(
-          offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
-          usage.inputTokens() + " tokens");
-    }
-    InferenceOffer offer =
-        choose(offers.stream().filter(each -> fits(each, usage)).toList(), ask, payer);
-    BigInteger budget =
-        market
-            .cost(offer.prices(), usage, ask.audit())
-            .max(ask.deposit())
-            .max(market.depositMin())
-            .max(BigInteger.ONE);
+    Candidates candidates = Candidates.of(chain, book, ask);
+    InferenceOffer offer = candidates.choose(payer);
+    BigInteger cost = candidates.costMax(offer);
+    // Without a limit, a second device could raise every quote at will.
+    Optional<BigInteger> second =
+        candidates
+            .without(offer.device())
+            .within(cost.multiply(BigInteger.valueOf((long) Router.PRICE_SPREAD)))
+            .chooseIfAny(payer)
+            .filter(_ -> market.params().clears())
+            .map(other -> candidates.costMax(other).max(cost));
+    BigInteger wanted = ask.deposit().max(market.depositMin());
+    BigInteger budget = cost.max(second.isPresent() ? wanted.shiftRight(1) : wanted);
+    BigInteger spare = second.map(wanted.subtract(budget)::max).orElse(BigInteger.ZERO);
     long expiry =
         nowS
             + Math.min(
@@ -116,64 +101,7 @@ final class PurchaseQuotes {
             PaymentMethods.DEPOSIT,
             expiry,
             random.nextLong(Long.MAX_VALUE));
-    return requirements(new Quote(session, nowS + REFUNDABLE_S), ask);
-  }
-
-  /**
-   * The request's largest usage under each of the offered rules that allow it. Refuses it if none
-   * does.
-   */
-  private static Map<InferenceRules, Usage> usages(
-      List<OfferBook.Available> offers, Purchases.Ask ask) {
-    Map<InferenceRules, Usage> usages = new HashMap<>();
-    List<InferenceRules> offered =
-        offers.stream()
-            .map(each -> each.offer().rules())
-            .distinct()
-            .sorted(Comparator.comparingInt(InferenceRules::version))
-            .toList();
-    for (InferenceRules rules : offered) {
-      try {
-        usages.put(
-            rules,
-            offers.getFirst().model().codec().usageMax(new Call(ask.body(), Bytes32.ZERO, rules)));
-      } catch (RequestRefused refused) {
-        if (usages.isEmpty() && rules.equals(offered.getLast())) {
-          throw refused;
-        }
-      }
-    }
-    return usages;
-  }
-
-  /**
-   * A quote holds no slot, so a little noise spreads a burst of quotes over devices that rank
-   * alike.
-   */
-  private InferenceOffer choose(
-      List<OfferBook.Available> offers, Purchases.Ask ask, Address payer) {
-    RequestShape shape = ask.shape();
-    Router.Target best =
-        book.router()
-            .suggest(
-                payer,
-                shape,
-                offers.stream()
-                    .map(each -> {
-                      InferenceOffer terms = each.offer().terms();
-                      return new Router.Option(
-                          each.target(),
-                          terms.slots(),
-                          Math.max(0, terms.slots() - each.freeSlots() - each.measured().running()),
-                          shape.costAt(terms.prices()) * random.nextDouble(1, 1.1));
-                    })
-                    .toList());
-    return offers.stream()
-        .filter(each -> each.target().equals(best))
-        .findFirst()
-        .orElseThrow()
-        .offer()
-        .terms();
+    return requirements(new Quote(session, spare, nowS + REFUNDABLE_S), ask);
   }
 
   /** The secret that spends a session's deposit. */
@@ -181,21 +109,9 @@ final class PurchaseQuotes {
     return Keccak.hash(secret.toArray(), "key".getBytes(UTF_8), session.toArray());
   }
 
-  /** A device that states no context serves whatever the codec accepts. */
-  private static boolean fits(OfferBook.Available each, Usage usage) {
-    return each.offer().service().contextTokens() == 0
-        || usage.inputTokens() < each.contextTokens();
-  }
-
   Requirements requirements(Quote quote, Purchases.Ask ask) {
     Eip712Domain token = market.token();
-    return new Requirements(
-        ExactPayment.SCHEME,
-        Requirements.network(market.chainId()),
-        quote.session().budget(),
-        token.verifyingContract(),
-        market.depositAddress(quote.session(), quote.refundableAt()),
-        SIGNATURE_S,
+    SortedMap<String, String> extra =
         new TreeMap<>(
             Map.of(
                 Requirements.FLOW,
@@ -209,7 +125,18 @@ final class PurchaseQuotes {
                 "refundableAt",
                 Long.toString(quote.refundableAt()),
                 "mac",
-                mac(quote, ask).hex())));
+                mac(quote, ask).hex()));
+    if (quote.spare().signum() > 0) {
+      extra.put("spare", quote.spare().toString());
+    }
+    return new Requirements(
+        ExactPayment.SCHEME,
+        Requirements.network(market.chainId()),
+        quote.amount(),
+        token.verifyingContract(),
+        market.depositAddress(quote.session(), quote.refundableAt()),
+        SIGNATURE_S,
+        extra);
   }
 
   /** The quote that a client returned, if this coordinator made it for this very request. */
@@ -218,9 +145,11 @@ final class PurchaseQuotes {
       throw Refusals.of(400, "UNSUPPORTED_SCHEME", "This model is paid with the scheme exact.");
     }
     String refundableAt = accepted.extra("refundableAt");
+    String spare = accepted.extra().getOrDefault("spare", "");
     Quote quote =
         new Quote(
             InferenceSession.fromWords(Hex.decode(accepted.extra("session"), SESSION_BYTES)),
+            spare.matches("[0-9]{1,28}") ? new BigInteger(spare) : BigInteger.ZERO,
             refundableAt.matches("[0-9]{1,12}") ? Long.parseLong(refundableAt) : 0);
     if (!MessageDigest.isEqual(
         mac(quote, ask).toArray(), Bytes32.fromHex(accepted.extra("mac")).toArray())) {
@@ -250,6 +179,7 @@ final class PurchaseQuotes {
             .u8(ask.audit() ? 1 : 0)
             .raw(Keccak.hash(ask.body()))
             .utf8(ask.deposit().signum() > 0 ? "deposit" : "")
+            .utf8(quote.spare().signum() > 0 ? quote.spare().toString() : "")
             .toArray());
   }
 }

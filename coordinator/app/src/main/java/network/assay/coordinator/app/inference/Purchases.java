@@ -2,28 +2,19 @@ package network.assay.coordinator.app.inference;
 
 import java.math.BigInteger;
 import java.security.MessageDigest;
-import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.BlockPace;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
-import network.assay.contracts.protocol.inference.InferenceRequest;
-import network.assay.contracts.protocol.inference.InferenceSession;
-import network.assay.contracts.protocol.inference.Payload;
-import network.assay.contracts.protocol.inference.SessionClose;
-import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.coordinator.app.inference.PurchaseQuotes.Quote;
 import network.assay.coordinator.app.pay.Unpaid;
 import network.assay.coordinator.pay.ExactPayment;
@@ -32,21 +23,14 @@ import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.routing.RequestShape;
-import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * Sells requests to x402 clients, singly or from a deposit. The coordinator signs the request and
- * ends the session.
- */
+/** Takes the payments of x402 clients, for one request or as a deposit. */
 public final class Purchases {
   private static final Pattern KEY =
       Pattern.compile("Bearer assay-(0x[0-9a-f]{64})-(0x[0-9a-f]{64})");
-
-  private static final Duration BUSY_PAUSE = Duration.ofMillis(250);
-  private static final Duration DUPLICATE_TIMEOUT = Duration.ofMinutes(10);
 
   /** The time that the transfer and the opening need before the quote runs out. */
   private static final long MARGIN_BLOCKS = 6;
@@ -59,10 +43,8 @@ public final class Purchases {
   private final MarketTerms market;
   private final SessionStore store;
   private final Sessions sessions;
-  private final RequestRelay relay;
-  private final Secp256k1.PrivateKey key;
-  private final LongSupplier clockMs;
-  private final Map<Bytes32, CompletableFuture<Boolean>> serving = new ConcurrentHashMap<>();
+  private final Failover failover;
+  private final PaidRelay relay;
 
   /**
    * An OpenAI request.
@@ -75,13 +57,6 @@ public final class Purchases {
       return RequestShape.of(JsonMapper.shared().readTree(body), body.length);
     }
   }
-
-  /** A request whose session is open. The same payment always leads to the same request. */
-  public record Paid(
-      StoredSession session,
-      SignedMessage<InferenceRequest> request,
-      Payload payload,
-      boolean endsSession) {}
 
   Purchases(
       InferenceChain chain,
@@ -97,9 +72,8 @@ public final class Purchases {
     this.market = chain.terms();
     this.store = store;
     this.sessions = sessions;
-    this.relay = relay;
-    this.key = key;
-    this.clockMs = clockMs;
+    this.failover = new Failover(chain, book, store, sessions, key);
+    this.relay = new PaidRelay(quotes, failover, relay, clockMs);
   }
 
   /** The payment that this request needs. Refuses whatever can be refused. */
@@ -123,7 +97,7 @@ public final class Purchases {
       if (fault.isPresent() && store.find(id).isEmpty()) {
         throw new Unpaid(transfer.payer(), fault.get());
       }
-      book.requireOffer(quote.session(), nowS);
+      requireDevice(ask, quote, nowS);
       var purchase = new StoredSession.Purchase(payment.hash(), payment.identifier(), transfer, "");
       var deposit = new MarketCalls.Payment(0, quote.refundableAt(), Signature.NONE);
       store.add(
@@ -139,6 +113,20 @@ public final class Purchases {
                 409,
                 "OTHER_PAYMENT",
                 "This quote or payment identifier has another payment already, so this one was not sent."));
+  }
+
+  /**
+   * A device that has left since the quote is replaced, if the market would still open its session.
+   */
+  private void requireDevice(Ask ask, Quote quote, long nowS) {
+    try {
+      book.requireOffer(quote.session(), nowS);
+    } catch (RequestRefused e) {
+      if (failover.offer(ask, quote.session(), quote.spare(), e.code()).isEmpty()
+          || !chain.sells(quote.session().device())) {
+        throw e;
+      }
+    }
   }
 
   private Optional<Fault> fault(Quote quote, Ask ask, PaymentPayload payment, long nowS) {
@@ -174,9 +162,8 @@ public final class Purchases {
     chain.signatures().deploy(transfer.payer(), transfer.signature());
     return chain
         .simulateTransfer(transfer)
-        .filter(_ ->
-            chain.tokenBalance(transfer.authorization().to()).compareTo(quote.session().budget())
-                < 0)
+        .filter(
+            _ -> chain.tokenBalance(transfer.authorization().to()).compareTo(quote.amount()) < 0)
         .map(revert ->
             new Fault(
                 revert.contains("InsufficientBalance")
@@ -185,20 +172,9 @@ public final class Purchases {
                 revert));
   }
 
-  /**
-   * Waits until an accepted payment has opened its session, and signs the session's one request.
-   */
-  public Paid open(Ask ask, StoredSession accepted) {
-    StoredSession session = sessions.awaitOpen(accepted);
-    Payload payload = quotes.payload(session.id(), ask);
-    book.router()
-        .keep(ask.shape(), new Router.Target(session.terms().device(), session.terms().model()));
-    return sign(
-        ask,
-        session,
-        payload,
-        store.issue(session.id(), clockMs.getAsLong() / 1_000, book.rules(session.terms())),
-        ask.deposit().signum() == 0);
+  /** Waits until an accepted payment has opened its session. */
+  public StoredSession open(StoredSession accepted) {
+    return sessions.awaitOpen(accepted);
   }
 
   /** The API key with which a deposit pays for later requests. Every replica derives the same. */
@@ -226,95 +202,15 @@ public final class Purchases {
         401, "WRONG_API_KEY", "The API key is not one that a deposit has bought here.");
   }
 
-  /** Signs a request against a deposit, if its session is open and for this model. */
-  public Optional<Paid> spend(Ask ask, StoredSession session) {
-    InferenceSession terms = session.terms();
-    if (session.state() != StoredSession.State.OPEN
-        || !terms.model().equals(ask.model().id())
-        || book.isPaused(terms.device(), terms.model())) {
-      return Optional.empty();
-    }
-    Payload payload = quotes.payload(Keccak.hashUtf8(UUID.randomUUID().toString()), ask);
-    return Optional.of(
-        sign(
-            ask,
-            session,
-            payload,
-            new SessionStore.Issued(clockMs.getAsLong() / 1_000, book.rules(terms).flags()),
-            false));
+  /** Has the rest of a deposit refunded, and returns its one or two sessions. */
+  public List<StoredSession> end(StoredSession session) {
+    relay.endAll(session);
+    return Stream.concat(
+            Stream.of(sessions.get(session.id())), store.standbyOf(session.id()).stream())
+        .toList();
   }
 
-  /** Has the rest of a session refunded. */
-  public StoredSession end(StoredSession session) {
-    store.requestEnd(session.id(), new SessionClose(session.id()).sign(market.domain(), key));
-    return sessions.get(session.id());
-  }
-
-  private Paid sign(
-      Ask ask,
-      StoredSession session,
-      Payload payload,
-      SessionStore.Issued issued,
-      boolean endsSession) {
-    InferenceRequest request =
-        new InferenceRequest(
-            session.id(),
-            payload.hash(),
-            session.terms().budget(),
-            (ask.audit() ? InferenceRequest.AUDIT : 0) | issued.ruleFlags(),
-            issued.atS());
-    return new Paid(
-        session,
-        new SignedMessage<>(request, request.sign(market.domain(), key)),
-        payload,
-        endsSession);
-  }
-
-  /** Serves the request, and then ends a session that holds no deposit. */
-  public RequestRelay.Delivery serve(Paid paid, RequestRelay.DeltaSink sink) {
-    Bytes32 id = paid.request().message().payloadHash();
-    CompletableFuture<Boolean> turn = takeTurn(id);
-    try {
-      return relayWhenFree(
-          new RequestRelay.Submission(
-              paid.session().terms(), paid.request(), paid.payload().toBytes()),
-          sink);
-    } finally {
-      serving.remove(id, turn);
-      turn.complete(true);
-      if (paid.endsSession()) {
-        var _ = end(paid.session());
-      }
-    }
-  }
-
-  /** A repetition waits for the request in progress, and then gets the device's stored response. */
-  private CompletableFuture<Boolean> takeTurn(Bytes32 session) {
-    CompletableFuture<Boolean> turn = new CompletableFuture<>();
-    for (var other = serving.putIfAbsent(session, turn);
-        other != null;
-        other = serving.putIfAbsent(session, turn)) {
-      if (Futures.await(other, DUPLICATE_TIMEOUT).isEmpty()) {
-        throw Refusals.busy("The request of this payment is still in progress.");
-      }
-    }
-    return turn;
-  }
-
-  /** The slot that was free at the quote may be taken by the time the payment is mined. */
-  private RequestRelay.Delivery relayWhenFree(
-      RequestRelay.Submission submission, RequestRelay.DeltaSink sink) {
-    long deadlineNs = System.nanoTime() + RequestRelay.QUEUE_TIME.toNanos();
-    while (true) {
-      try {
-        return relay.relay(submission, sink);
-      } catch (RequestRefused e) {
-        if (!e.code().equals(Refusals.BUSY)
-            || System.nanoTime() - deadlineNs > 0
-            || !Futures.pause(BUSY_PAUSE)) {
-          throw e;
-        }
-      }
-    }
+  public PaidRelay relay() {
+    return relay;
   }
 }

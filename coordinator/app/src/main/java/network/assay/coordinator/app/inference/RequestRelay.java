@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Bytes32;
@@ -126,21 +127,22 @@ public final class RequestRelay {
         && receipts.find(request.digest(domain)).isEmpty()) {
       throw Refusals.of(409, "SESSION_ENDED", "The session has ended. Open another one.");
     }
-    if (book.isPaused(session.terms().device(), session.terms().model())) {
-      throw Refusals.deviceUnavailable(
-          session.terms().device(), "has failed an audit of this model");
-    }
+    book.requireUnpaused(session.terms());
     if (!waits && book.link(session.terms().device()).freeSlots(session.terms().model()) == 0) {
       throw Refusals.busy("The device has no free slot.");
     }
-    return relay(new Submission(session.terms(), signed, payload), sink);
+    return relay(new Submission(session.terms(), signed, payload), sink, () -> false);
   }
 
-  /** Returns once the response is checked and its receipt is stored, even after a disconnect. */
-  Delivery relay(Submission submission, DeltaSink sink) {
-    try (Router.Slot slot = awaitSlot(submission, sink)) {
+  /**
+   * Returns once the response is checked and its receipt is stored, even after a disconnect.
+   *
+   * @param hasStandby whether to give up on a device that is full or silent
+   */
+  Delivery relay(Submission submission, DeltaSink sink, BooleanSupplier hasStandby) {
+    try (Router.Slot slot = awaitSlot(submission, sink, hasStandby)) {
       try {
-        Delivery delivery = exchange(submission, sink, slot);
+        Delivery delivery = exchange(submission, sink, slot, hasStandby);
         slot.succeed(delivery.receipt().response().message().outputTokens());
         return delivery;
       } catch (RequestRefused refused) {
@@ -154,7 +156,7 @@ public final class RequestRelay {
     }
   }
 
-  private Router.Slot awaitSlot(Submission submission, DeltaSink sink) {
+  private Router.Slot awaitSlot(Submission submission, DeltaSink sink, BooleanSupplier hasStandby) {
     InferenceSession session = submission.session();
     AtomicLong waitedS = new AtomicLong();
     Supplier<List<Router.Option>> device =
@@ -162,6 +164,9 @@ public final class RequestRelay {
           if (waitedS.incrementAndGet() % KEEP_ALIVE.toSeconds() == 0
               && !send(sink, ByteString.EMPTY, true)) {
             throw Refusals.busy("The consumer left the queue.");
+          }
+          if (hasStandby.getAsBoolean()) {
+            throw Refusals.busy("The device has no free slot.");
           }
           DeviceLink link = book.link(session.device());
           return List.of(
@@ -197,7 +202,8 @@ public final class RequestRelay {
     }
   }
 
-  private Delivery exchange(Submission submission, DeltaSink sink, Router.Slot slot) {
+  private Delivery exchange(
+      Submission submission, DeltaSink sink, Router.Slot slot, BooleanSupplier hasStandby) {
     InferenceSession session = submission.session();
     DeviceLink link = book.link(session.device());
     ModelDirectory.Loaded model =
@@ -218,7 +224,7 @@ public final class RequestRelay {
     Bytes32 id = submission.request().message().digest(chain.terms().domain());
     boolean first = interrupted.begin(id, submission.request());
     try (DeviceLink.Exchange exchange = link.start(session.model(), call)) {
-      result = stream(exchange, slot, sink, streamed);
+      result = stream(exchange, slot, sink, streamed, hasStandby);
     } catch (RequestRefused refused) {
       // A device that disconnects may still charge what it has generated.
       if (first && !refused.code().equals("DEVICE_UNAVAILABLE")) {
@@ -239,7 +245,11 @@ public final class RequestRelay {
   }
 
   private static InferenceResult stream(
-      DeviceLink.Exchange exchange, Router.Slot slot, DeltaSink sink, StringBuilder streamed) {
+      DeviceLink.Exchange exchange,
+      Router.Slot slot,
+      DeltaSink sink,
+      StringBuilder streamed,
+      BooleanSupplier hasStandby) {
     boolean connected = true;
     InferenceEvent event = exchange.next(KEEP_ALIVE);
     for (long silent = 0;
@@ -249,6 +259,8 @@ public final class RequestRelay {
       silent = delta.isEmpty() ? silent + 1 : 0;
       if (!delta.isEmpty()) {
         slot.token();
+      } else if (slot.isSilent(Duration.ZERO) && hasStandby.getAsBoolean()) {
+        throw Refusals.deviceUnavailable(slot.target().device(), "sent no token in time");
       }
       if (connected && send(sink, delta, !exchange.hasDelta())) {
         streamed.append(delta.toStringUtf8());

@@ -39,6 +39,12 @@ record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
   }
 
   private Sent open(StoredSession session) {
+    if (session.spareOf().isPresent()) {
+      return chain.failOver(
+          store.find(session.spareOf().get()).orElseThrow().terms(),
+          session.terms(),
+          Signature.of(session.payment().signatures()));
+    }
     if (session.purchase().isPresent() && !isFunded(session)) {
       Sent transfer = chain.transfer(session.id(), session.purchase().get().transfer());
       if (transfer instanceof Sender.Included included) {
@@ -47,11 +53,13 @@ record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
         return transfer;
       }
     }
-    return chain.open(session.terms(), session.payment());
+    return session.spare().signum() > 0
+        ? chain.openWithSpare(session.terms(), session.payment(), session.spare())
+        : chain.open(session.terms(), session.payment());
   }
 
   private boolean isFunded(StoredSession session) {
-    return deposited(session).compareTo(session.terms().budget()) >= 0;
+    return deposited(session).compareTo(session.terms().budget().add(session.spare())) >= 0;
   }
 
   private BigInteger deposited(StoredSession session) {

@@ -9,7 +9,6 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
-import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.pay.ExactPayment;
@@ -25,14 +24,17 @@ final class SessionStore {
     this.jdbc = jdbc;
   }
 
-  /** Does nothing if the session or its payment identifier is stored already. */
+  /**
+   * Does nothing if the session, its payment identifier or another use of its spare is stored
+   * already.
+   */
   void add(StoredSession session, long dueS) {
     Optional<StoredSession.Purchase> purchase = session.purchase();
     jdbc.sql(
             """
             INSERT INTO inference_sessions (id, words, consumer, valid_after_s, valid_before_s, signature,
-              state, ends_at_s, due_s, payment_hash, payment_identifier, transfer, transfer_signature)
-            VALUES (?, ?, ?, ?, ?, ?, 'OPENING', ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING
+              state, ends_at_s, due_s, payment_hash, payment_identifier, transfer, transfer_signature, spare_of)
+            VALUES (?, ?, ?, ?, ?, ?, 'OPENING', ?, ?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING
             """)
         .param(session.id().toArray())
         .param(session.terms().words())
@@ -46,6 +48,7 @@ final class SessionStore {
         .param(purchase.flatMap(StoredSession.Purchase::identifier).orElse(null))
         .param(purchase.map(paid -> paid.transfer().authorization().words()).orElse(null))
         .param(purchase.map(paid -> paid.transfer().signature().toArray()).orElse(null))
+        .param(session.spareOf().map(Bytes32::toArray).orElse(null))
         .update();
   }
 
@@ -59,6 +62,14 @@ final class SessionStore {
 
   Optional<StoredSession> find(Bytes32 id) {
     return jdbc.sql("SELECT * FROM inference_sessions WHERE id = ?")
+        .param(id.toArray())
+        .query((row, _) -> read(row))
+        .optional();
+  }
+
+  /** The session that this one's spare funds. */
+  Optional<StoredSession> standbyOf(Bytes32 id) {
+    return jdbc.sql("SELECT * FROM inference_sessions WHERE spare_of = ?")
         .param(id.toArray())
         .query((row, _) -> read(row))
         .optional();
@@ -112,17 +123,22 @@ final class SessionStore {
 
   /**
    * Fixes the time and the rules of a purchase's request, so that a repetition signs the same one.
+   * Returns false if they were fixed before.
    */
-  Issued issue(Bytes32 id, long nowS, InferenceRules rules) {
+  boolean issue(Bytes32 id, Issued issued) {
     return jdbc.sql(
-            """
-            UPDATE inference_sessions SET issued_at = COALESCE(issued_at, ?),
-              rule_flags = CASE WHEN issued_at IS NULL THEN ? ELSE rule_flags END
-            WHERE id = ? RETURNING issued_at, rule_flags
-            """)
-        .params(nowS, rules.flags(), id.toArray())
+                "UPDATE inference_sessions SET issued_at = ?, rule_flags = ? WHERE id = ? AND issued_at IS NULL")
+            .params(issued.atS(), issued.ruleFlags(), id.toArray())
+            .update()
+        == 1;
+  }
+
+  Optional<Issued> issued(Bytes32 id) {
+    return jdbc.sql(
+            "SELECT issued_at, rule_flags FROM inference_sessions WHERE id = ? AND issued_at IS NOT NULL")
+        .param(id.toArray())
         .query((row, _) -> new Issued(row.getLong(1), row.getInt(2)))
-        .single();
+        .optional();
   }
 
   boolean hasUnfinished() {
@@ -158,7 +174,8 @@ final class SessionStore {
         row.getLong("epoch"),
         row.getLong("ends_at_s"),
         Optional.ofNullable(row.getBytes("close_signature")).map(Signature::of),
-        row.getBytes("payment_hash") == null ? Optional.empty() : Optional.of(purchase(row)));
+        row.getBytes("payment_hash") == null ? Optional.empty() : Optional.of(purchase(row)),
+        Optional.ofNullable(row.getBytes("spare_of")).map(Bytes32::of));
   }
 
   private static StoredSession.Purchase purchase(ResultSet row) throws SQLException {

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.inference;
 
+import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Bytes32;
@@ -13,6 +14,7 @@ import network.assay.coordinator.pay.ExactPayment;
  * @param refusal why the chain refused to open it; empty in every other state
  * @param epoch zero until the session is open
  * @param purchase present if one x402 payment funds the session
+ * @param spareOf present if the spare of that session funds this one
  */
 public record StoredSession(
     Bytes32 id,
@@ -23,7 +25,8 @@ public record StoredSession(
     long epoch,
     long endsAt,
     Optional<Signature> closeSignature,
-    Optional<Purchase> purchase) {
+    Optional<Purchase> purchase,
+    Optional<Bytes32> spareOf) {
 
   /** An ending session serves no request and waits for its refund. */
   public enum State {
@@ -50,6 +53,37 @@ public record StoredSession(
       MarketCalls.Payment payment,
       Optional<Purchase> purchase) {
     return new StoredSession(
-        id, terms, payment, State.OPENING, "", 0, terms.expiry(), Optional.empty(), purchase);
+        id,
+        terms,
+        payment,
+        State.OPENING,
+        "",
+        0,
+        terms.expiry(),
+        Optional.empty(),
+        purchase,
+        Optional.empty());
+  }
+
+  /** The session that this one's spare will open. */
+  StoredSession standby(Bytes32 nextId, InferenceSession next, Signature signature) {
+    return new StoredSession(
+        nextId,
+        next,
+        new MarketCalls.Payment(0, 0, signature),
+        State.OPENING,
+        "",
+        0,
+        next.expiry(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(id));
+  }
+
+  /** What an x402 client paid beyond the budget, for a second device. */
+  public BigInteger spare() {
+    return purchase
+        .map(paid -> paid.transfer().authorization().value().subtract(terms.budget()))
+        .orElse(BigInteger.ZERO);
   }
 }

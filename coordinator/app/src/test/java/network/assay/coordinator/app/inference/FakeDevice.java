@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.protocol.AgentHello;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -56,6 +57,12 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
     /** Streams until it is cancelled. */
     ENDLESS,
     BUSY_ONCE,
+    ALWAYS_BUSY,
+    EXHAUSTED,
+    REJECTS,
+    DIES_AT_ONCE,
+    /** Sends empty deltas until it is cancelled. */
+    SILENT,
     ASKS_FOR_PAYMENT
   }
 
@@ -65,6 +72,8 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
   /** The responses that it generated, by request. */
   final Map<Bytes32, InferenceResult> stored = new ConcurrentHashMap<>();
 
+  final AtomicInteger calls = new AtomicInteger();
+  volatile TokenPrices prices = PRICES;
   volatile Behaviour behaviour = Behaviour.HONEST;
   private final Set<Long> cancelled = ConcurrentHashMap.newKeySet();
   private final ManagedChannel channel;
@@ -88,8 +97,8 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
         new InferenceOffer(
             key.address(),
             model,
-            PRICES.input(),
-            PRICES.output(),
+            prices.input(),
+            prices.output(),
             1,
             attested ? enclave.digest(DOMAIN) : Bytes32.ZERO,
             1L << 32);
@@ -131,6 +140,10 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
         InferenceRequest.fromWords(call.getRequest().getWords().toByteArray());
     InferenceEvent.Builder last = InferenceEvent.newBuilder().setId(id);
     Behaviour now = behaviour;
+    calls.incrementAndGet();
+    if (failsEarly(id, now)) {
+      return;
+    }
     if (now == Behaviour.BUSY_ONCE || now == Behaviour.ASKS_FOR_PAYMENT) {
       behaviour = Behaviour.HONEST;
       boolean busy = now == Behaviour.BUSY_ONCE;
@@ -154,6 +167,26 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
     }
   }
 
+  private boolean failsEarly(long id, Behaviour now) {
+    InferenceEvent.Builder event = InferenceEvent.newBuilder().setId(id);
+    InferenceError.Builder error = InferenceError.newBuilder();
+    switch (now) {
+      case ALWAYS_BUSY -> send(event.setError(error.setStatus(503).setCode("BUSY")));
+      case EXHAUSTED -> send(event.setError(error.setStatus(409).setCode("SESSION_EXHAUSTED")));
+      case REJECTS -> send(event.setError(error.setStatus(400).setCode("INVALID_REQUEST")));
+      case DIES_AT_ONCE -> channel.shutdownNow();
+      case SILENT -> {
+        while (Futures.pause(Duration.ofSeconds(2)) && !cancelled.contains(id) && !ended.isDone()) {
+          send(event.setDelta(ByteString.EMPTY));
+        }
+      }
+      default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private String generate(long id, String prompt) {
     StringBuilder output = new StringBuilder();
     do {
@@ -175,7 +208,7 @@ final class FakeDevice implements StreamObserver<InferenceCommand>, AutoCloseabl
     long out =
         EchoWorkload.tokens(output).size() + (behaviour == Behaviour.INFLATES_COUNTS ? 5L : 0L);
     BigInteger amount =
-        PRICES
+        prices
             .amount(in, out)
             .add(behaviour == Behaviour.OVERCHARGES ? BigInteger.ONE : BigInteger.ZERO);
     boolean fee = request.auditRequested() || behaviour == Behaviour.ADDS_AUDIT_FEE;

@@ -64,11 +64,35 @@ final class FakeMarket implements InferenceChain {
   final Set<Bytes32> contradictions = ConcurrentHashMap.newKeySet();
   final Map<Bytes32, InferenceState.Window> windows = new ConcurrentHashMap<>();
 
+  private final MarketTerms terms;
+
   /** The names of the transactions that were mined, by session. */
   private final Map<Bytes32, List<String>> mined = new ConcurrentHashMap<>();
 
   private final Map<Bytes32, InferenceState.Session> sessions = new ConcurrentHashMap<>();
   private final Map<Bytes32, Address> consumers = new ConcurrentHashMap<>();
+
+  /** The market of release 0.2.0 does not clear. */
+  FakeMarket(boolean clears) {
+    terms =
+        new MarketTerms(
+            DOMAIN,
+            TERMS.token(),
+            TERMS.vault(),
+            TERMS.deposits(),
+            new InferenceParams(
+                BigInteger.TEN,
+                HOLD_S,
+                60,
+                60,
+                NOTICE_S,
+                3_600,
+                600,
+                0,
+                AUDIT_FACTOR,
+                Optional.of(new InferenceParams.Fees(0, 0, BigInteger.ONE)).filter(_ -> clears)),
+            DEPOSIT_MIN);
+  }
 
   List<String> transactions(Bytes32 session) {
     return List.copyOf(mined.getOrDefault(session, List.of()));
@@ -85,7 +109,7 @@ final class FakeMarket implements InferenceChain {
 
   @Override
   public MarketTerms terms() {
-    return TERMS;
+    return terms;
   }
 
   @Override
@@ -189,20 +213,45 @@ final class FakeMarket implements InferenceChain {
 
   @Override
   public Sent open(InferenceSession session, MarketCalls.Payment payment) {
+    return openWithSpare(session, payment, BigInteger.ZERO);
+  }
+
+  @Override
+  public Sent openWithSpare(
+      InferenceSession session, MarketCalls.Payment payment, BigInteger spare) {
     steps.add("open " + payment.signed());
-    Bytes32 id = session.digest(DOMAIN);
+    BigInteger amount = session.budget().add(spare);
     return mine(
-        id,
+        session.digest(DOMAIN),
         "open",
         simulateOpen(session, payment),
         () -> {
-          credit(source(session, payment), session.budget().negate());
-          consumers.put(id, session.consumer());
-          sessions.put(
-              id,
-              new InferenceState.Session(
-                  Phase.OPEN, 1, session.expiry(), session.budget(), BigInteger.ZERO));
+          credit(source(session, payment), amount.negate());
+          begin(session, amount);
         });
+  }
+
+  @Override
+  public Sent failOver(InferenceSession session, InferenceSession next, Signature signature) {
+    return mine(
+        next.digest(DOMAIN),
+        "failOver",
+        Optional.of("Suspended()").filter(_ -> !sells(next.device())),
+        () -> {
+          sessions.computeIfPresent(
+              session.digest(DOMAIN),
+              (_, s) ->
+                  new InferenceState.Session(
+                      s.phase(), 1, s.endsAt(), s.balance().subtract(next.budget()), s.charged()));
+          begin(next, next.budget());
+        });
+  }
+
+  private void begin(InferenceSession session, BigInteger balance) {
+    Bytes32 id = session.digest(DOMAIN);
+    consumers.put(id, session.consumer());
+    sessions.put(
+        id, new InferenceState.Session(Phase.OPEN, 1, session.expiry(), balance, BigInteger.ZERO));
   }
 
   @Override
@@ -279,6 +328,6 @@ final class FakeMarket implements InferenceChain {
 
   @Override
   public Sent settle(InferenceSession session, Signature close, SignedMessage<SessionFinal> total) {
-    throw new AssertionError("The market of release 0.2.0 cannot settle.");
+    throw new AssertionError("No fake device signs a total.");
   }
 }

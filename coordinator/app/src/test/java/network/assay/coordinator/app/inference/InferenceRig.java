@@ -64,7 +64,7 @@ final class InferenceRig implements AutoCloseable {
   static final BigInteger WALLET = BigInteger.valueOf(10_000_000);
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  final FakeMarket market = new FakeMarket();
+  final FakeMarket market;
   final List<FakeOracle> oracles = new ArrayList<>();
   final Database database = TestDatabase.empty();
   final AtomicLong clockMs = new AtomicLong(1_000_000_000);
@@ -76,7 +76,8 @@ final class InferenceRig implements AutoCloseable {
   private final ApiApplication.Running api;
   private int keys;
 
-  InferenceRig(Path folder) throws IOException {
+  InferenceRig(Path folder, boolean clears) throws IOException {
+    market = new FakeMarket(clears);
     Map<Bytes32, Channel> channels = new HashMap<>();
     for (int i = 0; i < 4; i++) {
       oracles.add(new FakeOracle(i));
@@ -137,7 +138,12 @@ final class InferenceRig implements AutoCloseable {
 
   /** A device whose offer is on sale. */
   FakeDevice device(boolean attested) {
+    return device(attested, FakeDevice.PRICES);
+  }
+
+  FakeDevice device(boolean attested, TokenPrices prices) {
     FakeDevice device = connect();
+    device.prices = prices;
     device.hello(device.key, device.offer(EchoWorkload.MODEL.id(), device.key, attested));
     await("the offer").atMost(TIMEOUT).until(() -> isOffered(device));
     return device;

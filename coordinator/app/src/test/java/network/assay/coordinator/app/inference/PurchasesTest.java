@@ -10,7 +10,6 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,90 +21,17 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Hex;
-import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.coordinator.app.inference.FakeDevice.Behaviour;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
-import network.assay.coordinator.pay.Requirements;
-import network.assay.coordinator.pay.TransferAuthorization;
 import network.assay.coordinator.pay.X402;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** An x402 client on a workload's OpenAI route. */
 @Tag("integration")
-class PurchasesTest extends RigTest {
-  private static final byte[] WHOLE = EchoWorkload.body("one two", false);
-  private static final byte[] STREAMED = EchoWorkload.body("one two", true);
-
-  private FakeDevice device;
-  private Secp256k1.PrivateKey wallet;
-
-  @BeforeEach
-  void connect() {
-    device = rig.device(false);
-    wallet = rig.newKey();
-  }
-
-  private HttpRequest.Builder request(byte[] body, String... headers) {
-    HttpRequest.Builder request =
-        rig.to(EchoWorkload.ROUTE)
-            .header("Authorization", "Bearer " + wallet.address())
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body));
-    return headers.length == 0 ? request : request.headers(headers);
-  }
-
-  private static JsonNode decode(String header) {
-    return JsonMapper.shared().readTree(Base64.getDecoder().decode(header));
-  }
-
-  private JsonNode quote(byte[] body, String... headers) {
-    Reply reply = rig.send(request(body, headers));
-    reply.assertError(402, "PAYMENT_REQUIRED");
-    return decode(reply.header(X402.REQUIRED)).at("/accepts/0");
-  }
-
-  private static InferenceSession terms(JsonNode quote) {
-    return InferenceSession.fromWords(Hex.decode(quote.at("/extra/session").asString(), 1_024));
-  }
-
-  private static Bytes32 session(JsonNode quote) {
-    return terms(quote).digest(FakeMarket.DOMAIN);
-  }
-
-  private String sign(JsonNode quote, Secp256k1.PrivateKey payer, int nonce) {
-    Requirements terms = Requirements.read(quote);
-    var transfer =
-        new TransferAuthorization(
-            payer.address(),
-            terms.payTo(),
-            terms.amount(),
-            BigInteger.ZERO,
-            BigInteger.valueOf(rig.market.nowS() + terms.maxTimeoutSeconds()),
-            Keccak.hashUtf8("nonce " + nonce));
-    var payload =
-        Map.of(
-            "authorization",
-            transfer.toText(),
-            "signature",
-            transfer.sign(FakeMarket.TERMS.token(), payer).hex());
-    return Base64.getEncoder()
-        .encodeToString(
-            JsonMapper.shared()
-                .writeValueAsBytes(
-                    Map.of("x402Version", 2, "accepted", quote, "payload", payload)));
-  }
-
-  private Reply pay(byte[] body, String payment) {
-    return rig.send(request(body, X402.SIGNATURE, payment));
-  }
-
+class PurchasesTest extends X402Test {
   private void assertRefundedExcept(Bytes32 session, long cost) {
     rig.awaitTransactions(session, "transfer", "open", "end");
     rig.module.keeper().advance(session).join();
@@ -314,6 +240,7 @@ class PurchasesTest extends RigTest {
   void aDeviceThatFailedIsQuotedOnlyIfNoOtherIsFree() {
     FakeDevice other = rig.device(false);
     JsonNode quote = quote(WHOLE);
+    assertThat(quote.path("amount").asString()).as("this market takes no spare").isEqualTo("202");
     device.behaviour = Behaviour.ASKS_FOR_PAYMENT;
     other.behaviour = Behaviour.ASKS_FOR_PAYMENT;
     pay(WHOLE, sign(quote, wallet, 1)).assertError(502, "DEVICE_ERROR");

@@ -15,9 +15,14 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class RigTest {
   InferenceRig rig;
 
+  /** False for the market of release 0.2.0. */
+  boolean clears() {
+    return false;
+  }
+
   @BeforeAll
   final void startRig(@TempDir Path folder) throws IOException {
-    rig = new InferenceRig(folder);
+    rig = new InferenceRig(folder, clears());
   }
 
   @AfterEach

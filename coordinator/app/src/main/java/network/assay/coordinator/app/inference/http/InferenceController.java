@@ -10,6 +10,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -193,14 +194,17 @@ public class InferenceController {
       summary = "Ends the session of the API key that a deposit bought, and refunds its rest")
   @PostMapping("/v1/inference/keys/close")
   InferenceViews.Session closeKey(HttpServletRequest request) {
-    return view(
-        inference
-            .purchases()
-            .end(
-                inference
-                    .purchases()
-                    .sessionOfKey(request.getHeader("Authorization"))
-                    .orElseThrow(Purchases::wrongKey)));
+    Purchases purchases = inference.purchases();
+    List<StoredSession> ended =
+        purchases.end(
+            purchases
+                .sessionOfKey(request.getHeader("Authorization"))
+                .orElseThrow(Purchases::wrongKey));
+    return InferenceViews.Session.of(
+        ended.getFirst(),
+        ended.stream()
+            .map(each -> inference.receipts().spent(each.id()))
+            .reduce(BigInteger.ZERO, BigInteger::add));
   }
 
   public record CountRequest(

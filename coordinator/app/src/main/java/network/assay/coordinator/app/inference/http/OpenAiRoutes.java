@@ -4,7 +4,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.net.URI;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,16 +11,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ModelNames;
-import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
-import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.inference.PaidRelay;
 import network.assay.coordinator.app.inference.Purchases;
-import network.assay.coordinator.app.inference.RequestRelay;
 import network.assay.coordinator.app.inference.StoredSession;
-import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.PaidRequests;
 import network.assay.coordinator.app.pay.Unpaid;
@@ -33,20 +29,14 @@ import network.assay.coordinator.pay.X402;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
-import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.inference.workload.Workload;
 import org.springframework.http.MediaType;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Serves OpenAI's routes for manifest models, paid with x402; see docs/buy/x402.md. */
 final class OpenAiRoutes {
   private static final String AUDIT_HEADER = "Assay-Audit";
-
-  /** After these, a deposit is refunded and its owner is asked to pay again. */
-  private static final Set<String> DEPOSIT_OVER =
-      Set.of("SESSION_EXHAUSTED", "SESSION_ENDED", "AMOUNT_TOO_LOW", "DEVICE_UNAVAILABLE");
 
   private final InferenceModule inference;
   private final Purchases purchases;
@@ -133,22 +123,23 @@ final class OpenAiRoutes {
       HttpServletRequest request,
       HttpServletResponse response)
       throws IOException {
-    Optional<Purchases.Paid> paid = purchases.spend(target.ask(), session);
+    if (!session.terms().model().equals(target.ask().model().id())) {
+      return false;
+    }
     EventStream events = new EventStream(response);
     try {
-      if (paid.isPresent()) {
-        answer(target, paid.get(), request, response, events);
-      }
+      var reply = new OpenAiReply(request, response, events, signed -> format(target, signed));
+      reply.finish(purchases.relay().spend(target.ask(), session, reply));
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused
-          && DEPOSIT_OVER.contains(refused.code())
+          && PaidRelay.SESSION_OVER.contains(refused.code())
           && !events.hasStarted()) {
-        var _ = purchases.end(session);
+        purchases.relay().endAll(session);
         return false;
       }
       events.fail("", e);
     }
-    return paid.isPresent();
+    return true;
   }
 
   private void serve(Target target, HttpServletRequest request, HttpServletResponse response)
@@ -199,7 +190,7 @@ final class OpenAiRoutes {
             List.of(purchases.quote(target.ask(), payer)));
     response.setStatus(HttpServletResponse.SC_PAYMENT_REQUIRED);
     response.setHeader(X402.REQUIRED, required.encode());
-    writeJson(response, PaidRequests.paymentRequiredBody(error));
+    OpenAiReply.writeJson(response, PaidRequests.paymentRequiredBody(error));
   }
 
   private void deliver(
@@ -212,12 +203,13 @@ final class OpenAiRoutes {
     response.setHeader("X-Should-Retry", "false");
     EventStream events = new EventStream(response);
     try {
-      Purchases.Paid paid = purchases.open(target.ask(), accepted);
-      response.setHeader(X402.RESPONSE, settlement(paid.session()).encode());
-      if (!paid.endsSession()) {
+      StoredSession paid = purchases.open(accepted);
+      response.setHeader(X402.RESPONSE, settlement(paid).encode());
+      if (target.ask().deposit().signum() > 0) {
         response.setHeader("Assay-Api-Key", purchases.apiKey(accepted));
       }
-      answer(target, paid, request, response, events);
+      var reply = new OpenAiReply(request, response, events, signed -> format(target, signed));
+      reply.finish(purchases.relay().serve(target.ask(), paid, reply));
     } catch (RequestRefused e) {
       events.fail(
           "",
@@ -234,52 +226,16 @@ final class OpenAiRoutes {
     }
   }
 
-  private void answer(
-      Target target,
-      Purchases.Paid paid,
-      HttpServletRequest request,
-      HttpServletResponse response,
-      EventStream events)
-      throws IOException {
-    InferenceRequest signed = paid.request().message();
-    ResponseFormat format =
-        target
-            .workload()
-            .format(
-                target.ask().body(),
-                new ResponseFormat.Header(
-                    signed.digest(inference.chain().terms().domain()).hex(),
-                    target.name(),
-                    signed.issuedAt()),
-                signed.rules());
-    if (format.streams()) {
-      stream(paid, format, request, events);
-    } else {
-      RequestRelay.Delivery delivery = purchases.serve(paid, _ -> {});
-      writeJson(
-          response,
-          withReceipt(format.whole(delivery.output(), usage(delivery)), delivery, request));
-    }
-  }
-
-  private void stream(
-      Purchases.Paid paid, ResponseFormat format, HttpServletRequest request, EventStream events)
-      throws IOException {
-    RequestRelay.Delivery delivery =
-        purchases.serve(
-            paid,
-            events.flushing(delta -> {
-              Optional<ObjectNode> chunk = format.delta(delta.toStringUtf8());
-              if (chunk.isPresent()) {
-                events.send("", chunk.get());
-              }
-            }));
-    List<ObjectNode> last = format.finish(delivery.output(), usage(delivery));
-    for (int i = 0; i < last.size(); i++) {
-      events.send(
-          "", i == last.size() - 1 ? withReceipt(last.get(i), delivery, request) : last.get(i));
-    }
-    events.done();
+  private ResponseFormat format(Target target, InferenceRequest signed) {
+    return target
+        .workload()
+        .format(
+            target.ask().body(),
+            new ResponseFormat.Header(
+                signed.digest(inference.chain().terms().domain()).hex(),
+                target.name(),
+                signed.issuedAt()),
+            signed.rules());
   }
 
   private SettlementResponse settlement(StoredSession session) {
@@ -288,36 +244,10 @@ final class OpenAiRoutes {
         session.purchase().orElseThrow().transaction(),
         network(),
         terms.consumer(),
-        terms.budget());
+        terms.budget().add(session.spare()));
   }
 
   private String network() {
     return Requirements.network(inference.chain().terms().chainId());
-  }
-
-  private static Usage usage(RequestRelay.Delivery delivery) {
-    InferenceResponse response = delivery.receipt().response().message();
-    return new Usage(response.inputTokens(), response.outputTokens());
-  }
-
-  private static ObjectNode withReceipt(
-      ObjectNode json, RequestRelay.Delivery delivery, HttpServletRequest request) {
-    InferenceReceipt receipt = delivery.receipt();
-    String id = receipt.id().hex();
-    json.putObject("assay")
-        .put("id", id)
-        .put(
-            "receipt",
-            URI.create(request.getRequestURL().toString())
-                .resolve("/v1/inference/receipts/" + id)
-                .toString())
-        .put("cost", receipt.cost().toString())
-        .put("audit", receipt.audit().state().jsonName());
-    return json;
-  }
-
-  private static void writeJson(HttpServletResponse response, Object body) throws IOException {
-    response.setContentType(MediaType.APPLICATION_JSON_VALUE);
-    response.getOutputStream().write(ApiJson.MAPPER.writeValueAsBytes(body));
   }
 }

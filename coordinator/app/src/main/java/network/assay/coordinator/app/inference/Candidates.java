@@ -1,0 +1,140 @@
+package network.assay.coordinator.app.inference;
+
+import java.math.BigInteger;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.routing.Router;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.inference.workload.Usage;
+
+/** The offers that can serve an x402 request, and the request's largest usage on them. */
+record Candidates(
+    MarketTerms market,
+    Router router,
+    Purchases.Ask ask,
+    Usage usage,
+    List<OfferBook.Available> offers) {
+  /** Validates the request, and refuses it if no device can serve it. */
+  static Candidates of(InferenceChain chain, OfferBook book, Purchases.Ask ask) {
+    String name = ask.model().manifest().name();
+    List<OfferBook.Available> offers =
+        book.available(chain.nowS()).stream()
+            .filter(each -> each.offer().terms().model().equals(ask.model().id()))
+            .toList();
+    if (offers.isEmpty()) {
+      throw Refusals.of(
+          503, Refusals.DEVICE_UNAVAILABLE, "No device offers " + name + " at the moment.");
+    }
+    Map<InferenceRules, Usage> usages = usages(offers, ask);
+    Usage usage =
+        new Usage(
+            usages.values().stream().mapToLong(Usage::inputTokens).max().orElseThrow(),
+            usages.values().stream().mapToLong(Usage::outputTokens).max().orElseThrow());
+    offers = offers.stream().filter(each -> usages.containsKey(each.offer().rules())).toList();
+    if (offers.stream().noneMatch(each -> fits(each, usage))) {
+      throw RequestRefused.tooLong(
+          offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
+          usage.inputTokens() + " tokens");
+    }
+    return new Candidates(chain.terms(), book.router(), ask, usage, offers)
+        .where(each -> fits(each, usage));
+  }
+
+  /**
+   * The request's largest usage under each of the offered rules that allow it. Refuses it if none
+   * does.
+   */
+  private static Map<InferenceRules, Usage> usages(
+      List<OfferBook.Available> offers, Purchases.Ask ask) {
+    Map<InferenceRules, Usage> usages = new HashMap<>();
+    List<InferenceRules> offered =
+        offers.stream()
+            .map(each -> each.offer().rules())
+            .distinct()
+            .sorted(Comparator.comparingInt(InferenceRules::version))
+            .toList();
+    for (InferenceRules rules : offered) {
+      try {
+        usages.put(
+            rules,
+            offers.getFirst().model().codec().usageMax(new Call(ask.body(), Bytes32.ZERO, rules)));
+      } catch (RequestRefused refused) {
+        if (usages.isEmpty() && rules.equals(offered.getLast())) {
+          throw refused;
+        }
+      }
+    }
+    return usages;
+  }
+
+  /** A device that states no context serves whatever the codec accepts. */
+  private static boolean fits(OfferBook.Available each, Usage usage) {
+    return each.offer().service().contextTokens() == 0
+        || usage.inputTokens() < each.contextTokens();
+  }
+
+  Candidates where(Predicate<OfferBook.Available> test) {
+    return new Candidates(market, router, ask, usage, offers.stream().filter(test).toList());
+  }
+
+  Candidates without(Address device) {
+    return where(each -> !each.target().device().equals(device));
+  }
+
+  Candidates within(BigInteger limit) {
+    return where(each -> costMax(each.offer().terms()).compareTo(limit) <= 0);
+  }
+
+  BigInteger costMax(InferenceOffer offer) {
+    return market.cost(offer.prices(), usage, ask.audit()).max(BigInteger.ONE);
+  }
+
+  /**
+   * A quote holds no slot, so a little noise spreads a burst of quotes over devices that rank
+   * alike.
+   */
+  InferenceOffer choose(Address payer) {
+    RequestShape shape = ask.shape();
+    Router.Target best =
+        router.suggest(
+            payer,
+            shape,
+            offers.stream()
+                .map(each -> {
+                  InferenceOffer terms = each.offer().terms();
+                  return new Router.Option(
+                      each.target(),
+                      terms.slots(),
+                      Math.max(0, terms.slots() - each.freeSlots() - each.measured().running()),
+                      shape.costAt(terms.prices())
+                          * ThreadLocalRandom.current().nextDouble(1, 1.1));
+                })
+                .toList());
+    return offers.stream()
+        .filter(each -> each.target().equals(best))
+        .findFirst()
+        .orElseThrow()
+        .offer()
+        .terms();
+  }
+
+  /** Empty if there is no offer, or the request could not even wait for one. */
+  Optional<InferenceOffer> chooseIfAny(Address payer) {
+    try {
+      return offers.isEmpty() ? Optional.empty() : Optional.of(choose(payer));
+    } catch (RequestRefused _) {
+      return Optional.empty();
+    }
+  }
+}
