@@ -221,7 +221,8 @@ public final class ConsumerClient implements AutoCloseable {
    * @param callbackGas gas that it needs for that
    */
   public Order prepare(Quote quote, Address consumer, long callbackGas) {
-    return new ContractOrders(api, deployment, store, random).prepare(quote, consumer, callbackGas);
+    return new ContractOrders(api, deployment, store, random)
+        .prepare(quote, consumer, callbackGas, signer);
   }
 
   /** Hands in what {@link #prepare} made, once the contract funded it; again is the same. */

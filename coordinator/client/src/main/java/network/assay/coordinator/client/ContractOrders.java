@@ -5,8 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ObjectGrant;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ResultSealing;
 import tools.jackson.databind.JsonNode;
@@ -14,9 +16,12 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Orders of contracts: prepared here, funded on chain by the contract itself, and then handed in
- * with specification and input, which no chain holds. Nobody signs.
+ * with specification and input, which no chain holds. Nobody signs the order.
  */
 public final class ContractOrders {
+  /** The suffix of the file with further fields of the submission. Release 0.2.0 wrote none. */
+  private static final String EXTRAS = ".hand-in";
+
   private final CoordinatorApi api;
   private final Deployment deployment;
   private final OrderStore store;
@@ -35,7 +40,8 @@ public final class ContractOrders {
    * @param consumer the contract, which pays from its credit and is told the result
    * @param callbackGas what it needs for that
    */
-  Order prepare(ConsumerClient.Quote quote, Address consumer, long callbackGas) {
+  Order prepare(
+      ConsumerClient.Quote quote, Address consumer, long callbackGas, EcdsaSigner uploader) {
     if (quote.resultSecret().isPresent()) {
       throw new ConsumerException(
           "CANNOT_SEAL",
@@ -71,6 +77,17 @@ public final class ContractOrders {
             random.nextLong());
     String hash = order.digest(deployment.marketDomain()).hex();
     store.keepInput(hash, quote.request().input());
+    ObjectNode extras = CoordinatorApi.JSON.createObjectNode();
+    quote.request().hardware().putInto(extras);
+    if (!quote.request().large().isEmpty()) {
+      quote
+          .request()
+          .large()
+          .keySet()
+          .forEach(root -> extras.withArrayProperty("objects").add(root.hex()));
+      extras.put("objectGrant", uploader.sign(ObjectGrant.digest(Bytes32.fromHex(hash))).hex());
+    }
+    store.put(hash + EXTRAS, CoordinatorApi.JSON.writeValueAsBytes(extras));
     store.keep(
         new OrderFile(
             hash, new String(quote.spec(), StandardCharsets.UTF_8), order.toText(), secret.hex()));
@@ -86,7 +103,11 @@ public final class ContractOrders {
             .orElseThrow(() ->
                 new ConsumerException(
                     "NO_INPUT", "The input of " + orderHash + " was not saved. Prepare it again."));
-    ObjectNode body = CoordinatorApi.JSON.createObjectNode();
+    ObjectNode body =
+        store
+            .get(orderHash.hex() + EXTRAS)
+            .map(json -> CoordinatorApi.JSON.readValue(json, ObjectNode.class))
+            .orElseGet(CoordinatorApi.JSON::createObjectNode);
     body.put("spec", file.spec());
     body.put("inputBase64", Base64.getEncoder().encodeToString(input));
     file.order().forEach(body.putObject("order")::put);

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import network.assay.contracts.bindings.TopicGrant;
+import network.assay.contracts.bindings.abi.TopicGrantAbi;
 import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.rpc.TxReceipt;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
@@ -125,6 +127,13 @@ final class Fund implements AutoCloseable {
             .raw(author)
             .toArray();
     TxReceipt _ = send(TxIntent.call("call " + intents++, address, Hex.encode(data)));
+  }
+
+  /** The root that the callback has stored; zero before it. */
+  Bytes32 resultOf(long jobId) {
+    return new ContractReader(devnet.rpc())
+        .read(address, TopicGrantAbi.applications(jobId))
+        .plaintextRoot();
   }
 
   /** Anyone shows a vector under the root that the contract was told. */

@@ -11,6 +11,7 @@ import java.lang.reflect.Proxy;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,12 @@ import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Programs;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.ObjectGrant;
+import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.program.OracleFees;
 import network.assay.contracts.protocol.program.ProgramManifest;
@@ -46,6 +52,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.program.Reruns;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetPrograms;
+import network.assay.testchain.devnet.JavaCommand;
 import network.assay.testchain.devnet.RoleEndpoints;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -248,6 +255,102 @@ class ProgramsTest {
   }
 
   @Test
+  void aContractOrdersAProgramAndGetsItsCallback() throws Exception {
+    FAULT.set(Fault.NONE);
+    var steward = Secp256k1.PrivateKey.of(Keccak.hashUtf8("program steward").toArray());
+    devnet.sendGasMoney(steward.address());
+    long funds = network.balance(devnet.consumer().address());
+    try (Fund fund =
+            new Fund(devnet, own.resolve("fund.db"), steward, BigInteger.ONE, new float[1], 0);
+        ConsumerClient client = devnet.consumerClient()) {
+      fund.endow(BigInteger.valueOf(1_000_000));
+      String printed =
+          network.assay(
+              0,
+              new StringWriter(),
+              "programs",
+              "prepare",
+              "hashes",
+              folder.resolve("my data"),
+              "--units=0-3",
+              "--max-price=1",
+              "--for=" + fund.address());
+      Order order =
+          Order.fromWords(Hex.decode(printed.replaceFirst("(?s).*abi: (\\w+).*", "$1"), 1_024));
+      Bytes32 hash = order.digest(devnet.contracts().deployment().marketDomain());
+      fund.apply(order, steward.address());
+
+      Path extras = devnet.layout().orders().resolve(hash + ".hand-in");
+      String granted = Files.readString(extras);
+      Files.writeString(
+          extras,
+          granted.replaceFirst(
+              "0x\\w{130}", devnet.consumer().sign(ObjectGrant.digest(Bytes32.ZERO)).hex()));
+      assertThatThrownBy(() -> client.handIn(hash))
+          .as("with the grant of another order")
+          .hasMessageContaining("must finish uploading");
+      Files.writeString(extras, granted);
+      long jobId = Long.parseUnsignedLong(client.handIn(hash).jobId());
+
+      Steps.until("the callback", () -> devnet.contracts().callbacks().isDelivered(jobId));
+      assertThat(new String(client.receipt(hash.hex()).orElseThrow().toJson(), UTF_8))
+          .containsPattern("\"plaintextRoot\" ?: ?\"" + fund.resultOf(jobId));
+      client.result(hash.hex()).orElseThrow().write(own, "");
+      Files.move(own.resolve("units/000003"), own.resolve("000003.out"));
+      assertTheChainIsRight();
+      assertThat(devnet.contracts().money().credit(fund.address()))
+          .isEqualTo(1_000_000 - order.amount().longValueExact());
+      assertThat(funds - network.balance(devnet.consumer().address())).isEqualTo(FEES);
+    }
+  }
+
+  @Test
+  @Tag("deep")
+  void theWorkerCommandRerunsForTheOracles() throws Exception {
+    FAULT.set(Fault.FORGES_LATER_UNITS);
+    Path socket =
+        OracleConfig.read(devnet.layout().oracleConfig(0), Map.of())
+            .programs()
+            .orElseThrow()
+            .workerSocket();
+    Path aside = Files.move(socket, socket.resolveSibling("aside"));
+    List<String> command = new ArrayList<>(JavaCommand.same());
+    command.addAll(
+        List.of(
+            AgentCommand.class.getName(),
+            "agent",
+            "worker",
+            folder.resolve("hashes.json").toString(),
+            "--socket=" + socket,
+            "--images=" + DevnetPrograms.images(),
+            "--state=" + folder.resolve("containers-command")));
+    Process worker = new ProcessBuilder(command).inheritIO().start();
+    try {
+      Steps.until("the socket", () -> Files.exists(socket));
+      long before = network.programs().runner().runs();
+      // Oracles remember their findings, so the data must be new.
+      assertThat(
+              network.assay(
+                  0,
+                  new StringWriter(),
+                  "programs",
+                  "run",
+                  "hashes",
+                  Files.writeString(own.resolve("new data"), "new"),
+                  "--units=0-1",
+                  "--jobs=2",
+                  "--max-price=2",
+                  "--into=" + own.resolve("out")))
+          .containsSubsequence("failed: FRAUD", "verified units 1 to 1");
+      assertThat(network.programs().runner().runs()).isEqualTo(before);
+    } finally {
+      worker.destroy();
+      worker.waitFor();
+      Files.move(aside, socket, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  @Test
   void anOracleRefusesAWindowTooShortForTheFiles() {
     var programs =
         OracleConfig.read(devnet.layout().oracleConfig(0), Map.of()).programs().orElseThrow();
@@ -260,6 +363,7 @@ class ProgramsTest {
     ProgramManifest program = ProgramMarket.find(devnet.contracts(), "hashes");
     var fees =
         new OracleFees(
+            devnet.consumer().address(),
             devnet.rpc().heads().poll().timestampS() + 3_000,
             Collections.nCopies(4, devnet.consumer().sign(program.id())));
     try (ConsumerClient client = devnet.consumerClient()) {

@@ -41,11 +41,11 @@ public record ProgramFees(
   public OracleFees.Transfer transfer(Address oracle) {
     Address operator = contracts.oracleStake().bond(oracle).operator();
     return new OracleFees.Transfer(
-        consumer,
+        fees.payer(),
         operator.isZero() ? oracle : operator,
         BigInteger.valueOf(program.feePerOracle()),
         fees.validBefore(),
-        fees.nonce(job, inputRoot, oracle));
+        fees.nonce(consumer, job, inputRoot, oracle));
   }
 
   /**
@@ -53,14 +53,14 @@ public record ProgramFees(
    */
   public boolean isPaid(Address oracle) {
     OracleFees.Transfer fee = transfer(oracle);
-    if (!contracts.money().authorizationUsed(consumer, fee.nonce())) {
+    if (!contracts.money().authorizationUsed(fee.from(), fee.nonce())) {
       return false;
     }
     RpcEndpoints rpc = contracts.rpc();
     LogFilter filter =
         LogFilter.of(List.of(contracts.deployment().token()))
             .events(TestDollarAbi.AuthorizationUsed.TYPE, TestDollarAbi.Transfer.TYPE)
-            .about("0x" + "0".repeat(24) + consumer.hex().substring(2));
+            .about("0x" + "0".repeat(24) + fee.from().hex().substring(2));
     return rpc
         .logs()
         .between(
@@ -77,6 +77,7 @@ public record ProgramFees(
                 && pair.getLast()
                     .decode(TestDollarAbi.Transfer.TYPE)
                     .equals(
-                        Optional.of(new TestDollarAbi.Transfer(consumer, fee.to(), fee.value()))));
+                        Optional.of(
+                            new TestDollarAbi.Transfer(fee.from(), fee.to(), fee.value()))));
   }
 }

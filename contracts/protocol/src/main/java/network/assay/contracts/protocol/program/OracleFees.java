@@ -18,12 +18,13 @@ import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 
 /**
- * The consumer's EIP-3009 transfers to the operators of the committee, in the order of its keys.
- * The provider sends them before it starts.
+ * A wallet's EIP-3009 transfers to the operators of the committee, in the order of its keys. The
+ * provider sends them before it starts.
  *
+ * @param payer the consumer, or the wallet that prepared a contract's order
  * @param validBefore chain time; it must lie after the order's deadline
  */
-public record OracleFees(long validBefore, List<Signature> signatures) {
+public record OracleFees(Address payer, long validBefore, List<Signature> signatures) {
   /**
    * How long before {@code validBefore} the transfers become valid, which bounds the search for
    * them.
@@ -56,26 +57,29 @@ public record OracleFees(long validBefore, List<Signature> signatures) {
   }
 
   public static OracleFees parse(String text) {
-    ByteReader in = new ByteReader(Hex.decode(text, 5 + Committee.SIZE_MAX * Signature.SIZE));
+    ByteReader in =
+        new ByteReader(Hex.decode(text, Address.SIZE + 5 + Committee.SIZE_MAX * Signature.SIZE));
+    Address payer = Address.of(in.raw(Address.SIZE));
     long validBefore = in.u40();
     List<Signature> signatures = new ArrayList<>();
     while (in.remaining() > 0) {
       signatures.add(Signature.of(in.raw(Signature.SIZE)));
     }
-    return new OracleFees(validBefore, signatures);
+    return new OracleFees(payer, validBefore, signatures);
   }
 
   public String toText() {
-    Bytes out = Bytes.start().u40(validBefore);
+    Bytes out = Bytes.start().raw(payer).u40(validBefore);
     signatures.forEach(signature -> out.raw(signature.toArray()));
     return Hex.encode(out.toArray());
   }
 
-  /** Binds a fee to one piece of work and one oracle. */
-  public Bytes32 nonce(ProgramJob job, Bytes32 inputRoot, Address oracle) {
+  /** Binds a fee to one consumer, one piece of work and one oracle. */
+  public Bytes32 nonce(Address consumer, ProgramJob job, Bytes32 inputRoot, Address oracle) {
     return Keccak.hash(
         "assay/program/fee/v1".getBytes(UTF_8),
         Bytes.start()
+            .raw(consumer)
             .raw(job.program())
             .u32(job.first())
             .u32(job.count())

@@ -17,6 +17,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceBundle;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.ObjectGrant;
+import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.payment.AccountSignature;
 import network.assay.coordinator.app.api.model.ExternalFormats;
 import network.assay.coordinator.app.api.model.JobResponse;
@@ -125,9 +127,14 @@ public class JobController {
     Submission submission = body.toSubmission();
     List<Bytes32> roots = Objects.requireNonNullElse(body.objects(), List.of());
     Bytes32 orderHash = queries.orderHash(submission);
-    objects.requireWhole(submission.order().consumer(), orderHash, roots);
+    Address uploader =
+        body.objectGrant() == null
+            ? submission.order().consumer()
+            : Secp256k1.recover(ObjectGrant.digest(orderHash), body.objectGrant())
+                .orElse(submission.order().consumer());
+    objects.requireWhole(uploader, orderHash, roots);
     OrderIntake.Taken taken = take(submission);
-    objects.keepFor(submission.order().consumer(), orderHash, roots);
+    objects.keepFor(uploader, orderHash, roots);
     hook.ifPresent(h -> keep(taken.orderHash(), h));
     return new Taken(taken.orderHash(), new JobId(taken.jobId()), taken.fresh());
   }

@@ -19,12 +19,11 @@ final class CallbackGasOption {
   /** Four new storage slots, and as much as a fifth for the rest of the callback. */
   private static final long DEFAULT_SLOTS = 5;
 
-  @Option(
-      names = "--callback-gas",
-      paramLabel = "GAS",
-      description =
-          "Gas for the contract's callback, or 0 for no callback. Default: enough for four new"
-              + " storage slots on the chain of --rpc, and at least 200000.")
+  static final String HELP =
+      "Gas for the contract's callback, or 0 for no callback. Default: enough for four new"
+          + " storage slots on the chain of --rpc, and at least 200000.";
+
+  @Option(names = "--callback-gas", paramLabel = "GAS", description = HELP)
   private @Nullable Long gas;
 
   @Option(
@@ -50,7 +49,11 @@ final class CallbackGasOption {
       return DEFAULT_MIN;
     }
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(rpcUrls, chainId))) {
-      return Math.max(DEFAULT_MIN, DEFAULT_SLOTS * new GasEstimator(rpc, Address.ZERO).slotGas());
+      return defaultOn(rpc);
     }
+  }
+
+  static long defaultOn(RpcEndpoints rpc) {
+    return Math.max(DEFAULT_MIN, DEFAULT_SLOTS * new GasEstimator(rpc, Address.ZERO).slotGas());
   }
 }

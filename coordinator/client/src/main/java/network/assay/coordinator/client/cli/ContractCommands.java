@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.text.SavedText;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OwnTransaction;
 import network.assay.coordinator.client.ResultService;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,16 @@ import picocli.CommandLine.Spec;
 /** What a contract that orders compute needs of people: see docs/buy/callbacks.md. */
 final class ContractCommands {
   private ContractCommands() {}
+
+  static Map<String, Object> describe(Order order, Deployment at) {
+    Bytes32 hash = order.digest(at.marketDomain());
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("orderHash", hash.hex());
+    out.put("jobId", JobIds.text(JobIds.of(hash, 1)));
+    out.put("order", order.toText());
+    out.put("abi", Hex.encode(order.words()));
+    return out;
+  }
 
   /** {@code assay job prepare …}. */
   @Command(
@@ -57,13 +68,11 @@ final class ContractCommands {
       Address consumer = Address.fromHex(contract);
       long gas = callbackGas.resolve(options.addressBook().chainId(), spec.commandLine().getErr());
       try (ConsumerClient client = options.open()) {
-        Order order = client.prepare(client.quote(request.toRequest(options)), consumer, gas);
+        JobRequest wanted = request.toRequest(options);
+        client.sendFiles(wanted);
+        Order order = client.prepare(client.quote(wanted), consumer, gas);
         Bytes32 hash = order.digest(options.addressBook().marketDomain());
-        Map<String, Object> out = new LinkedHashMap<>();
-        out.put("orderHash", hash.hex());
-        out.put("jobId", JobIds.text(JobIds.of(hash, 1)));
-        out.put("order", order.toText());
-        out.put("abi", Hex.encode(order.words()));
+        Map<String, Object> out = describe(order, options.addressBook());
         ConsumerCommand.print(
             spec,
             options.json(),

@@ -20,6 +20,7 @@ import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,9 +70,17 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
     }
   }
 
+  String question() {
+    return "Pay it, and one more job if a provider fails?";
+  }
+
   /** Shows the price, and returns the limit that the consumer agrees to. */
   synchronized BigInteger agree(
-      ProgramMarket market, ProgramManifest program, int count, int unitsPerJob, Path folder) {
+      ProgramMarket market,
+      ProgramManifest program,
+      int count,
+      int unitsPerJob,
+      @Nullable Path folder) {
     units = count;
     try {
       limit = priceMax.map(Units::baseUnits).orElse(BigInteger.ZERO);
@@ -79,7 +88,7 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "--max-price: " + e.getMessage(), e);
     }
-    if (priceMax.isPresent() && Files.exists(folder.resolve("orders/work"))) {
+    if (priceMax.isPresent() && folder != null && Files.exists(folder.resolve("orders/work"))) {
       say("Continuing the work in " + folder + ".");
       return limit;
     }
@@ -94,8 +103,7 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
                 Amounts.dollars(job.work()),
                 Amounts.dollars(job.verification())));
     if (priceMax.isEmpty()
-        && options.agrees(
-            "Pay it, and one more job if a provider fails? Providers and oracles can read your files.")) {
+        && options.agrees(question() + " Providers and oracles can read your files.")) {
       limit = total.add(job.total());
     }
     if (limit.compareTo(total) < 0) {

@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.ContractOrders;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.catalog.ProgramCatalog;
-import network.assay.oracle.inference.files.CacheFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "programs",
     description = "List, add and run programs: containers whose work the oracles re-run.",
-    subcommands = ProgramCommands.Run.class)
+    subcommands = {ProgramCommands.Run.class, ProgramCommands.Prepare.class})
 final class ProgramCommands {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -101,18 +101,7 @@ final class ProgramCommands {
       sortOptions = false,
       description = "Buy units of a program, such as a scene's frames. Run it again to continue.")
   static final class Run extends ProgramBuyer {
-    @Parameters(index = "0", paramLabel = "NAME", description = "A program's name or id.")
-    private String name = "";
-
-    @Parameters(index = "1", paramLabel = "INPUT", description = "A file or a folder.")
-    private Path input = Path.of("");
-
-    @Option(
-        names = "--units",
-        required = true,
-        paramLabel = "FIRST-LAST",
-        description = "Such as 1-250. A chain starts at 0.")
-    private String range = "";
+    @Mixin private ProgramArguments arguments = new ProgramArguments();
 
     @Option(
         names = "--jobs",
@@ -129,18 +118,15 @@ final class ProgramCommands {
 
     @Override
     Map<String, Object> buy(ProgramMarket market) throws IOException {
-      ProgramManifest program = market.find(name);
-      int[] ends =
-          range.matches("\\d{1,6}(-\\d{1,6})?")
-              ? Stream.of(range.split("-")).mapToInt(Integer::parseInt).toArray()
-              : new int[] {1, 0};
-      int count = ends[ends.length - 1] - ends[0] + 1;
-      if (count < 1 || jobs < 1 || (ends[0] > 0 && program.job(0, 1).chained())) {
-        throw new CommandLine.ParameterException(
-            spec.commandLine(),
-            "--units needs a range such as 1-250, from 0 for a chain, and --jobs at least 1.");
+      ProgramManifest program = market.find(arguments.name);
+      ProgramArguments.Range units = arguments.range(program);
+      int count = units.count();
+      if (jobs < 1) {
+        throw new CommandLine.ParameterException(spec.commandLine(), "--jobs must be at least 1.");
       }
-      SortedMap<String, Path> data = files();
+      SortedMap<String, Path> data =
+          arguments.files(file ->
+              options.isPrivate(file) || file.startsWith(into.toAbsolutePath().normalize()));
       int each = Math.min(program.unitsMax(), Math.ceilDiv(count, jobs));
       String extension =
           Optional.ofNullable(program.about().get("extension"))
@@ -152,7 +138,7 @@ final class ProgramCommands {
                   new ProgramRun.Work(
                       program,
                       data,
-                      ends[0],
+                      units.first(),
                       count,
                       each,
                       agree(market, program, count, each, into)),
@@ -166,20 +152,62 @@ final class ProgramCommands {
       }
       return Map.of("results", into.toString(), "receipts", into.resolve("receipts").toString());
     }
+  }
 
-    private SortedMap<String, Path> files() throws IOException {
-      Path real = input.toRealPath();
-      SortedMap<String, Path> files = new TreeMap<>();
-      if (Files.isDirectory(real)) {
-        CacheFiles.list(real).forEach(path -> files.put(path, real.resolve(path)));
-      } else {
-        files.put(String.valueOf(real.getFileName()), real);
+  @Command(
+      name = "prepare",
+      sortOptions = false,
+      description = {
+        "Create a program's order that a contract will fund. Your wallet pays the oracles.",
+        "After the contract has funded it on chain, submit it with 'job hand-in'."
+      })
+  static final class Prepare extends ProgramBuyer {
+    @Mixin private ProgramArguments arguments = new ProgramArguments();
+
+    @Option(
+        names = "--for",
+        required = true,
+        paramLabel = "ADDRESS",
+        description = "The contract that pays from its vault credit and receives the callback.")
+    private String contract = "";
+
+    @Option(names = "--callback-gas", paramLabel = "GAS", description = CallbackGasOption.HELP)
+    private Optional<Long> callbackGas = Optional.empty();
+
+    @Override
+    String question() {
+      return "Prepare it, and pay the oracles once a provider starts?";
+    }
+
+    @Override
+    Map<String, Object> buy(ProgramMarket market) throws IOException {
+      Address consumer = Address.fromHex(contract);
+      long gas =
+          callbackGas
+              .map(ContractOrders::gas)
+              .orElseGet(() -> CallbackGasOption.defaultOn(market.contracts().rpc()));
+      ProgramManifest program = market.find(arguments.name);
+      ProgramArguments.Range units = arguments.range(program);
+      int count = units.count();
+      if (count > program.unitsMax()) {
+        throw new CommandLine.ParameterException(
+            spec.commandLine(),
+            "A contract orders one job, of at most " + program.unitsMax() + " units.");
       }
-      files
-          .values()
-          .removeIf(file ->
-              options.isPrivate(file) || file.startsWith(into.toAbsolutePath().normalize()));
-      return files;
+      var work =
+          new ProgramRun.Work(
+              program,
+              arguments.files(options::isPrivate),
+              units.first(),
+              count,
+              count,
+              agree(market, program, count, count, null).subtract(market.fee(program)));
+      Order order = market.prepareFor(consumer, gas, work);
+      Map<String, Object> out = ContractCommands.describe(order, options.addressBook());
+      say(
+          "Fund it before chain time %d, then run: assay job hand-in %s"
+              .formatted(order.orderDeadline(), out.get("orderHash")));
+      return out;
     }
   }
 }

@@ -17,6 +17,7 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.FilePackage;
+import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.program.FileRef;
 import network.assay.contracts.protocol.program.OracleFees;
@@ -82,12 +83,31 @@ public record ProgramMarket(
         fee(program));
   }
 
-  BigInteger fee(ProgramManifest program) {
+  /** What the oracles get for one job. */
+  public BigInteger fee(ProgramManifest program) {
     return BigInteger.valueOf(program.feePerOracle()).multiply(BigInteger.valueOf(committee().n()));
   }
 
   private static HardwareWish hardware(ProgramManifest program) {
     return new HardwareWish(List.of(), program.gpus(), 0, Long.MAX_VALUE, "", "none", 0, false);
+  }
+
+  /**
+   * Makes the order that a contract will fund. A contract cannot sign, so this wallet pays the
+   * oracles.
+   */
+  public Order prepareFor(Address contract, long callbackGas, ProgramRun.Work work)
+      throws IOException {
+    return client.prepare(
+        prepare(
+            work.program(),
+            work.program().job(work.first(), work.count()),
+            InputFiles.of(work.inputs()),
+            work.priceMax(),
+            List.of(),
+            contract),
+        contract,
+        callbackGas);
   }
 
   /** Uploads the files, and gets a quote for a job that carries the oracles' fees. */
@@ -96,7 +116,8 @@ public record ProgramMarket(
       ProgramJob job,
       InputFiles files,
       BigInteger priceMax,
-      List<Address> avoided) {
+      List<Address> avoided,
+      Address consumer) {
     JobRequest request =
         JobRequest.ofContainer(program.order(job), files, priceMax)
             .on(hardware(program).avoiding(avoided))
@@ -120,10 +141,11 @@ public record ProgramMarket(
             program,
             job,
             ContentRoot.of(request.input()),
-            wallet.address(),
-            new OracleFees(validBefore, List.of()));
+            consumer,
+            new OracleFees(wallet.address(), validBefore, List.of()));
     var fees =
         new OracleFees(
+            wallet.address(),
             validBefore,
             committee().keys().stream()
                 .map(oracle ->

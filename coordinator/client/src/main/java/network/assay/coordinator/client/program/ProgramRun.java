@@ -59,6 +59,12 @@ public final class ProgramRun {
       int count,
       int unitsPerJob,
       BigInteger priceMax) {
+    SortedMap<String, Path> inputs() {
+      SortedMap<String, Path> inputs = new TreeMap<>();
+      data.forEach((path, file) -> inputs.put(ProgramJob.DATA + path, file));
+      return inputs;
+    }
+
     public List<ProgramJob> jobs() {
       return IntStream.iterate(0, at -> at < count, at -> at + unitsPerJob)
           .mapToObj(at -> program.job(first + at, Math.min(unitsPerJob, count - at)))
@@ -162,8 +168,7 @@ public final class ProgramRun {
   }
 
   private JobStatus buy(ProgramJob job) throws IOException, InterruptedException {
-    SortedMap<String, Path> inputs = new TreeMap<>();
-    work.data.forEach((path, file) -> inputs.put(ProgramJob.DATA + path, file));
+    SortedMap<String, Path> inputs = work.inputs();
     if (job.chained() && job.first() > 0) {
       inputs.put(ProgramJob.PREVIOUS, folder.resolve(ProgramJob.path(job.first() - 1)));
     }
@@ -207,7 +212,13 @@ public final class ProgramRun {
       requireWanted();
       try {
         ConsumerClient.Quote quote =
-            market.prepare(work.program, job, files, work.priceMax, List.copyOf(failed));
+            market.prepare(
+                work.program,
+                job,
+                files,
+                work.priceMax,
+                List.copyOf(failed),
+                market.wallet().address());
         owner.spend(quote.order().amount());
         ConsumerClient.Purchase purchase = market.client().sign(quote);
         NewFiles.replace(

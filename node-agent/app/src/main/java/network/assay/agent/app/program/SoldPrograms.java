@@ -69,7 +69,7 @@ public record SoldPrograms(
       }
       return enough
           ? Optional.empty()
-          : Optional.of("FEE_UNPAID: The consumer's wallet did not pay the oracles' fees.");
+          : Optional.of("FEE_UNPAID: The payer's wallet did not pay the oracles' fees.");
     } catch (RpcException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -34,7 +34,11 @@ public record OrderRequest(
     @Nullable Bytes32 quote,
     @Nullable HardwareRequest hardware,
     @Schema(allowableValues = {"job", "gpu-second"}) @Nullable String unit,
-    @ArraySchema(maxItems = FilePackage.FILES_MAX_EXTENDED) @Nullable List<Bytes32> objects) {
+    @ArraySchema(maxItems = FilePackage.FILES_MAX_EXTENDED) @Nullable List<Bytes32> objects,
+    @Schema(
+            description =
+                "If another wallet uploaded the objects: its signature of keccak256('assay/object-grant/v1' ‖ order hash)")
+        @Nullable Signature objectGrant) {
 
   /** An order whose numbers may be strings or integers. */
   public record OrderText(Order value) {
