@@ -35,7 +35,7 @@ public final class PaidRelay {
   private static final Duration DUPLICATE_TIMEOUT = Duration.ofMinutes(10);
 
   /** A failover costs transactions, so a request first waits this long for a busy device. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(3);
 
   private final PurchaseQuotes quotes;
   private final Failover failover;
@@ -119,7 +119,7 @@ public final class PaidRelay {
       StoredSession first,
       Reply reply,
       Function<StoredSession, RequestRelay.Submission> signer) {
-    long patientUntilNs = System.nanoTime() + PATIENCE.toNanos();
+    long busyUntilNs = System.nanoTime() + BUSY_TIMEOUT.toNanos();
     try {
       requireServing(first);
       return relayWhenFree(
@@ -127,7 +127,7 @@ public final class PaidRelay {
           reply,
           () ->
               first.spare().signum() > 0
-                  && System.nanoTime() - patientUntilNs > 0
+                  && System.nanoTime() - busyUntilNs > 0
                   && failover.isReady(ask, first));
     } catch (RequestRefused e) {
       if (!reply.canRestart()
