@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -45,10 +46,12 @@ import network.assay.contracts.wire.JobView;
 import network.assay.coordinator.app.agents.OracleEntry;
 import network.assay.coordinator.app.chain.ContractsChain;
 import network.assay.oracle.verify.receipt.ReceiptVerifier;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -61,14 +64,22 @@ class CoordinatorNodeTest {
   private static final BigInteger PRICE = TestNetwork.DOLLAR;
   private static final byte[] PLAINTEXT = "the result".getBytes(StandardCharsets.UTF_8);
 
-  @TempDir Path folder;
-  private TestNetwork network;
-  private TestOracle oracle;
-  private CoordinatorNode node;
-  private Http http;
+  /** Marks a test that leaves no offer or order, so that the next one keeps its coordinator. */
+  private static final String REUSABLE = "reusable";
+
+  @TempDir static Path folders;
+  private static Path folder;
+  private static TestNetwork network;
+  private static TestOracle oracle;
+  private static CoordinatorNode node;
+  private static Http http;
 
   @BeforeEach
   void start() throws Exception {
+    if (network != null) {
+      return;
+    }
+    folder = Files.createTempDirectory(folders, "network");
     network = new TestNetwork(folder);
     oracle = new TestOracle();
     up();
@@ -77,22 +88,33 @@ class CoordinatorNodeTest {
   private void up() {
     CoordinatorConfig config =
         new TestConfig(network.anvil.url(), folder.resolve("coordinator"))
+            .onSharedServer()
             .withOracles(List.of(oracle.target()))
             .build();
     node = CoordinatorNode.start(config, network.at, TestNetwork.COORDINATOR);
     http = new Http(node.httpPort());
   }
 
-  private void down() {
+  private static void down() {
     http.close();
     node.close();
   }
 
   @AfterEach
-  void stop() {
-    down();
-    oracle.close();
-    network.close();
+  void stopUnlessReusable(TestInfo test) {
+    if (!test.getTags().contains(REUSABLE)) {
+      stop();
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (network != null) {
+      down();
+      oracle.close();
+      network.close();
+      network = null;
+    }
   }
 
   private TestAgent agent(Secp256k1.PrivateKey device) {
@@ -116,6 +138,7 @@ class CoordinatorNodeTest {
   }
 
   @Test
+  @Tag(REUSABLE)
   void aFreshAddressGetsTestMoneyOnceAnHour() throws Exception {
     Address fresh = TestNetwork.key("fresh").address();
     JsonNode asked = JsonMapper.builder().build().createObjectNode().put("address", fresh.hex());
@@ -132,6 +155,7 @@ class CoordinatorNodeTest {
   }
 
   @Test
+  @Tag(REUSABLE)
   void onlyAKeysOwnAccountPaysBySignatureAndOnlyWhereTheTokenTakesOne() {
     Deployment d = network.at;
     Address person = TestNetwork.CONSUMER.address();
@@ -528,6 +552,7 @@ class CoordinatorNodeTest {
   }
 
   @Test
+  @Tag(REUSABLE)
   void agentsAreKnownByTheirDevicesSignature() throws Exception {
     try (TestAgent agent = agent(DEVICE_1);
         TestAgent nobody = agent(TestNetwork.key("nobody"))) {
@@ -549,6 +574,7 @@ class CoordinatorNodeTest {
   }
 
   @Test
+  @Tag(REUSABLE)
   void healthIsUpAndSaysWhy() throws Exception {
     JsonNode health = http.await("/v1/health", a -> a.text("level").equals("UP"));
     assertThat(health.path("components").propertyNames())

@@ -55,7 +55,9 @@ class HardwareFiltersTest {
   private void up() {
     node =
         CoordinatorNode.start(
-            new TestConfig(network.anvil.url(), folder.resolve("coordinator")).build(),
+            new TestConfig(network.anvil.url(), folder.resolve("coordinator"))
+                .onSharedServer()
+                .build(),
             network.at,
             TestNetwork.COORDINATOR);
     http = new Http(node.httpPort());

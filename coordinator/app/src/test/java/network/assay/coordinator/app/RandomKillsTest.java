@@ -49,6 +49,7 @@ import org.slf4j.LoggerFactory;
  * through: each job ends once, paid or refunded, and nothing stays locked.
  */
 @Tag("integration")
+@Tag("deep") // CoordinatorKillTest is the short version.
 class RandomKillsTest {
   private static final Logger LOG = LoggerFactory.getLogger(RandomKillsTest.class);
   private static final BigInteger PRICE = BigInteger.valueOf(10_000);
@@ -283,7 +284,6 @@ class RandomKillsTest {
 
   /** With two coordinators; two hundred kills of a whole network are a story of test-chain. */
   @Test
-  @Tag("deep")
   void fortyKillsOverAHundredJobs() throws Exception {
     run(scaled(100, 16), scaled(40, 6), System.nanoTime());
   }

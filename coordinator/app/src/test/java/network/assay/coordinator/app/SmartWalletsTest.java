@@ -95,6 +95,7 @@ class SmartWalletsTest {
 
   private static CoordinatorConfig config() {
     return new TestConfig(network.anvil.url(), folder.resolve("data"))
+        .onSharedServer()
         .with("WALLET_FACTORIES", "[\"" + factory + ":" + TestWallets.CREATE + "\"]")
         .build();
   }

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import network.assay.coordinator.app.agents.OracleTarget;
+import network.assay.coordinator.app.flow.TestDatabase;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Coordinator settings on free loopback ports, bound from environment variables. */
@@ -44,6 +45,11 @@ public final class TestConfig {
 
   TestConfig withDatabase(String url, Path passwordFile) {
     return with("DATABASE_URL", url).with("DATABASE_PASSWORD_FILE", passwordFile);
+  }
+
+  /** Saves the start of a database server, and the migrations. */
+  TestConfig onSharedServer() {
+    return withDatabase(TestDatabase.urlFor(dataFolder), TestDatabase.passwordFile());
   }
 
   public CoordinatorConfig build() {

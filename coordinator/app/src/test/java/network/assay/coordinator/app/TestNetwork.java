@@ -350,9 +350,10 @@ final class TestNetwork implements AutoCloseable {
     return signature;
   }
 
-  /** A coordinator that knows no oracle, with its database in this folder. */
+  /** A coordinator that knows no oracle, with the database that belongs to this folder. */
   CoordinatorNode coordinator(Path data) {
-    return CoordinatorNode.start(new TestConfig(anvil.url(), data).build(), at, COORDINATOR);
+    return CoordinatorNode.start(
+        new TestConfig(anvil.url(), data).onSharedServer().build(), at, COORDINATOR);
   }
 
   /** A coordinator in this process, on the database that lies in this network's folder. */

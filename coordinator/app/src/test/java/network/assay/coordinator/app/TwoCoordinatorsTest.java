@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
 
 /** Two coordinator processes on one database; one dies in the middle, and no job notices. */
 @Tag("integration")
+@Tag("deep") // SharedDatabaseTest and CoordinatorKillTest are the short versions.
 class TwoCoordinatorsTest {
   private static final Logger LOG = LoggerFactory.getLogger(TwoCoordinatorsTest.class);
   private static final int JOBS = 12;

@@ -162,7 +162,7 @@ class ComplaintsTest {
    * after it stops other people's containers.
    */
   @Test
-  @Tag("deep") // KilledMidJobTest and KilledAgentTest are the short versions.
+  @Tag("deep") // RestartedRolesTest and KilledAgentTest are the short versions.
   void aContainerOutlivesCoordinatorAndAgentAndItsLogTheMachine() throws Exception {
     devnet.stopAgent("boxes");
     Role boxes = roles.agent("boxes");

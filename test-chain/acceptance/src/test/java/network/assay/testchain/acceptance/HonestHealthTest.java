@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whoever depends on it soon says so and names it; and says that he is well again when it is back.
  */
 @Tag("integration")
+@Tag("deep") // RestartedRolesTest is the short version.
 class HonestHealthTest {
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
   private static final int SOON_S = 60;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of a job, then it settles exactly once.
  */
 @Tag("integration")
+@Tag("deep") // RestartedRolesTest is the short version.
 class KilledMidJobTest {
   private static final BigInteger PRICE = BigInteger.valueOf(800_000);
 

@@ -34,6 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
  * others, then both talk to all of them, and neither was started again.
  */
 @Tag("integration")
+@Tag("deep") // CoordinatorNodeTest and FollowedSettingTest are the short versions.
 class NewOraclesTest {
   private static final BigInteger PRICE = BigInteger.valueOf(50_000);
   private static final JobRequest ANY =

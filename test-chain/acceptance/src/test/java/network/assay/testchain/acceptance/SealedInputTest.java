@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -27,19 +28,21 @@ import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetLayout;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Given one of each role in its own process, with its own log, and a provider with a (simulated)
- * TEE, when a consumer seals his container's input to it, then the container reads it, and no file,
- * database or log of coordinator, oracles and agent holds a word of it; the same job unsealed is
- * found in all of them.
+ * Given a provider with a (simulated) TEE, when a consumer seals his container's input to it, then
+ * the container reads it, and no file, database or log of coordinator, oracles and agent holds a
+ * word of it; the same job unsealed is found in all of them.
  */
 @Tag("integration")
+@Tag("shared")
 class SealedInputTest {
   private static final BigInteger PRICE = BigInteger.valueOf(500_000);
   private static final int ORACLES = 4;
@@ -49,36 +52,58 @@ class SealedInputTest {
   /** What one command printed, and how it ended. */
   private record Said(int code, String text) {}
 
-  @Test
-  @Timeout(1_200)
-  void nobodyButTheContainerAndItsConsumerReadsASealedInput(@TempDir Path folder) throws Exception {
+  @TempDir Path folder;
+  private String image;
+  private ContainerHome home;
+  private ProviderSetup provider;
+
+  @BeforeEach
+  void prepareSandbox() throws Exception {
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     Path images = folder.resolve("images");
-    String image = TestImage.busybox(images.resolve("busybox")).text();
+    image = TestImage.busybox(images.resolve("busybox")).text();
     Path state = folder.resolve("containers");
-    ContainerHome home = ContainerHome.open(state, List.of(images), 64L << 20, 256L << 20);
+    home = ContainerHome.open(state, List.of(images), 64L << 20, 256L << 20);
     Optional<String> unfit = Sandboxes.byName("bubblewrap", home).unfit();
     Assumptions.assumeTrue(unfit.isEmpty(), () -> "SKIPPED: " + unfit.orElse(""));
-    ProviderSetup provider =
-        ProviderSetup.honest("boxes", "cpu/boxes", PRICE, 2)
+    provider =
+        ProviderSetup.honest("sealed", "cpu/sealed", PRICE, 2)
             .withSimulatedTee()
             .withContainers(new ProviderSetup.ContainerSetup("bubblewrap", state, images));
+  }
+
+  @AfterEach
+  void removeSandbox() throws Exception {
+    Sandboxes.removeTraces(home);
+  }
+
+  @Test
+  @Timeout(600)
+  void noRoleStoresASealedInput() throws Exception {
+    try (SharedNetwork network = SharedNetwork.join(List.of(provider))) {
+      story(network.devnet(), List.of());
+    }
+  }
+
+  /** Each kind of role runs in its own process here, so its log is searched too. */
+  @Test
+  @Tag("deep")
+  @Timeout(1_200)
+  void nobodyButTheContainerAndItsConsumerReadsASealedInput() throws Exception {
     try (Devnet devnet =
         Devnet.prepare(StoryChain.kind(), folder.resolve("net"), List.of(provider), progress)) {
       RoleSettings.pollAsByDefault(devnet);
       RoleSettings.set(
-          devnet.layout().agentConfig("boxes"), Map.of("models", List.of("assay-guide")));
+          devnet.layout().agentConfig("sealed"), Map.of("models", List.of("assay-guide")));
       List<Role> roles = roles(devnet.layout());
       try {
         for (int i = 1; i < ORACLES; i++) {
           devnet.startOracle(i);
         }
-        story(devnet, roles, image, folder);
+        story(devnet, roles);
       } finally {
         roles.forEach(Role::close);
       }
-    } finally {
-      Sandboxes.removeTraces(home);
     }
   }
 
@@ -90,13 +115,13 @@ class SealedInputTest {
             "coordinator",
             layout.coordinatorConfig()));
     roles.add(
-        new Role("network.assay.agent.app.AgentCommand", "agent", layout.agentConfig("boxes")));
+        new Role("network.assay.agent.app.AgentCommand", "agent", layout.agentConfig("sealed")));
     roles.add(
         new Role("network.assay.oracle.node.OracleCommand", "oracle", layout.oracleConfig(0)));
     return roles;
   }
 
-  private void story(Devnet devnet, List<Role> roles, String image, Path folder) throws Exception {
+  private void story(Devnet devnet, List<Role> roles) throws Exception {
     Plaintext secret = new Plaintext("a secret, " + UUID.randomUUID());
     Path sealed = job(folder.resolve("sealed"), image, secret, true);
     List<String> trusting =
@@ -126,33 +151,30 @@ class SealedInputTest {
     // The agent's sandbox has the log of the run until the job is over for it.
     Steps.polling("the agent forgot")
         .pollInterval(Duration.ofSeconds(5))
-        .until(() -> found(devnet, folder, secret).isEmpty());
+        .until(() -> found(devnet, secret).isEmpty());
 
     Plaintext open = new Plaintext("no secret, " + UUID.randomUUID());
     Path unsealed = job(folder.resolve("open"), image, open, false);
     Said control = assay(devnet, "run", Optional.of(unsealed), List.of());
     assertThat(control.code()).as(control.text()).isZero();
-    List<String> found = found(devnet, folder, open);
+    List<String> found = found(devnet, open);
     progress.say("unsealed, it is in " + found);
-    assertThat(found).anyMatch(file -> file.startsWith("net/coordinator/"));
-    assertThat(found).anyMatch(file -> file.startsWith("net/agent-boxes/"));
+    assertThat(found).anyMatch(file -> file.startsWith("coordinator/"));
+    assertThat(found).anyMatch(file -> file.startsWith("agent-sealed/"));
     for (int i = 0; i < ORACLES; i++) {
-      String oracle = "net/oracle-" + i + "/";
+      String oracle = "oracle-" + i + "/";
       assertThat(found).as(oracle).anyMatch(file -> file.startsWith(oracle));
     }
-    assertThat(found(devnet, folder, secret)).isEmpty();
+    assertThat(found(devnet, secret)).isEmpty();
   }
 
   /** Everything on this disk that is not the consumer's own. */
-  private static List<String> found(Devnet devnet, Path folder, Plaintext text) {
-    String orders = folder.relativize(devnet.layout().orders()).toString();
-    try {
-      return text.below(folder).stream()
-          .filter(file -> Stream.of("sealed/", "open/", orders + "/").noneMatch(file::startsWith))
-          .toList();
-    } catch (java.io.IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    }
+  private List<String> found(Devnet devnet, Plaintext text) throws IOException {
+    Path network = devnet.layout().folder();
+    String orders = network.relativize(devnet.layout().orders()) + "/";
+    return Stream.concat(text.below(network).stream(), text.below(folder).stream())
+        .filter(file -> Stream.of("sealed/", "open/", "net/", orders).noneMatch(file::startsWith))
+        .toList();
   }
 
   /** A specification and its input, in a folder of the consumer's. */

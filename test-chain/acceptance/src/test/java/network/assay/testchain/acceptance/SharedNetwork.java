@@ -47,7 +47,9 @@ public record SharedNetwork(Devnet devnet, List<ProviderSetup> providers) implem
   private static Devnet start() throws IOException {
     // Its agent never starts. The oracles' configuration follows from it.
     ProviderSetup template =
-        ProviderSetup.honest("template", CHALLENGED, BigInteger.ONE, 1).withChallenges();
+        ProviderSetup.honest("template", CHALLENGED, BigInteger.ONE, 1)
+            .withChallenges()
+            .withSimulatedTee();
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     Devnet devnet =
         Devnet.prepare(

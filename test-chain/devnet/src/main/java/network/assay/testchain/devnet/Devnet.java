@@ -74,7 +74,8 @@ public final class Devnet implements AutoCloseable {
   private final CourtParams court;
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private final Map<String, AgentNode> agents = new LinkedHashMap<>();
-  private final List<OracleNode> oracles = new ArrayList<>();
+  private final Map<Integer, OracleNode> oracles = new LinkedHashMap<>();
+  private volatile Optional<CoordinatorNode> coordinator = Optional.empty();
 
   @SuppressWarnings("NullAway.Init") // set by start, before anybody sees this object
   private TestChain chain;
@@ -448,7 +449,10 @@ public final class Devnet implements AutoCloseable {
   /** Starts the coordinator, with or without the oracles. */
   public void startServices(boolean withOracles) {
     List<Callable<Void>> tasks = new ArrayList<>();
-    tasks.add(() -> startCoordinator());
+    tasks.add(() -> {
+      startCoordinator();
+      return null;
+    });
     if (withOracles) {
       files
           .oracles()
@@ -472,11 +476,33 @@ public final class Devnet implements AutoCloseable {
             + ".");
   }
 
-  @SuppressWarnings("NullAway") // Void has no other value
-  private Void startCoordinator() {
-    var _ =
-        opened(CoordinatorNode.start(CoordinatorConfig.read(layout.coordinatorConfig(), Map.of())));
-    return null;
+  /** Starts the coordinator in this process. */
+  public void startCoordinator() {
+    CoordinatorConfig config = CoordinatorConfig.read(layout.coordinatorConfig(), Map.of());
+    coordinator = Optional.of(opened(CoordinatorNode.start(config)));
+  }
+
+  /** Stops the coordinator; {@link #startCoordinator} resumes from its database. */
+  public void stopCoordinator() {
+    coordinator.ifPresent(CoordinatorNode::close);
+    coordinator.ifPresent(this::forget);
+    coordinator = Optional.empty();
+  }
+
+  /** Stops one oracle; {@link #startOracle} resumes from its store. */
+  public void stopOracle(int index) {
+    OracleNode node;
+    synchronized (oracles) {
+      node = Objects.requireNonNull(oracles.remove(index));
+    }
+    node.close();
+    forget(node);
+  }
+
+  private void forget(AutoCloseable closed) {
+    synchronized (started) {
+      started.remove(closed);
+    }
   }
 
   /** Starts one oracle in this process. */
@@ -484,7 +510,7 @@ public final class Devnet implements AutoCloseable {
     OracleNode node =
         opened(OracleNode.start(OracleConfig.read(layout.oracleConfig(index), Map.of())));
     synchronized (oracles) {
-      oracles.add(node);
+      oracles.put(index, node);
     }
   }
 
@@ -564,6 +590,14 @@ public final class Devnet implements AutoCloseable {
 
   public Secp256k1.PrivateKey consumer() {
     return layout.key("consumer");
+  }
+
+  /** Where a running agent answers about its health. */
+  public URI agentHealthUrl(String name) {
+    synchronized (agents) {
+      int port = Objects.requireNonNull(agents.get(name), name).healthPort();
+      return URI.create("http://127.0.0.1:" + port + "/health");
+    }
   }
 
   /** What an agent says of itself. */

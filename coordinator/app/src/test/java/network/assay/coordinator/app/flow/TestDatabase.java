@@ -4,13 +4,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import network.assay.coordinator.app.postgres.PostgresServer;
 import network.assay.coordinator.app.store.Database;
 import org.jspecify.annotations.Nullable;
 
-/** One embedded database for all tests of the process, emptied between them. */
+/**
+ * One database server for all tests of the process. Store tests share one database, which is
+ * emptied between them. Each coordinator gets a copy of a migrated one.
+ */
 public final class TestDatabase {
   private static final List<String> TABLES =
       List.of(
@@ -24,6 +34,10 @@ public final class TestDatabase {
           """
               .split("\\s+"));
 
+  private static final String TEMPLATE = "migrated";
+  private static final Map<Path, String> URLS = new HashMap<>();
+
+  private static @Nullable PostgresServer server;
   private static @Nullable Database shared;
 
   private TestDatabase() {}
@@ -31,7 +45,7 @@ public final class TestDatabase {
   public static synchronized Database empty() {
     Database database = shared;
     if (database == null) {
-      database = start();
+      database = open(urlFor(Path.of("store tests")));
       shared = database;
     }
     database.transaction(tx -> {
@@ -47,17 +61,50 @@ public final class TestDatabase {
     return database;
   }
 
-  private static Database start() {
+  /** The database of the coordinator with this data folder, which a restart finds again. */
+  public static synchronized String urlFor(Path dataFolder) {
+    return URLS.computeIfAbsent(dataFolder, _ -> create("copy_" + URLS.size(), TEMPLATE));
+  }
+
+  public static synchronized Path passwordFile() {
+    return server().dataFolder().resolveSibling("password");
+  }
+
+  private static String create(String name, String template) {
+    String url = server().jdbcUrl();
+    try (Connection connection =
+            DriverManager.getConnection(url, server().user(), server().password());
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE DATABASE " + name + " TEMPLATE " + template);
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+    return url.substring(0, url.lastIndexOf('/') + 1) + name;
+  }
+
+  private static Database open(String url) {
+    return Database.external(url, server().user(), server().password());
+  }
+
+  private static PostgresServer server() {
+    if (server == null) {
+      server = start();
+      open(create(TEMPLATE, "template0")).close();
+    }
+    return server;
+  }
+
+  private static PostgresServer start() {
     try {
       Path folder = Files.createTempDirectory("assay-test-db");
-      Database database = Database.embedded(folder);
+      PostgresServer started = PostgresServer.start(folder);
       Runtime.getRuntime()
           .addShutdownHook(
               new Thread(() -> {
-                database.close();
+                started.close();
                 delete(folder);
               }));
-      return database;
+      return started;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
