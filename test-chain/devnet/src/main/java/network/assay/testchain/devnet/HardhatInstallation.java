@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 
 /**
  * The pinned Hardhat in the user's cache, and a Node.js that can run it.

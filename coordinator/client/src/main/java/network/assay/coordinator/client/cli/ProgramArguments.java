@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.program.ProgramManifest;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.program.ProgramManifest;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
-import network.assay.oracle.inference.files.CacheFiles;
 
 /** One fine-tuning, divided into units and jobs. */
 public record FineTuning(

@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.program.ProgramManifest;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.program.JobFiles;
 import network.assay.coordinator.client.ConsumerClient;
@@ -29,7 +30,6 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.InputFiles;
 import network.assay.coordinator.client.JobStatus;
-import network.assay.oracle.inference.files.CacheFiles;
 import tools.jackson.databind.JsonNode;
 
 /**

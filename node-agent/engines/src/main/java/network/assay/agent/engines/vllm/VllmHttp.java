@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Predicate;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.verify.attest.wire.SavedFile;

@@ -1,4 +1,4 @@
-/** Hashes and locks for the model caches. */
+/** Hashes and disk space of model files. */
 @NullMarked
 package network.assay.oracle.inference.files;
 

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;

@@ -13,7 +13,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.ModelException;
 
@@ -46,7 +47,7 @@ final class BlobDownload {
   /** Creates the blob, whose file name is its hash. The caller holds the blob's lock. */
   void to(Path blob) throws IOException {
     Path partial = blob.resolveSibling(blob.getFileName() + ".incomplete");
-    CacheFiles.requireSpace(
+    DiskSpace.require(
         CacheFiles.createParent(blob), bytes - (Files.exists(partial) ? Files.size(partial) : 0));
     try (FileChannel out =
         FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {

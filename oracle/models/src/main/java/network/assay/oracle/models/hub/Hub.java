@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.ManifestRules;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelFile;

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestRules;

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -237,7 +238,7 @@ public final class ModelStore {
         .equals(manifest.source().files())) {
       throw mismatch(manifest, "The source files have other hashes than the manifest states.");
     }
-    CacheFiles.requireSpace(
+    DiskSpace.require(
         scratch, manifest.files().values().stream().mapToLong(ModelFile::bytes).sum());
     Path target = Files.createDirectory(scratch.resolve("target"));
     return verified(manifest, importer.convert(staged, selected, precision, target, progress));

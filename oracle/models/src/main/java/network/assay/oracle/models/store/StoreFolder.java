@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -85,7 +86,7 @@ record StoreFolder(Path root) {
     if (!FileHashes.matches(stored, description)) {
       Path finished = file.toRealPath();
       if (!finished.startsWith(scratch.toRealPath())) {
-        CacheFiles.requireSpace(scratch, description.bytes());
+        DiskSpace.require(scratch, description.bytes());
         finished = scratch.resolve("copy");
         try (OutputStream out = Files.newOutputStream(finished)) {
           Files.copy(file, out);

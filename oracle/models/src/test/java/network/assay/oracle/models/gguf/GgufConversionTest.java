@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;

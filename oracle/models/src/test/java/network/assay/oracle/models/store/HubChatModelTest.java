@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.gguf.ByteModel;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;

@@ -24,6 +24,8 @@ import network.assay.oracle.node.chain.GasAllowance;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleParts;
 import network.assay.oracle.node.peer.Servers;
+import network.assay.oracle.node.program.FileAccess;
+import network.assay.oracle.node.program.ProgramService;
 import network.assay.oracle.node.store.DisputeFiles;
 import network.assay.oracle.node.store.DisputeStore;
 
@@ -87,7 +89,8 @@ public final class Disputes implements AutoCloseable {
     member = new PanelMember(tools, contracts, parts.sender(), rule, parts.config().sources());
     keeper = new CaseKeeper(tools, contracts, due, policy, member);
     service = new EvidenceService(tools, policy, parts.pin());
-    programs = node.reruns().map(reruns -> new ProgramService(tools, policy, reruns));
+    FileAccess files = new ProgramFileAccess(tools, policy);
+    programs = node.reruns().map(reruns -> new ProgramService(chain, files, reruns));
     dissent = new Dissent(tools, contracts, parts.sender(), parts.config());
     chain.observe(dissent);
     watchOpenCases();

@@ -51,12 +51,12 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
 
   @Override
   public void getTlsKey(TlsKeyQuery query, StreamObserver<SignedStruct> response) {
-    respond(response, tlsKey);
+    Refusal.respond(response, tlsKey);
   }
 
   @Override
   public void listEvidence(EvidenceQuery query, StreamObserver<EvidenceList> response) {
-    respond(
+    Refusal.respond(
         response,
         () ->
             list(
@@ -116,7 +116,7 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
 
   @Override
   public void getEvidencePart(EvidencePartQuery query, StreamObserver<EvidencePart> response) {
-    respond(
+    Refusal.respond(
         response,
         () -> {
           long jobId = policy.check(query.getAccess(), query.getGrant()).verdict().jobId();
@@ -134,7 +134,7 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
 
   @Override
   public void putEvidencePart(EvidenceUpload upload, StreamObserver<Accepted> response) {
-    respond(
+    Refusal.respond(
         response,
         () -> {
           EvidencePart part = EvidenceFiles.checked(upload.getPart());
@@ -159,14 +159,5 @@ final class EvidenceService extends OracleDisputesGrpc.OracleDisputesImplBase {
 
   private long keepUntilS(ReportedVerdict verdict) {
     return verdict.challengeUntil() + tools.keepS();
-  }
-
-  static <T> void respond(StreamObserver<T> response, Supplier<T> body) {
-    try {
-      response.onNext(body.get());
-      response.onCompleted();
-    } catch (RuntimeException e) {
-      response.onError(Refusal.toStatus(e));
-    }
   }
 }

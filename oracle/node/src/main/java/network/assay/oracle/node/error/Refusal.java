@@ -3,6 +3,8 @@ package network.assay.oracle.node.error;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import java.util.function.Supplier;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.oracle.node.loop.LoopBusyException;
 
@@ -51,6 +53,16 @@ public final class Refusal extends RuntimeException {
 
   public Status.Code code() {
     return code;
+  }
+
+  /** Answers a gRPC call with the body's result, or with the status of its failure. */
+  public static <T> void respond(StreamObserver<T> response, Supplier<T> body) {
+    try {
+      response.onNext(body.get());
+      response.onCompleted();
+    } catch (RuntimeException e) {
+      response.onError(toStatus(e));
+    }
   }
 
   /** What a gRPC caller sees of any failure; an unexpected one says nothing of our inside. */

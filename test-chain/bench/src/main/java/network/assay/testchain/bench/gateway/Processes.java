@@ -23,7 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.JavaCommand;
 import network.assay.testchain.devnet.Waiting;

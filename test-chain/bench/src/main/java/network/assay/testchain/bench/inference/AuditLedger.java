@@ -10,7 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.testchain.devnet.DevnetException;
 
 /** The outcomes of audit trials, appended to a file so that an interrupted run can resume. */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;

@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;

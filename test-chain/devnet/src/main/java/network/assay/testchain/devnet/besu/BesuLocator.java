@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 
 /** Finds Besu in BESU_HOME, on the PATH, among the downloads, or as a Docker image. */
 public final class BesuLocator {

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import network.assay.oracle.inference.files.CacheFiles;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 

@@ -1,4 +1,4 @@
-package network.assay.oracle.inference.files;
+package network.assay.contracts.service;
 
 import java.io.File;
 import java.io.IOException;
@@ -18,11 +18,9 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
-import network.assay.oracle.inference.manifest.ModelException;
 
 /** File operations for caches that threads and processes share and that must survive a crash. */
 public final class CacheFiles {
-  private static final long RESERVE_BYTES = 100_000_000;
   private static final int DEPTH_MAX = 4;
   private static final int LISTED_MAX = 100_000;
   private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
@@ -86,16 +84,6 @@ public final class CacheFiles {
   public static Path createParent(Path file) throws IOException {
     Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
     return Files.isDirectory(parent) ? parent : Files.createDirectories(parent);
-  }
-
-  /** Fails if writing so many bytes would leave the folder's disk nearly full. */
-  public static void requireSpace(Path folder, long bytes) throws IOException {
-    long free = Files.getFileStore(folder).getUsableSpace();
-    if (free - bytes < RESERVE_BYTES) {
-      throw new ModelException(
-          "The model needs %d MB in %s, but only %d MB are free."
-              .formatted((bytes + RESERVE_BYTES) / 1_000_000, folder, free / 1_000_000));
-    }
   }
 
   /** The sorted relative paths of the files in a folder, without hidden ones. */
