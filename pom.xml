@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>network.assay</groupId>
   <artifactId>assay</artifactId>
-  <version>0.3.0-SNAPSHOT</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Assay</name>
   <description>Verified GPU compute, paid straight from a wallet</description>
@@ -327,6 +327,33 @@
       <id>intel-mac</id>
       <activation><os><family>mac</family><arch>x86_64</arch></os></activation>
       <properties><onnxruntime.version>1.23.2</onnxruntime.version></properties>
+    </profile>
+    <profile>
+      <!-- ./assay package with its release option publishes the libraries into a folder. -->
+      <id>release</id>
+      <properties><maven.install.skip>true</maven.install.skip></properties>
+      <build>
+        <plugins>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
+          <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.4.0</version>
+            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version>
+            <configuration>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
+              <additionalOptions>--no-platform-links --no-fonts</additionalOptions>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>deep</id>

@@ -3,7 +3,7 @@
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>network.assay</groupId><artifactId>assay-node-agent</artifactId><version>0.3.0-SNAPSHOT</version></parent>
+  <parent><groupId>network.assay</groupId><artifactId>assay-node-agent</artifactId><version>0.4.0-SNAPSHOT</version></parent>
   <artifactId>assay-runtime</artifactId>
   <description>Where work runs: the built-in workloads, and sandboxes for containers</description>
   <properties><fabric8.version>8.0.0</fabric8.version></properties>
@@ -14,7 +14,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-replay</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-4</version></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>com.github.docker-java</groupId><artifactId>docker-java-core</artifactId><version>3.7.1</version>
       <!-- Others here bring the same in other versions. -->

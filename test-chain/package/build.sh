@@ -70,8 +70,9 @@ start_model_when_possible() {
   [ "$model_is_due" = yes ] && [ -s "$importer/runtime.classpath" ] && ! is_running "$download" || return 0
   model_is_due=no
   (select_module oracle/models && write_arguments)
-  "$JAVA_HOME/bin/java" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED "@$importer/runtime.args" \
-    "$home/test-chain/package/PrepareModel.java" >&2 </dev/null &
+  # The importer is a library, so its class path has no logger, and SLF4J would warn about that.
+  "$JAVA_HOME/bin/java" -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED -Dslf4j.internal.verbosity=ERROR \
+    "@$importer/runtime.args" "$home/test-chain/package/PrepareModel.java" >&2 </dev/null &
   download=$!
 }
 
@@ -139,10 +140,9 @@ run_maven() {
 
 # Java reads its class path from a file: a command line of many kilobytes upsets some native libraries and every `ps`.
 write_arguments() {
-  own_jar=
-  for jar in "$module_folder"/target/assay-*.jar; do
-    case $jar in *-sources.jar | *-tests.jar) ;; *) own_jar=$jar ;; esac
-  done
+  # A checkout may still hold the jars of an earlier version.
+  own_jar='' version=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$home/pom.xml")
+  for jar in "$module_folder"/target/assay-*-"$version".jar; do own_jar=$jar; done
   escaped=$(printf '%s:%s' "$own_jar" "$(cat "$classpath_file")" | sed 's/[\\"]/\\&/g')
   printf -- '-classpath\n"%s"\n' "$escaped" >"$module_folder/target/runtime.args.new"
   mv "$module_folder/target/runtime.args.new" "$module_folder/target/runtime.args"

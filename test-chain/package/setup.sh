@@ -4,7 +4,7 @@
 
 JDK_WANTED=25
 NODE_WANTED=20
-POSTGRES_VERSION=17.10.0
+POSTGRES_VERSION=17.12.0
 
 cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/assay
 # Tools from conda-forge and the portable PostgreSQL. They exist only if the machine's own were missing or too old.
@@ -254,9 +254,15 @@ fetch_postgres() {
 may_download() { [ "${may_install:-}" = yes ] && [ "${ASSAY_NO_INSTALL:-}" != 1 ]; }
 
 # Uses the machine's PostgreSQL, or else the portable one, which needs neither root nor a package manager.
+# A database that a portable server created needs one of its major version, even after the machine gets its own.
 provide_postgres() {
-  if [ -d "$tools/postgresql-$POSTGRES_VERSION" ] || { ! has_postgres && may_download && fetch_postgres; }; then
-    # A database that the portable server created needs it even after the machine gets its own.
-    export PATH="$PATH:$tools/postgresql-$POSTGRES_VERSION/bin"
+  portable=
+  for installed in "$tools/postgresql-${POSTGRES_VERSION%%.*}".*.0; do
+    [ ! -d "$installed" ] || portable=$installed
+  done
+  if [ -n "$portable" ] || ! has_postgres; then
+    ! may_download || fetch_postgres
   fi
+  [ ! -d "$tools/postgresql-$POSTGRES_VERSION" ] || portable=$tools/postgresql-$POSTGRES_VERSION
+  [ -z "$portable" ] || export PATH="$PATH:$portable/bin"
 }

@@ -181,3 +181,11 @@ test("help, other commands and ASSAY_NO_INSTALL install nothing", (t) => {
   assert.match(fresh.assay(["test"], { ASSAY_NO_INSTALL: "1" }).output, /brew install openjdk@25 maven node\n/);
   assert.equal(fresh.calls(), "");
 });
+
+test("an older portable PostgreSQL is used until the current one may be downloaded", (t) => {
+  const upgraded = machine(t, { managers: ["apt-get"], uid: 0 });
+  upgraded.file("home/.cache/assay/tools/postgresql-17.10.0/bin/postgres", "");
+  assert.equal(upgraded.assay(["test", "--quick"]).status, 0);
+  assert.match(upgraded.assay(["demo"], { ASSAY_NO_INSTALL: "1" }).output, /postgres at .*postgresql-17\.10\.0/);
+  assert.match(upgraded.assay(["demo"]).output, /postgres at .*postgresql-17\.(?!10\.)/);
+});
