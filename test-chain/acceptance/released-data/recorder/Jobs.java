@@ -24,7 +24,7 @@ import network.assay.oracle.replay.ModelRegistry;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Buys one job of each kind that both releases store. */
+/** Buys one job of each kind that every release stores. */
 record Jobs(Recorder recorder, Answers answers) {
   static List<ProviderSetup> providers() {
     var containers =

@@ -32,7 +32,7 @@ final class PublicKeys {
       files.add("keys/" + name + ".key");
     }
     files.addAll(List.of("keys/provider-honest.key", "agent-honest/device.key"));
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < 4; i++) {
       files.addAll(List.of("oracle-" + i + "/oracle.key", "oracle-" + i + "/tls.pem"));
     }
     var master = Bip32ECKeyPair.generateKeyPair(MnemonicUtils.generateSeed(MNEMONIC, ""));

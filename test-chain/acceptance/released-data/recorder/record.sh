@@ -14,9 +14,9 @@ cd "$folder"
 printf -- '-cp "classes:%s"' "$jars" >classpath
 released() {
   "$JAVA_HOME/bin/java" @classpath -XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED \
-    -Dassay.home="$release" -Dassay.log=assay.log "$@"
+    -Dassay.home="$release" -Dassay.recorder="$here/$commit" -Dassay.log=assay.log "$@"
 }
-"$JAVA_HOME/bin/javac" @classpath -proc:none -d classes "$here"/*.java "$here/$commit/Main.java"
+"$JAVA_HOME/bin/javac" @classpath -proc:none -d classes "$here"/*.java "$here/$commit"/*.java
 sh "$release/docs/examples/image.sh" images/busybox
 released network.assay.testchain.devnet.Main
 released network.assay.agent.app.AgentCommand agent init --folder init-agent
@@ -28,8 +28,11 @@ node -e 'const state = JSON.parse(fs.readFileSync("chain/state.json"));
   for (const { info } of state.transactions) info.traces = [];
   fs.writeFileSync("chain/state.json", JSON.stringify(state));'
 find oracle-? agent-honest -name '*.db' -exec sqlite3 {} VACUUM \;
-find . -maxdepth 3 -name '*.json' -exec sed -i "s|$folder|@FOLDER@|g" {} +
+find . -maxdepth 3 -name '*.json' -exec sed -i -e "s|$folder|@FOLDER@|g" -e 's|/tmp/assay-worker[0-9]*|@FOLDER@|g' \
+  -e "s|${XDG_CACHE_HOME:-$HOME/.cache}|@FOLDER@/cache|g" {} +
 set -- answers.json deployment.json chain/state.json ./*.sql results orders coordinator oracle-0 oracle-1 agent-honest \
   init-*/*.json keys/funder.key keys/consumer.key keys/coordinator.key keys/provider-honest.key
 [ ! -d proxy ] || set -- "$@" proxy manifest.json keys/token-buyer.key stations/honest/batches stations/honest/*.json
+# A window is cleared by a quorum, so this release keeps all four oracles.
+[ ! -f windows.json ] || set -- "$@" oracle-2 oracle-3 windows.json deposit.json program.json proxy-answers.json data out
 tar --owner=0 --group=0 --numeric-owner --exclude='*lock' --exclude=operator.json -czf "$here/../$commit.tar.gz" "$@"

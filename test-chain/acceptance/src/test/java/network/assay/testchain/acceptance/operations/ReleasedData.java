@@ -8,11 +8,13 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.service.LoopbackPorts;
@@ -39,7 +41,7 @@ final class ReleasedData implements AutoCloseable {
   ReleasedData(String commit, Path folder) throws Exception {
     layout = new DevnetLayout(folder);
     Path archive = Path.of("released-data", commit + ".tar.gz").toAbsolutePath();
-    new Shell(folder).run("tar", "-xzf", archive);
+    new Shell(folder).run("tar", "-xmzf", archive); // New file times keep the proxy from pruning.
     database = ExternalDatabase.start(folder.resolve("database"));
     for (String name : DATABASES) {
       execute("postgres", "CREATE DATABASE " + name);
@@ -56,8 +58,9 @@ final class ReleasedData implements AutoCloseable {
 
   /** Stored data needs no sandbox and no downloaded model. */
   private void sellNothing() {
-    for (Path file :
-        List.of(layout.agentConfig("honest"), layout.oracleConfig(0), layout.oracleConfig(1))) {
+    List<Path> files = new ArrayList<>(oracleConfigs());
+    files.add(layout.agentConfig("honest"));
+    for (Path file : files) {
       ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(file);
       if (config.remove("containers") != null) {
         config.withObject("offer").remove("pricePerSecond");
@@ -67,6 +70,11 @@ final class ReleasedData implements AutoCloseable {
       }
       JsonMapper.shared().writeValue(file, config);
     }
+  }
+
+  /** The configurations of the oracles that the archive holds. */
+  List<Path> oracleConfigs() {
+    return IntStream.range(0, 4).mapToObj(layout::oracleConfig).filter(Files::exists).toList();
   }
 
   private AnvilProcess startChain() throws IOException {

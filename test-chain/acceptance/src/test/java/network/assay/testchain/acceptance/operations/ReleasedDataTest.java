@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.contracts.protocol.telemetry.SignedBatch;
 import network.assay.coordinator.app.CoordinatorConfig;
 import network.assay.coordinator.app.CoordinatorNode;
@@ -73,6 +75,7 @@ class ReleasedDataTest {
       Set.of(
           "leases",
           "oracle_lease",
+          "inference_replicas",
           "offers",
           "quotes",
           "outbox.claim",
@@ -133,6 +136,34 @@ class ReleasedDataTest {
         .extracting(DeploymentStep::name)
         .containsExactly("InferenceMarket", "InferenceClearing");
 
+    modelAndReadingsDecode();
+    reportsRecompute();
+    var claim = stored.get("agent-honest/data/inference.db").tables().get("claim").getFirst();
+    openPaymentsFinish(Bytes32.fromHex(claim.get("id")));
+  }
+
+  @Test
+  void release030OpensWholeAndItsWindowsAndDepositFinish() throws Exception {
+    unpack("a368f783");
+    // The agent deletes the prompts of released windows. ThirdFormat checks that it keeps the
+    // others.
+    opensWhole("content");
+    assertThat(doctor()).doesNotContain("de007ee", "inference self-refund");
+    modelAndReadingsDecode();
+    reportsRecompute();
+    for (Path receipt : list(data.file("proxy/receipts"))) {
+      assertThat(
+              InferenceReceiptCheck.problems(InferenceReceipt.parse(Files.readAllBytes(receipt))))
+          .isEmpty();
+    }
+    ThirdFormat records = new ThirdFormat(data, contracts, coordinator, http);
+    records.theProgramsUnitsAreKept();
+    records.theAgentCanStillOpenItsWindows();
+    records.theProxyGivesTheSameAnswers();
+    records.theWindowsAndTheDepositFinish();
+  }
+
+  private void modelAndReadingsDecode() throws IOException {
     byte[] manifest = Files.readAllBytes(data.file("manifest.json"));
     assertThat(ManifestJson.write(ManifestJson.parse(manifest))).isEqualTo(manifest);
     assertThat(list(list(data.file("stations/honest/batches")).getFirst()))
@@ -140,9 +171,6 @@ class ReleasedDataTest {
         .allSatisfy(file ->
             assertThat(file)
                 .hasBinaryContent(SignedBatch.decode(Files.readAllBytes(file)).encode()));
-    reportsRecompute();
-    var claim = stored.get("agent-honest/data/inference.db").tables().get("claim").getFirst();
-    openPaymentsFinish(Bytes32.fromHex(claim.get("id")));
   }
 
   private void unpack(String commit) throws Exception {
@@ -153,7 +181,7 @@ class ReleasedDataTest {
   }
 
   /** Leaves the services running, and returns the rows as the release stored them. */
-  private Map<String, Rows> opensWhole() throws Exception {
+  private Map<String, Rows> opensWhole(String... prunedTables) throws Exception {
     Map<String, Rows> stored = data.rows();
     assertThat(List.of("objects", "payments", "sessions", "webhooks", "deliveries", "receipts"))
         .allMatch(table -> !stored.get("coordinator").tables().get(table).isEmpty());
@@ -174,8 +202,10 @@ class ReleasedDataTest {
     answersAreTheSame();
     resultsDecrypt();
     Map<String, Rows> now = data.rows();
+    Set<String> replaced = new HashSet<>(TRANSIENT);
+    replaced.addAll(List.of(prunedTables));
     assertThat(stored.keySet())
-        .flatMap(store -> stored.get(store).lostIn(now.get(store), TRANSIENT))
+        .flatMap(store -> stored.get(store).lostIn(now.get(store), replaced))
         .isEmpty();
     return stored;
   }
@@ -193,8 +223,8 @@ class ReleasedDataTest {
   }
 
   private void startServices() throws IOException {
-    for (int i = 0; i < 2; i++) {
-      running.push(OracleNode.start(OracleConfig.read(data.layout.oracleConfig(i), Map.of())));
+    for (Path config : data.oracleConfigs()) {
+      running.push(OracleNode.start(OracleConfig.read(config, Map.of())));
     }
     var node =
         CoordinatorNode.start(CoordinatorConfig.read(data.layout.coordinatorConfig(), Map.of()));
@@ -214,7 +244,7 @@ class ReleasedDataTest {
           recorded.getValue().isString()
               ? JSON.stringNode(Base64.getEncoder().encodeToString(body))
               : JSON.readTree(body);
-      compare(url, recorded.getValue(), answer, differences);
+      differences.addAll(Answers.differences(url, recorded.getValue(), answer));
       // The chain rightly does not confirm the receipt of a job that is in dispute.
       if (url.endsWith("/receipt") && !isDisputed(url.split("/", -1)[5])) {
         verify(Files.write(data.file("receipt.json"), body));
@@ -225,20 +255,6 @@ class ReleasedDataTest {
 
   private boolean isDisputed(String job) {
     return contracts.market().job(Long.parseUnsignedLong(job)).state() == JobState.DISPUTED;
-  }
-
-  /** An answer may have gained fields. */
-  private static void compare(String path, JsonNode old, JsonNode now, List<String> differences) {
-    if (old.isObject()) {
-      old.forEachEntry(
-          (key, value) -> compare(path + "." + key, value, now.path(key), differences));
-    } else if (old.isArray() && old.size() == now.size()) {
-      for (int i = 0; i < old.size(); i++) {
-        compare(path + "[" + i + "]", old.get(i), now.path(i), differences);
-      }
-    } else if (!old.equals(now)) {
-      differences.add(path + " was " + old + " and is " + now);
-    }
   }
 
   /** The result keys come from the release's order folder. */
