@@ -21,6 +21,10 @@ updates:
     groups:
       patches:
         update-types: [patch]
+  - package-ecosystem: github-actions
+    directories: [/, /.github/actions/*]
+    schedule:
+      interval: monthly
   - package-ecosystem: pip
     directories:
       - /test-chain/acceptance/clients

@@ -7,14 +7,16 @@ import { ROOT } from "../runner/paths.mjs";
 import { addClassCaches } from "./caches.mjs";
 import { assemble } from "./folder.mjs";
 import { IMAGE, writeImage } from "./image.mjs";
+import { LIBRARIES, writeLibraries } from "./libraries.mjs";
 import { exec, jdkTool, PLATFORM, say, tarOptions, VERSION } from "./support.mjs";
 
-const USAGE = `Usage: ./assay package [--no-image | --folder-only] [--no-caches] [--json]
+const USAGE = `Usage: ./assay package [--no-image | --folder-only | --release] [--no-caches] [--json]
 
 Builds a package for this platform in target/dist. It has its own Java runtime and needs no build tools.
 
   --no-image      do not build the container image, which is built on Linux only
   --folder-only   build only the unpacked folder
+  --release       also build the libraries with sources and Javadoc, and write SHA256SUMS
   --no-caches     skip the class caches: the build is quicker, and commands start more slowly
   --json          print the paths as JSON`;
 
@@ -24,18 +26,24 @@ const NAME = `assay-${VERSION}-${PLATFORM}`;
 function readOptions() {
   const flag = /** @type {const} */ ({ type: "boolean" });
   try {
-    return parseArgs({
+    const { values } = parseArgs({
       options: {
         "no-image": flag,
         "folder-only": flag,
+        release: flag,
         "no-caches": flag,
         json: flag,
         help: { type: "boolean", short: "h" },
-        // The launcher passes these two. With --check it has the options validated before it builds.
+        // The launcher passes these three. With --check it has the options validated before it builds.
         check: flag,
         postgres: { type: "string" },
+        maven: { type: "string" },
       },
-    }).values;
+    });
+    if (values.release && (values["no-image"] || values["folder-only"] || values["no-caches"])) {
+      throw new Error("A release is complete, so --release takes none of --no-image, --folder-only and --no-caches.");
+    }
+    return values;
   } catch (error) {
     console.error(`assay: ${error instanceof Error ? error.message : error}\n\n${USAGE}`);
     return process.exit(2);
@@ -78,6 +86,21 @@ function build(options) {
   return { ...built, image: publish(`${NAME}.oci.tar`, (file) => writeImage(folder, file)), imageName: IMAGE };
 }
 
+/**
+ * Adds the libraries to a package, and one file with the checksums of all that is published.
+ *
+ * @param {Record<string, string>} built
+ * @param {string} maven
+ */
+function completeRelease(built, maven) {
+  say("building the libraries with their sources and Javadoc");
+  const libraries = publish(`${LIBRARIES}.tar.gz`, (file) => writeLibraries(maven, file));
+  const published = [built.archive, built.image, libraries].filter((file) => file !== undefined);
+  const checksums = join(DIST, "SHA256SUMS");
+  writeFileSync(checksums, published.map((file) => readFileSync(`${file}.sha256`, "utf8")).join(""));
+  return { ...built, libraries, checksums };
+}
+
 /** jlink needs the JDK's module files, or a JDK that was built to do without them (JEP 493). */
 function requireLinkableJdk() {
   const home = process.env.JAVA_HOME ?? "";
@@ -93,7 +116,8 @@ else {
   // Every user must be able to read what root unpacks.
   process.umask(0o022);
   try {
-    const built = build(options);
+    const packaged = build(options);
+    const built = options.release ? completeRelease(packaged, options.maven ?? "mvn") : packaged;
     const lines = Object.entries(built).map(([what, where]) => `${what.padEnd(10)} ${where}`);
     console.log(options.json ? JSON.stringify(built, null, 2) : lines.join("\n"));
   } catch (error) {

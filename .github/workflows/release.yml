@@ -1,0 +1,30 @@
+name: Release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: read
+jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+  advisories:
+    uses: ./.github/workflows/advisories.yml
+  publish:
+    needs: [test, advisories]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/setup
+      - name: Check that the tag is the version
+        run: test "$(./assay --version)" = "assay ${GITHUB_REF_NAME#v}"
+      - run: ./assay package --release
+      - name: Create a draft release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { on = $0 == title; next } on' CHANGELOG.md >notes.md
+          gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file notes.md \
+            target/dist/*.tar.gz target/dist/*.oci.tar target/dist/SHA256SUMS
