@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the records that release 0.3.0 added, while the current services run on its data. */
 record ThirdFormat(ReleasedData data, AssayContracts contracts, URI coordinator, HttpClient http) {
-  /** The program keeps its id, and the oracle still opens the job's input. */
+  /** The program keeps its id, and the oracle still opens the job's units. */
   void theProgramsUnitsAreKept() throws IOException {
     ProgramManifest program = ProgramManifest.parse(Files.readAllBytes(data.file("program.json")));
     assertThat(
@@ -42,8 +42,8 @@ record ThirdFormat(ReleasedData data, AssayContracts contracts, URI coordinator,
     assertThat(Files.readString(data.file("out/000001.out"))).matches("[0-9a-f]{64}  -\n");
     try (Stream<Path> jobs = Files.list(data.file("oracle-0/data/programs"))) {
       JobFiles files = new JobFiles(jobs.findFirst().orElseThrow());
-      try (var input = files.open(JobFiles.describe(data.file("data")))) {
-        assertThat(input).hasContent("A program hashes this.");
+      try (var unit = files.open(JobFiles.describe(data.file("out/000001.out")))) {
+        assertThat(unit).hasContent(Files.readString(data.file("out/000001.out")));
       }
     }
   }
