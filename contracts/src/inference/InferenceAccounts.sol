@@ -46,6 +46,7 @@ abstract contract InferenceAccounts is InferenceBook, IInferenceMarket {
         if (account.bonded) revert AlreadyBonded(msg.sender);
         _requireNotSuspended(msg.sender);
         account.bonded = true;
+        account.collected = 0;
         emit ProviderJoined(msg.sender, _params.bond);
         IStakeManager(stake).lock(msg.sender, _params.bond);
     }
@@ -55,16 +56,17 @@ abstract contract InferenceAccounts is InferenceBook, IInferenceMarket {
         if (account.windowsHeld != 0) revert WindowsHeld(account.windowsHeld);
         _requireNotSuspended(msg.sender);
         (bool bonded, uint96 reserve) = (account.bonded, account.reserve);
-        uint96 owed = bonded ? _min(account.debt, _params.bond) : 0;
+        uint96 bond = _bondOf(account);
+        uint96 owed = bonded ? _min(account.debt, bond) : 0;
         account.debt -= owed;
         account.bonded = false;
         account.reserve = 0;
         emit ProviderLeft(msg.sender, reserve);
         if (owed != 0) {
-            (uint96 taken,) = IStakeManager(stake).penalise(msg.sender, _params.bond, owed);
+            (uint96 taken,) = IStakeManager(stake).penalise(msg.sender, bond, owed);
             emit DebtTakenFromBond(msg.sender, taken);
-        } else if (bonded) {
-            IStakeManager(stake).unlock(msg.sender, _params.bond);
+        } else if (bonded && bond != 0) {
+            IStakeManager(stake).unlock(msg.sender, bond);
         }
         _credit(msg.sender, reserve);
     }
@@ -90,7 +92,8 @@ abstract contract InferenceAccounts is InferenceBook, IInferenceMarket {
         _suspend(provider);
         if (!_accounts[provider].bonded) return;
         _accounts[provider].bonded = false;
-        (uint96 taken,) = IStakeManager(stake).penalise(provider, _params.bond, _params.bond);
+        uint96 bond = _bondOf(_accounts[provider]);
+        (uint96 taken,) = IStakeManager(stake).penalise(provider, bond, bond);
         emit BondSlashed(provider, request, taken);
     }
 

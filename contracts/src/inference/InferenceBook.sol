@@ -3,6 +3,7 @@ pragma solidity 0.8.39;
 
 import {IDeviceRegistry} from "../interfaces/IDeviceRegistry.sol";
 import {IInferenceMarket, InferenceSession} from "../interfaces/IInferenceMarket.sol";
+import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {ITokenVault} from "../interfaces/ITokenVault.sol";
 import {AssayHash} from "../libraries/AssayHash.sol";
 import {InferenceHash} from "./InferenceHash.sol";
@@ -12,7 +13,8 @@ import {SignatureChecker} from "@openzeppelin/contracts/utils/cryptography/Signa
 
 /// @title The storage and helpers that InferenceMarket and InferenceClearing share
 abstract contract InferenceBook {
-    /// @dev A provider's windows are numbered from 0. Those below `cleared` are cleared.
+    /// @dev A provider's windows are numbered from 0. Those below `cleared` are cleared. `collected` is the part of the
+    /// bond that has paid debt.
     struct Account {
         uint96 reserve;
         uint40 committed;
@@ -21,9 +23,10 @@ abstract contract InferenceBook {
         bool bonded;
         uint96 debt;
         uint40 suspendedUntil;
+        uint96 collected;
     }
 
-    /// @dev Opening fills two storage slots, and the first charge a third.
+    /// @dev Three storage slots. `coordinator` is the device's payee at the opening.
     struct Session {
         address consumer;
         uint96 balance;
@@ -33,6 +36,7 @@ abstract contract InferenceBook {
         IInferenceMarket.Phase phase;
         bool settled;
         uint96 charged;
+        address coordinator;
     }
 
     /// @dev `held` includes the audit fees, so that they cannot displace a refund. `auditFees` also counts those of
@@ -165,6 +169,17 @@ abstract contract InferenceBook {
         payee = _coordinators[device].payee;
         if (payee == address(0)) payee = _coordinators[address(0)].payee;
         if (payee == address(0)) payee = feeReceiver;
+    }
+
+    /// @dev What a bonded provider has locked.
+    function _bondOf(Account storage account) internal view returns (uint96) {
+        return _params.bond - account.collected;
+    }
+
+    /// @dev Without what is unbonding, and without delegators' stake, whose loss deters nobody.
+    function _ownStakeOf(address provider) internal view returns (uint96) {
+        (uint96 staked,, uint96 unbonding,) = IStakeManager(stake).stakeOf(provider);
+        return staked - unbonding;
     }
 
     function _chargeableUntil(Session storage session) internal view returns (uint256) {

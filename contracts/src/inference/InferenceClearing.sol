@@ -5,6 +5,7 @@ import {IInferenceClearing, WindowUsage} from "../interfaces/IInferenceClearing.
 import {IInferenceMarket, InferenceSession, InferenceWindow} from "../interfaces/IInferenceMarket.sol";
 import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
 import {IOracleStake} from "../interfaces/IOracleStake.sol";
+import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {InferenceBook} from "./InferenceBook.sol";
 import {InferenceHash} from "./InferenceHash.sol";
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
@@ -44,6 +45,24 @@ contract InferenceClearing is InferenceBook, IInferenceClearing {
 
     function oracleFeesOf(uint64 epoch) external view returns (uint96) {
         return _oracleFees[epoch];
+    }
+
+    function bondOf(address provider) public view returns (uint96) {
+        Account storage account = _accounts[provider];
+        return account.bonded ? _bondOf(account) : 0;
+    }
+
+    function collectDebt(address provider) external {
+        Account storage account = _accounts[provider];
+        uint96 owed = _min(account.debt, bondOf(provider));
+        bool fromFreeStake = IStakeManager(stake).freeStakeOf(provider) >= owed;
+        // A debt that the provider's own locked stake secures can wait for its next pay.
+        if (owed == 0 || (!fromFreeStake && _ownStakeOf(provider) >= owed)) revert NoDebtToCollect(provider);
+        account.debt -= owed;
+        if (fromFreeStake) IStakeManager(stake).lock(provider, owed);
+        else account.collected += owed;
+        (uint96 taken,) = IStakeManager(stake).penalise(provider, owed, owed);
+        emit IInferenceMarket.DebtTakenFromBond(provider, taken);
     }
 
     function clear(WindowUsage[] calldata windows, uint256 bitmask, bytes calldata signatures) external {
@@ -112,7 +131,7 @@ contract InferenceClearing is InferenceBook, IInferenceClearing {
             _requireGovernor();
         } else {
             _requireProviderOrDevice(device);
-            // Otherwise a provider could name itself for one `commit`, and its coordinator would never notice.
+            // Otherwise a provider could name itself for one `open`, and its coordinator would never notice.
             _requireAfter(uint256(_coordinators[device].namedAt) + _params.holdS);
         }
         _coordinators[device] = Coordinator(coordinator, uint40(block.timestamp));

@@ -111,7 +111,7 @@ abstract contract InferenceSessions is InferenceAccounts {
         if (!active) revert DeviceNotActive(terms.device);
         _requireNotSuspended(provider);
         _requireBonded(provider);
-        if (_accounts[provider].debt > _params.bond) revert DebtExceedsBond(provider);
+        if (_accounts[provider].debt > _bondOf(_accounts[provider])) revert DebtExceedsBond(provider);
 
         session.consumer = terms.consumer;
         session.balance = terms.budget;
@@ -119,6 +119,7 @@ abstract contract InferenceSessions is InferenceAccounts {
         session.endsAt = terms.expiry;
         session.epoch = uint40(IOracleCommittee(committee).currentEpoch());
         session.phase = Phase.OPEN;
+        session.coordinator = _coordinatorOf(terms.device);
         emit SessionOpened(id, terms.consumer, terms.device, terms);
     }
 }

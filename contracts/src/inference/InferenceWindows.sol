@@ -3,7 +3,6 @@ pragma solidity 0.8.39;
 
 import {InferenceWindow} from "../interfaces/IInferenceMarket.sol";
 import {IOracleCommittee} from "../interfaces/IOracleCommittee.sol";
-import {IStakeManager} from "../interfaces/IStakeManager.sol";
 import {Bps} from "../libraries/Bps.sol";
 import {InferenceHash} from "./InferenceHash.sol";
 import {InferenceSessions} from "./InferenceSessions.sol";
@@ -119,10 +118,7 @@ abstract contract InferenceWindows is InferenceSessions {
     function _enqueue(bytes32 id, InferenceWindow calldata terms, address provider) private {
         Account storage account = _accounts[provider];
         Window storage window = _windows[id];
-        // Only own stake counts, because delegators' losses deter nobody.
-        (uint96 staked,, uint96 unbonding,) = IStakeManager(stake).stakeOf(provider);
-        window.cover = _min(_params.bond, staked - unbonding) / 2;
-        window.coordinator = _coordinatorOf(terms.device);
+        window.cover = _min(_bondOf(account), _ownStakeOf(provider)) / 2;
         window.epoch = uint40(terms.epoch);
         window.auditFees = terms.auditFees;
         window.device = terms.device;
@@ -152,9 +148,17 @@ abstract contract InferenceWindows is InferenceSessions {
             session.balance -= amount;
             session.charged += amount;
             total += amount;
+            _addPayee(_windows[id], session.coordinator);
             emit SessionCharged(sessionId, id, amount);
             _closeIfSpent(sessionId, session);
         }
+    }
+
+    /// @dev The fee of a window with different payees goes to the default one. Otherwise a provider could take it with
+    /// one session of its own.
+    function _addPayee(Window storage window, address payee) private {
+        if (window.coordinator == address(0)) window.coordinator = payee;
+        else if (window.coordinator != payee) window.coordinator = _coordinatorOf(address(0));
     }
 
     function _isCleared(Window storage window) private view returns (bool) {

@@ -20,6 +20,8 @@ interface IInferenceClearing {
     error WrongFinalSignature(bytes32 session);
     /// @notice The session is already settled.
     error AlreadySettled(bytes32 session);
+    /// @notice The provider has no bond or no debt, or its own locked stake secures the debt.
+    error NoDebtToCollect(address provider);
     /// @notice The epoch has less than one base unit of fees for each oracle.
     error NoOracleFees(uint64 epoch);
 
@@ -47,8 +49,15 @@ interface IInferenceClearing {
 
     function isSettled(bytes32 session) external view returns (bool);
 
-    /// @notice Who gets the coordinator's fee for a device's next window, and whether that was named for this device.
+    /// @notice Who gets the coordinator's fee for a device's next session, and whether that was named for this device.
     function coordinatorOf(address device) external view returns (address coordinator, bool named);
+
+    /// @notice What a provider has locked: the bond, less what `collectDebt` took of it. 0 if it has not joined.
+    function bondOf(address provider) external view returns (uint96);
+
+    /// @notice Pays a provider's debt from its stake, up to its bond. Anyone may call it. Free stake pays if it is
+    /// enough. The bond pays only if the provider's own stake, less what is unbonding, is below the debt.
+    function collectDebt(address provider) external;
 
     /// @notice Released fees that `payOracles` has not paid yet.
     function oracleFeesOf(uint64 epoch) external view returns (uint96);
@@ -74,7 +83,7 @@ interface IInferenceClearing {
     ) external;
 
     /// @notice Names who gets the coordinator's fee of a device. Only its provider or the active device, and at most
-    /// once in holdS. The governor names the default, as the device 0.
+    /// once in holdS. It applies to sessions that open afterwards. The governor names the default, as the device 0.
     function nameCoordinator(address device, address coordinator) external;
 
     /// @notice Splits an epoch's fees equally among its keys that are not removed, as their operators' vault credit.

@@ -104,7 +104,8 @@ abstract contract Coalition is World {
 
     function _fundsOf(address owner) internal view returns (int256) {
         (uint96 staked,,,) = stake.stakeOf(owner);
-        return int256(staked + dollar.balanceOf(owner) + vault.creditOf(owner));
+        (, uint96 delegated, uint96 leaving,) = stake.delegationOf(provider.addr, owner);
+        return int256(staked + delegated + leaving + dollar.balanceOf(owner) + vault.creditOf(owner));
     }
 
     /// @dev 64 by default, and 16,000 in the deep tier at full scale.

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
+import {Payment} from "../../src/interfaces/AssayTypes.sol";
 import {InferenceResponse, InferenceSession} from "../../src/interfaces/IInferenceMarket.sol";
+import {Lanes} from "../../src/libraries/Lanes.sol";
 import {InferenceOracles} from "./InferenceOracles.sol";
 
 /// @title Random games of a coalition against an honest consumer and an honest provider of the inference market
@@ -17,6 +19,8 @@ abstract contract InferenceCoalition is InferenceOracles {
     bool internal auditFees = true;
     InferenceSession[] private _sessions;
     mapping(bytes32 session => uint96) private _requested;
+    /// @dev Signs the sessions with a spare. It is no member, so every failover that succeeds is a known session.
+    Account private _spareSigner;
     Account private _rival;
     bytes32 private _rivalWindow;
 
@@ -26,6 +30,8 @@ abstract contract InferenceCoalition is InferenceOracles {
         dollar.faucet(stranger.addr, 10_000e6);
         dollar.faucet(consumer.addr, 10_000e6);
         _fundCredit(provider.addr, 1_000e6);
+        if (!_released()) _fundCredit(stranger.addr, 1_000e6);
+        _spareSigner = account("signer of spares");
         _expose(address(inference));
         _expose(address(vault));
         _rival = account("honest provider");
@@ -56,12 +62,15 @@ abstract contract InferenceCoalition is InferenceOracles {
     }
 
     function _act() internal override {
-        uint256 kind = _random(40);
+        uint256 kind = _random(_released() ? 40 : 50);
         if (kind < 5 || _sessions.length == 1) _openSession();
         else if (kind < 14) _commitWindow();
         else if (kind < 30) _callWindow();
         else if (kind < 33) _callSession(_sessions[_recent(_sessions.length)]);
         else if (kind < 37) _callAccount();
+        else if (kind >= 46) _moveStake();
+        else if (kind >= 43) _failOver(_sessions[_recent(_sessions.length)]);
+        else if (kind >= 40) _openWithSpare();
         else _wait([1, NOTICE_S + 1, HOLD_S + 1, HOLD_S + 1, SUSPENSION_S + 1][_random(5)]);
     }
 
@@ -72,9 +81,62 @@ abstract contract InferenceCoalition is InferenceOracles {
         _openAs(buyer, terms);
     }
 
-    function _openAs(Account memory buyer, InferenceSession memory terms) private {
+    function _openWithSpare() private {
+        address buyer = _random(2) == 0 ? consumer.addr : stranger.addr;
+        InferenceSession memory terms = _sessionTerms();
+        (terms.consumer, terms.signer, terms.lane) = (buyer, _spareSigner.addr, Lanes.DEPOSIT);
+        terms.budget = 1 + _upTo(BOND / 10);
+        uint96 spare = _upTo(BOND);
+        address deposit = deposits.addressOf(_idOf(terms), buyer, 0);
+        vm.prank(buyer);
+        assertTrue(dollar.transfer(deposit, terms.budget + spare));
+        _track(terms);
+        _call(matcher.addr, abi.encodeCall(inference.openWithSpare, (terms, Payment(0, 0, ""), spare)));
+    }
+
+    function _failOver(InferenceSession memory terms) private {
+        if (terms.signer != _spareSigner.addr) return _openWithSpare();
+        InferenceSession memory next = abi.decode(abi.encode(terms), (InferenceSession));
+        (next.salt, next.budget) = (terms.salt + 1, _upTo(_balance(_idOf(terms))) >> _random(3));
+        _track(next);
+        _call(matcher.addr, abi.encodeCall(inference.failOver, (terms, next, signature(_spareSigner.key, _idOf(next)))));
+    }
+
+    /// @dev The coalition's consumer is also the provider's delegator.
+    function _moveStake() private {
+        uint256 kind = _random(6);
+        (uint128 shares,,,) = stake.delegationOf(provider.addr, stranger.addr);
+        if (kind < 2) _callStake(stranger.addr, abi.encodeCall(stake.delegate, (provider.addr, _upTo(BOND * 4 / 5))));
+        else if (kind < 4) _callStake(provider.addr, abi.encodeCall(stake.requestUnbonding, (_freeStake())));
+        else if (kind < 5) _callStake(stranger.addr, abi.encodeCall(stake.undelegate, (provider.addr, shares)));
+        else _callStake(provider.addr, abi.encodeCall(stake.withdrawUnbonded, ()));
+    }
+
+    function _freeStake() private returns (uint96) {
+        return _upTo(stake.freeStakeOf(provider.addr));
+    }
+
+    function _callStake(address sender, bytes memory data) private {
+        _try(sender, address(stake), data);
+    }
+
+    /// @dev What an honest oracle does before stake can leave. Invariant: the remaining debt is secured by own stake.
+    function _collectDebt() private {
+        // One call takes at most the bond.
+        bytes memory collect = abi.encodeCall(clearing.collectDebt, (provider.addr));
+        while (_send(oracles[1].addr, address(inference), collect)) {}
+        (uint96 staked,, uint96 unbonding,) = stake.stakeOf(provider.addr);
+        uint96 own = staked - unbonding;
+        assertTrue(own >= _debt() || own >= clearing.bondOf(provider.addr), "a debt is not secured");
+    }
+
+    function _track(InferenceSession memory terms) private {
         _sessions.push(terms);
-        isVictim[_idOf(terms)] = buyer.addr == consumer.addr;
+        isVictim[_idOf(terms)] = terms.consumer == consumer.addr;
+    }
+
+    function _openAs(Account memory buyer, InferenceSession memory terms) private {
+        _track(terms);
         _call(matcher.addr, abi.encodeCall(inference.open, (terms, _authorisation(buyer, terms.budget, _idOf(terms)))));
     }
 
@@ -163,9 +225,9 @@ abstract contract InferenceCoalition is InferenceOracles {
         if (kind == 0) {
             _call(matcher.addr, abi.encodeCall(inference.close, (_idOf(terms))));
         } else if (kind == 1) {
-            _call(matcher.addr, abi.encodeCall(inference.end, (terms, "")));
+            _call(terms.signer, abi.encodeCall(inference.end, (terms, "")));
         } else {
-            _call(matcher.addr, abi.encodeCall(clearing.settle, (terms, "", total, _signFinal(device, terms, total))));
+            _call(terms.signer, abi.encodeCall(clearing.settle, (terms, "", total, _signFinal(device, terms, total))));
         }
     }
 
@@ -184,6 +246,7 @@ abstract contract InferenceCoalition is InferenceOracles {
         for (uint256 i = 0; _released() && i < windowIds.length; ++i) {
             if (_now() + seconds_ > inference.releasableAfter(windowIds[i])) _finishAudits(_stored(windowIds[i]));
         }
+        if (!_released()) _collectDebt();
         skip(seconds_);
     }
 

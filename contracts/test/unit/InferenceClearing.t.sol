@@ -112,21 +112,21 @@ contract InferenceClearingTest is InferenceWorld {
         assertEq(dollar.balanceOf(consumer.addr), wallet + BUDGET);
     }
 
-    function test_theCoordinatorAtTheCommitGetsItsFee() public {
+    function test_theCoordinatorAtTheOpeningGetsItsFee() public {
         vm.expectPartialRevert(IInferenceMarket.NotGovernor.selector);
         clearing.nameCoordinator(address(0), stranger.addr);
         vm.expectPartialRevert(IInferenceMarket.NotProvider.selector);
         clearing.nameCoordinator(device.addr, stranger.addr);
         vm.prank(governor.addr);
         clearing.nameCoordinator(address(0), stranger.addr);
-        bytes32 first = _commit(_batch(session, 100, COST, 0)).id;
+        bytes32 first = _commit(_batch(_openFor(consumer, BUDGET), 100, COST, 0)).id;
         vm.prank(device.addr);
         clearing.nameCoordinator(device.addr, matcher.addr);
         vm.expectPartialRevert(IInferenceMarket.NotYetDue.selector);
         vm.prank(provider.addr);
         clearing.nameCoordinator(device.addr, provider.addr);
         _pay(first);
-        _pay(_commit(_batch(session, 50, COST, 0)).id);
+        _pay(_commit(_batch(_openFor(consumer, BUDGET), 50, COST, 0)).id);
         assertEq(vault.creditOf(stranger.addr), 2 * COST);
         assertEq(vault.creditOf(matcher.addr), COST);
     }

@@ -2,6 +2,7 @@ package network.assay.contracts.client.assay;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.bindings.abi.Call;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi;
@@ -51,6 +52,19 @@ public final class ClearingCalls {
   public List<Bytes32> uncleared(Address provider) {
     return Bounds.atMost(
         Cleared.WINDOWS_MAX, reader.read(market, InferenceMarketAbi.unclearedOf(provider)));
+  }
+
+  /**
+   * What a provider has locked. Empty on a market of an earlier release, which has no {@link
+   * #collectDebt}.
+   */
+  public Optional<BigInteger> bond(Address provider) {
+    return reader.readIfPresent(market, InferenceMarketAbi.bondOf(provider));
+  }
+
+  /** Pays a provider's debt from its stake. Anyone may send it. */
+  public TxIntent collectDebt(String id, Address provider) {
+    return TxIntent.call(id, market, InferenceMarketAbi.collectDebt(provider).data());
   }
 
   public Certifiers certifiers(Bytes32 window) {

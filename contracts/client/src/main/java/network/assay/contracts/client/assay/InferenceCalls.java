@@ -27,6 +27,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.Charge;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
@@ -133,6 +134,49 @@ public final class InferenceCalls {
     return Bounds.atMost(
         Committee.SIZE_MAX,
         event(InferenceMarketAbi.WindowCommitted.TYPE, window, committedAt).seedHashes());
+  }
+
+  /** The hash of the block in which a window was committed. */
+  public Bytes32 commitBlock(Bytes32 window, long committedAt) {
+    return Bytes32.fromHex(commitLogs(window, committedAt).getFirst().blockHash());
+  }
+
+  /** The sampling of a committed window, as if it were not attested. */
+  public AuditSampling sampling(Bytes32 window, InferenceState.Window state) {
+    List<ChainLog> logs = commitLogs(window, state.committedAt());
+    var committed = logs.getFirst().decode(InferenceMarketAbi.WindowCommitted.TYPE).orElseThrow();
+    boolean byBlock =
+        logs.getLast()
+            .decode(InferenceMarketAbi.WindowQueued.TYPE)
+            .filter(queued -> queued.terms().isSampledByBlock())
+            .isPresent();
+    return new AuditSampling(
+        Bounds.atMost(Committee.SIZE_MAX, committed.seedHashes()),
+        state.reserve(),
+        false,
+        byBlock ? Bytes32.fromHex(logs.getFirst().blockHash()) : Bytes32.ZERO);
+  }
+
+  /** WindowCommitted, followed by WindowQueued if the market clears. */
+  private List<ChainLog> commitLogs(Bytes32 window, long committedAt) {
+    var committed = InferenceMarketAbi.WindowCommitted.TYPE;
+    LogFilter filter =
+        LogFilter.of(List.of(market)).events(committed, InferenceMarketAbi.WindowQueued.TYPE);
+    List<ChainLog> logs = logsAt(filter.about(window.hex()), committedAt);
+    if (logs.isEmpty() || !logs.getFirst().is(committed)) {
+      throw noLog(window);
+    }
+    return logs;
+  }
+
+  /** A window's ResponseFailed and WindowReleased events from this chain time on. */
+  public List<ChainLog> outcomeLogs(Bytes32 window, long sinceS) {
+    LogFilter filter =
+        LogFilter.of(List.of(market))
+            .events(InferenceMarketAbi.ResponseFailed.TYPE, InferenceMarketAbi.WindowReleased.TYPE)
+            .about(window.hex());
+    long head = rpc.heads().poll().number();
+    return rpc.logs().between(filter, Math.max(0, BlockSearch.lastUpTo(rpc, sinceS - 1)), head);
   }
 
   /** What a committed window charged, by session. */

@@ -15,6 +15,9 @@ import network.assay.contracts.protocol.payment.PaymentAuthorization;
 
 /** Token, TokenVault and StakeManager: where money is. Amounts are token base units. */
 public final class MoneyCalls {
+  /** The last value of ITokenVault.ModuleState. */
+  private static final int RETIRED = 3;
+
   private final ContractReader reader;
   private final Deployment at;
 
@@ -178,5 +181,10 @@ public final class MoneyCalls {
 
   public TxIntent withdrawUnbonded(String id) {
     return TxIntent.call(id, at.stake(), StakeManagerAbi.withdrawUnbonded().data());
+  }
+
+  /** Whether the vault takes no new funds for this module. */
+  public boolean isRetired(Address module) {
+    return reader.read(at.vault(), TokenVaultAbi.moduleOf(module)).state() == RETIRED;
   }
 }

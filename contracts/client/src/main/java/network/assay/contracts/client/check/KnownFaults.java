@@ -8,7 +8,6 @@ import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.RateMarketAbi;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
-import network.assay.contracts.bindings.abi.TokenVaultAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.ContractReader;
@@ -27,9 +26,6 @@ import network.assay.contracts.protocol.Address;
 final class KnownFaults {
   private static final String FIX =
       " To fix it, run: assay deploy --network FILE --upgrade ADDRESS_BOOK --plan";
-
-  /** The last value of ITokenVault.ModuleState. */
-  private static final int RETIRED = 3;
 
   private final AssayContracts contracts;
   private final Deployment at;
@@ -149,12 +145,19 @@ final class KnownFaults {
               + market
               + ", a provider can refund itself from other consumers' held pay, or delay audits until it is paid; see docs/trust/THREATS.md."
               + remedy);
+    } else if (lacks(market, InferenceMarketAbi.bondOf(Address.ZERO))) {
+      note(
+          "known fault (inference debt)",
+          "On the inference market "
+              + market
+              + ", a provider can withdraw four fifths of its bond while it is in debt, and take the coordinator's fee after a sale; see docs/trust/THREATS.md."
+              + remedy);
     }
   }
 
   private void replacedInferenceMarket(Address market) {
     BigInteger held = contracts.money().ledger(market);
-    if (reader.read(at.vault(), TokenVaultAbi.moduleOf(market)).state() != RETIRED) {
+    if (!contracts.money().isRetired(market)) {
       inferenceMarket(market, " Once its providers have moved, propose retire-inference.");
     } else if (held.signum() > 0) {
       inferenceMarket(market, " It is retired, and still holds " + held + " token units.");

@@ -110,6 +110,7 @@ public final class Upgrade {
     this.account = account;
     this.timelock = old.place("TimelockController");
     requireUpgradable();
+    old.find(InferenceCalls.PREVIOUS).ifPresent(this::requireRetired);
     UpgradeLimits limits = UpgradeLimits.read(contracts, reader);
     limits.requireInferenceFits(plan);
     boolean jobsKept = hasInference(old);
@@ -151,10 +152,19 @@ public final class Upgrade {
               .formatted(old.market(), old.chainId(), rpc.chainId()));
     }
     if (hasInference(old)
-        ? contracts.inference().params().clears()
+        ? contracts.inference().clearing().bond(Address.ZERO).isPresent()
         : contracts.market().liabilityWindowS() > 0) {
       throw new IllegalArgumentException(
           "The market " + old.market() + " already has the fixes. There is nothing to upgrade.");
+    }
+  }
+
+  /** An address book has room for one replaced inference market, and nodes serve no other. */
+  private void requireRetired(Address previousMarket) {
+    if (!contracts.money().isRetired(previousMarket)) {
+      throw new IllegalArgumentException(
+          "This upgrade would drop the earlier inference market %s from the address book. Propose retire-inference first."
+              .formatted(previousMarket));
     }
   }
 
@@ -274,8 +284,13 @@ public final class Upgrade {
   private Map<String, Deployment.Contract> withOld(Map<String, Deployment.Contract> created) {
     Map<String, Deployment.Contract> all = new LinkedHashMap<>();
     old.contracts()
-        .forEach(
-            (name, each) -> all.put(steps.isKept(name) ? name : Deployment.PREVIOUS + name, each));
+        .forEach((name, each) -> {
+          if (steps.isKept(name)) {
+            all.putIfAbsent(name, each);
+          } else {
+            all.put(Deployment.PREVIOUS + name, each);
+          }
+        });
     all.putAll(created);
     return all;
   }

@@ -11,13 +11,16 @@ import network.assay.contracts.protocol.Keccak;
  * Decides which responses of a committed window each of its 2f+1 certifying oracles audits.
  *
  * <p>The sample depends on the oracle's seed, which the device cannot know before it commits, and
- * on the other oracles' seed hashes, which the oracle cannot know when it picks its seed.
+ * on the other oracles' seed hashes. The last oracle to sign can learn those, and try seeds until
+ * it gets the sample that it wants. A window can therefore ask to mix in its commit's block hash.
  *
  * @param seedHashes those of the certificate, in the order in which they went on chain
  * @param reserve the window's cover, which caps a forfeit
  * @param attested whether an enclave countersigned the window's responses
+ * @param blockHash of the commit if {@link InferenceWindow#isSampledByBlock}, otherwise zero
  */
-public record AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolean attested) {
+public record AuditSampling(
+    List<Bytes32> seedHashes, BigInteger reserve, boolean attested, Bytes32 blockHash) {
   /** A sampled failure forfeits this many times its price once the reserve is filled. */
   public static final int FORFEIT_FACTOR = 100;
 
@@ -31,6 +34,15 @@ public record AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolea
 
   public AuditSampling {
     seedHashes = List.copyOf(seedHashes);
+  }
+
+  /** The sampling of a window that does not ask for its block's hash. */
+  public AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolean attested) {
+    this(seedHashes, reserve, attested, Bytes32.ZERO);
+  }
+
+  public AuditSampling withBlockHash(Bytes32 hash) {
+    return new AuditSampling(seedHashes, reserve, attested, hash);
   }
 
   public static Bytes32 seedHash(Bytes32 seed) {
@@ -120,13 +132,9 @@ public record AuditSampling(List<Bytes32> seedHashes, BigInteger reserve, boolea
   }
 
   private Bytes32 random(String purpose, Bytes32 seed, InferenceResponse response) {
-    return Keccak.hash(
-        Bytes.start()
-            .utf8(purpose)
-            .raw(seed)
-            .raw(certificateHash())
-            .raw(response.request())
-            .toArray());
+    Bytes input =
+        Bytes.start().utf8(purpose).raw(seed).raw(certificateHash()).raw(response.request());
+    return Keccak.hash((blockHash.isZero() ? input : input.raw(blockHash)).toArray());
   }
 
   private int honestMin() {

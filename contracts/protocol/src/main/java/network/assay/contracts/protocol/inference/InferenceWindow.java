@@ -11,7 +11,8 @@ import network.assay.contracts.protocol.TypedStruct;
  * Windows} for how it is built.
  *
  * @param epoch the committee epoch of all its sessions
- * @param amountLargest the price of its most expensive response; it sets the reserve target
+ * @param amountLargest the price of its most expensive response, which sets the reserve target on
+ *     the market of release 0.2.0; its top bit is {@link #isSampledByBlock}
  * @param attestation hash of the {@link Enclave} statement that covers all responses, or zero
  */
 public record InferenceWindow(
@@ -37,6 +38,8 @@ public record InferenceWindow(
   /** The most sessions in one window; bounds the gas of its transaction. */
   public static final int SESSIONS_MAX = 128;
 
+  private static final int SAMPLED_BY_BLOCK_BIT = 95;
+
   public InferenceWindow {
     var _ =
         TYPE.encode(
@@ -56,6 +59,18 @@ public record InferenceWindow(
         (BigInteger) v[6],
         (BigInteger) v[7],
         (Bytes32) v[8]);
+  }
+
+  /** Whether the hash of the commit's block enters the sample; see {@link AuditSampling}. */
+  public boolean isSampledByBlock() {
+    return amountLargest.testBit(SAMPLED_BY_BLOCK_BIT);
+  }
+
+  /** The same window, asking for that rule. Oracles of release 0.3.0 refuse to certify it. */
+  public InferenceWindow sampledByBlock() {
+    BigInteger marked = amountLargest.setBit(SAMPLED_BY_BLOCK_BIT);
+    return new InferenceWindow(
+        device, model, epoch, root, count, chargesHash, auditFees, marked, attestation);
   }
 
   @Override

@@ -119,6 +119,39 @@ class ReleasedDataTest {
     unpack("3562fd2f");
     Map<String, Rows> stored = opensWhole();
     assertThat(doctor()).doesNotContain("de007ee").contains("inference self-refund");
+    anUpgradeReplacesOnlyTheInferenceMarket();
+
+    modelAndReadingsDecode();
+    reportsRecompute(3);
+    var claim = stored.get("agent-honest/data/inference.db").tables().get("claim").getFirst();
+    openPaymentsFinish(Bytes32.fromHex(claim.get("id")));
+  }
+
+  @Test
+  void release030OpensWholeAndItsWindowsAndDepositFinish() throws Exception {
+    unpack("a368f783");
+    // The agent deletes the prompts of released windows. ThirdFormat checks that it keeps the
+    // others.
+    opensWhole("content");
+    assertThat(doctor())
+        .doesNotContain("de007ee", "inference self-refund")
+        .contains("inference debt");
+    anUpgradeReplacesOnlyTheInferenceMarket();
+    modelAndReadingsDecode();
+    reportsRecompute(2);
+    for (Path receipt : list(data.file("proxy/receipts"))) {
+      assertThat(
+              InferenceReceiptCheck.problems(InferenceReceipt.parse(Files.readAllBytes(receipt))))
+          .isEmpty();
+    }
+    ThirdFormat records = new ThirdFormat(data, contracts, coordinator, http);
+    records.theProgramsUnitsAreKept();
+    records.theAgentCanStillOpenItsWindows();
+    records.theProxyGivesTheSameAnswers();
+    records.theWindowsAndTheDepositFinish();
+  }
+
+  private void anUpgradeReplacesOnlyTheInferenceMarket() {
     var plan =
         new DeploymentPlan(
             Optional.empty(),
@@ -135,32 +168,6 @@ class ReleasedDataTest {
                 .list())
         .extracting(DeploymentStep::name)
         .containsExactly("InferenceMarket", "InferenceClearing");
-
-    modelAndReadingsDecode();
-    reportsRecompute();
-    var claim = stored.get("agent-honest/data/inference.db").tables().get("claim").getFirst();
-    openPaymentsFinish(Bytes32.fromHex(claim.get("id")));
-  }
-
-  @Test
-  void release030OpensWholeAndItsWindowsAndDepositFinish() throws Exception {
-    unpack("a368f783");
-    // The agent deletes the prompts of released windows. ThirdFormat checks that it keeps the
-    // others.
-    opensWhole("content");
-    assertThat(doctor()).doesNotContain("de007ee", "inference self-refund");
-    modelAndReadingsDecode();
-    reportsRecompute();
-    for (Path receipt : list(data.file("proxy/receipts"))) {
-      assertThat(
-              InferenceReceiptCheck.problems(InferenceReceipt.parse(Files.readAllBytes(receipt))))
-          .isEmpty();
-    }
-    ThirdFormat records = new ThirdFormat(data, contracts, coordinator, http);
-    records.theProgramsUnitsAreKept();
-    records.theAgentCanStillOpenItsWindows();
-    records.theProxyGivesTheSameAnswers();
-    records.theWindowsAndTheDepositFinish();
   }
 
   private void modelAndReadingsDecode() throws IOException {
@@ -285,7 +292,7 @@ class ReleasedDataTest {
   /**
    * The oracle serves the stored batches, lists and manifests, and they give the posted reports.
    */
-  private void reportsRecompute() {
+  private void reportsRecompute(int reports) {
     String oracle = data.json("oracle-0/oracle.json").at("/telemetry/listen").asString();
     JsonNode result =
         JSON.readTree(
@@ -296,7 +303,7 @@ class ReleasedDataTest {
                 "--json",
                 "--network=" + data.layout.description(),
                 "--oracle=http://" + oracle));
-    assertThat(result.at("/recomputed/reportsEqual").asInt()).isEqualTo(3);
+    assertThat(result.at("/recomputed/reportsEqual").asInt()).isEqualTo(reports);
     assertThat(result.at("/recomputed/rewardRootsEqual").asInt()).isOne();
     assertThat(result.required("findings")).isEmpty();
   }
