@@ -2,13 +2,11 @@ package network.assay.oracle.audit.chat;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.OptionalInt;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.oracle.inference.chat.Sampling;
-import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
@@ -27,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChatAuditor implements Auditor {
   private static final String EIGHT_BIT = "Q8_0";
 
-  private final Manifest manifest;
+  private final ChatAudit audit;
+  private final OptionalInt contextTokens;
   private final Weights weights;
-  private final boolean hasExperts;
   private final RerunOptions options;
   private final RerunProcess model;
   private final ChatCodec codec;
@@ -37,13 +35,22 @@ public final class ChatAuditor implements Auditor {
 
   /** Returns after a real re-run, and only if the manifest's bands fit the weights. */
   public ChatAuditor(LocalModel local, RerunOptions options) {
-    this.manifest = local.manifest();
+    Manifest manifest = local.manifest();
     this.weights = Weights.of(local);
-    this.hasExperts = manifest.hasReference() && weights.hasExperts();
     this.options = options;
     this.model = weights.open(options);
     this.codec = new ChatCodec(local);
+    this.audit =
+        new ChatAudit(
+            manifest,
+            manifest.hasReference() && weights.hasExperts(),
+            codec,
+            model::evaluate,
+            rerun -> eightBit().evaluate(rerun));
     try {
+      int fits = model.contextTokens();
+      this.contextTokens =
+          fits < manifest.contextTokens() ? OptionalInt.of(fits) : OptionalInt.empty();
       Bands.requireSound(manifest, BandUnit.of(local, options));
       var _ = model.evaluate(new Rerun(new int[1], new int[1], "", false));
     } catch (RuntimeException failure) {
@@ -58,33 +65,18 @@ public final class ChatAuditor implements Auditor {
   }
 
   @Override
+  public OptionalInt contextTokens() {
+    return contextTokens;
+  }
+
+  @Override
   public Finding audit(Call call, Answer answer) {
     return measure(call, answer).finding();
   }
 
   /** Audits an answer, and reports how close it came to failing. */
   public Judge.Result measure(Call call, Answer answer) {
-    Finding exact = codec.check(call, answer);
-    if (!exact.holds()) {
-      return Judge.Result.of(exact);
-    }
-    Transcript transcript = Transcript.decode(answer.transcript()).orElseThrow();
-    Sampling sampling = Sampling.of(codec.prompt(call), call.nonce(), transcript.sampler());
-    Judge judge =
-        new Judge(Bands.of(manifest, call.rules().tier()).routed(hasExperts), sampling, transcript);
-    Judge.Model run =
-        sampling.sampler().isVllm() && !sampling.grammar().isEmpty()
-            ? rerun ->
-                new VllmMask(transcript, codec.vocabulary()::masksDiffer)
-                    .apply(model.evaluate(rerun))
-            : model::evaluate;
-    try {
-      return manifest.hasReference()
-          ? judge.decide(run, rerun -> eightBit().evaluate(rerun))
-          : judge.decide(run);
-    } catch (ModelException failure) {
-      return Judge.Result.of(Finding.inconclusive(String.valueOf(failure.getMessage())));
-    }
+    return audit.measure(call, answer);
   }
 
   /** Makes the copy that a rejection needs, so that a full disk cannot leave cheats unjudged. */

@@ -134,9 +134,7 @@ public final class Judge {
             deviations.corrected(
                 LogitDistance.between(second, first),
                 (value, noise) -> value - 2 * Math.max(0, noise - bands.distance())));
-    return rest.fails()
-        ? rejected(rest)
-        : Finding.inconclusive("The oracle's own two runs disagree.");
+    return rest.fails() ? rejected(rest) : accepted(rest);
   }
 
   /**

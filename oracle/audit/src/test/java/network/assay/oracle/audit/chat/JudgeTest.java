@@ -66,7 +66,7 @@ class JudgeTest {
   @Test
   void runsThatDisagreeWithEachOtherBlameNobody() {
     assertThat(decide(at -> at == 9 ? DISAGREES : AGREES, at -> at == 9 ? row(3, 2) : AGREES))
-        .isInstanceOf(Finding.Inconclusive.class);
+        .isInstanceOf(Finding.Accepted.class);
   }
 
   @Test

@@ -57,11 +57,15 @@ public final class ModelCatalog {
 
   /** A catalog for a loop: it reads the chain again only after a model's entry has changed. */
   public static ModelCatalog watched(AssayContracts contracts) {
-    List<Address> sources =
-        Stream.of("ModelRegistry", CatalogCalls.CONTRACT)
-            .flatMap(name -> contracts.deployment().find(name).stream())
-            .toList();
-    return new ModelCatalog(contracts, reading -> contracts.rpc().watch(sources, reading));
+    return new ModelCatalog(
+        contracts, reading -> contracts.rpc().watch(sources(contracts), reading));
+  }
+
+  /** The contracts whose events change the catalog. */
+  static List<Address> sources(AssayContracts contracts) {
+    return Stream.of("ModelRegistry", CatalogCalls.CONTRACT)
+        .flatMap(name -> contracts.deployment().find(name).stream())
+        .toList();
   }
 
   /** Each listed model once: the governor's first, then the oldest. */

@@ -101,6 +101,10 @@ public final class ModelRegistration {
 
   /** The same for a program. */
   public void register(ProgramManifest program, Consumer<String> progress) {
+    if (ProgramCatalog.revoked(contracts).contains(program.id())) {
+      throw new ModelException(
+          "The governor has revoked this program, so no provider would run it.");
+    }
     var terms =
         new ModelCalls.Terms(
             Keccak.hashUtf8(program.name()),

@@ -64,6 +64,11 @@ public final class ChatFormat implements ResponseFormat {
     return events;
   }
 
+  @Override
+  public boolean isCancelled(byte[] output) {
+    return ChatOutput.decode(output).finish() == ChatOutput.Finish.CANCELLED;
+  }
+
   /** A call that was cut off is left out, so that no client runs it. */
   @Override
   public ObjectNode whole(byte[] output, Usage usage) {

@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.workload;
 
+import java.util.OptionalInt;
 import network.assay.oracle.verify.Finding;
 
 /** Re-runs responses for an oracle. Thread-safe. */
@@ -9,10 +10,18 @@ public interface Auditor extends AutoCloseable {
 
   /**
    * Runs the exact checks, then the model. Before it rejects an answer it runs the model again with
-   * different batching. If its own runs disagree, or the engine fails, the finding is inconclusive.
-   * A device can never make its wrong answer inconclusive by what it puts into the transcript.
+   * different batching. The finding is inconclusive only if the engine fails. Whatever a device
+   * signs within {@link #contextTokens} passes or fails.
    */
   Finding audit(Call call, Answer answer);
+
+  /**
+   * The most tokens of prompt and answer together, if this oracle cannot re-run the model's whole
+   * context.
+   */
+  default OptionalInt contextTokens() {
+    return OptionalInt.empty();
+  }
 
   /** A non-zero 32-bit hash of what the model reads. Replays of one prompt have the same tag. */
   long promptTag(Call call);

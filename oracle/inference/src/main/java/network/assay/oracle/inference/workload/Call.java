@@ -10,7 +10,22 @@ import network.assay.contracts.protocol.inference.InferenceRules;
  * @param nonce seeds the sampling unless the body has a {@code seed}. It is the request id, which
  *     the consumer's random salt determines, so the provider has no choice in it.
  */
-public record Call(byte[] body, Bytes32 nonce, InferenceRules rules) {
+public record Call(byte[] body, Bytes32 nonce, InferenceRules rules, Serving serving) {
+  /**
+   * What only the device's engine needs. It does not change how an answer is judged.
+   *
+   * @param cacheKey calls share the engine's prompt cache only if they have the same one
+   * @param contextTokens the most that the oracles can audit
+   */
+  public record Serving(Bytes32 cacheKey, int contextTokens) {
+    /** For the provider's own calls. */
+    public static final Serving OWN = new Serving(Bytes32.ZERO, Integer.MAX_VALUE);
+  }
+
+  public Call(byte[] body, Bytes32 nonce, InferenceRules rules) {
+    this(body, nonce, rules, Serving.OWN);
+  }
+
   /** A call under the current rules, at the full tier. */
   public Call(byte[] body, Bytes32 nonce) {
     this(body, nonce, InferenceRules.FULL);

@@ -30,6 +30,12 @@ public interface Engine extends AutoCloseable {
     return "The engine has stopped and is restarting.";
   }
 
+  /**
+   * Tests the engine again in the background, after a failed audit. It stops being ready if that
+   * fails.
+   */
+  default void requalify() {}
+
   /** What a chat engine offers. */
   default Optional<EngineProfile> profile() {
     return Optional.empty();

@@ -8,6 +8,11 @@ import network.assay.contracts.protocol.inference.InferenceTier;
  * @param contextTokens at most the manifest's
  */
 public record EngineProfile(Sampler sampler, InferenceTier tier, int slots, int contextTokens) {
+  /** The same engine with a context of at most this many tokens. */
+  public EngineProfile within(int tokens) {
+    return new EngineProfile(sampler, tier, slots, Math.min(contextTokens, tokens));
+  }
+
   /**
    * The part of a request's largest usage that fits this engine's context.
    *

@@ -30,4 +30,9 @@ public interface ResponseFormat {
 
   /** The whole response of a request that does not stream. */
   ObjectNode whole(byte[] output, Usage usage);
+
+  /** Whether the device ended this answer early, as it does when its consumer disconnects. */
+  default boolean isCancelled(byte[] output) {
+    return false;
+  }
 }

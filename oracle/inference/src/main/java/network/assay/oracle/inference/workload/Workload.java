@@ -46,4 +46,12 @@ public interface Workload {
   default Optional<byte[]> probe(String model, int seed) {
     return Optional.empty();
   }
+
+  /**
+   * What a valid request uses at most with any usual tokenizer and template, if the workload can
+   * tell without them. A consumer reserves this much of its budget.
+   */
+  default Optional<Usage> usageBound(byte[] requestBody) {
+    return Optional.empty();
+  }
 }

@@ -1,14 +1,19 @@
 package network.assay.oracle.inference.catalog;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
@@ -28,6 +33,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.Manifests;
@@ -129,12 +135,16 @@ class ModelRegistrationTest {
   }
 
   private static void revoke(ListedModel model) {
+    revoke(model.registrar(), model.id());
+  }
+
+  private static void revoke(Address registrar, Bytes32 id) {
     String selector = Keccak.hashUtf8("revoke(address,bytes32,bytes32)").hex().substring(0, 10);
     String data =
         selector
             + "0".repeat(24)
-            + Hex.encode(model.registrar().toArray()).substring(2)
-            + model.id().hex().substring(2)
+            + Hex.encode(registrar.toArray()).substring(2)
+            + id.hex().substring(2)
             + "0".repeat(64);
     anvil.as(contracts.models().governor(), contracts.deployment().place("ModelRegistry"), data);
   }
@@ -233,5 +243,47 @@ class ModelRegistrationTest {
     assertThat(
             ModelCatalog.validated(new CatalogCalls.Entry(Address.ZERO, Bytes32.ZERO, true, valid)))
         .isEmpty();
+  }
+
+  private static ProgramManifest program(String name) throws IOException {
+    String template = Files.readString(Path.of("../../node-agent/programs/hashes/manifest.json"));
+    return ProgramManifest.parse(
+        template
+            .replace("@IMAGE@", "sha256:" + "1".repeat(64))
+            .replace("\"hashes\"", "\"" + name + "\"")
+            .getBytes(UTF_8));
+  }
+
+  @Test
+  void aProgramsNameCannotCaptureAnothersId() throws IOException {
+    ProgramManifest real = program("real");
+    try (Wallet wallet = Wallet.open("squatter")) {
+      wallet.receiveDeposits(2);
+      for (ProgramManifest each : List.of(program(real.id().hex()), real)) {
+        new ModelRegistration(contracts, wallet.sender()).register(each, _ -> {});
+      }
+    }
+    assertThat(ProgramCatalog.listed(contracts))
+        .filteredOn(ProgramCatalog.matching(real.id().hex()))
+        .containsExactly(real);
+  }
+
+  @Test
+  void aRevokedProgramStaysRevokedWhenSomebodyRegistersItAgain() throws IOException {
+    ProgramManifest flawed = program("flawed");
+    Supplier<Set<Bytes32>> revoked = ProgramCatalog.watchRevoked(contracts);
+    try (Wallet author = Wallet.open("author");
+        Wallet other = Wallet.open("copier")) {
+      author.receiveDeposits(1);
+      other.receiveDeposits(1);
+      new ModelRegistration(contracts, author.sender()).register(flawed, _ -> {});
+      assertThat(revoked.get()).doesNotContain(flawed.id());
+      revoke(author.sender().address(), flawed.id());
+      assertThatThrownBy(
+              () -> new ModelRegistration(contracts, other.sender()).register(flawed, _ -> {}))
+          .hasMessageContaining("revoked");
+    }
+    assertThat(revoked.get()).contains(flawed.id());
+    assertThat(ProgramCatalog.listed(contracts)).doesNotContain(flawed);
   }
 }

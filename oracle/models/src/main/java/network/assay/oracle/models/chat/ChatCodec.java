@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.inference.chat.ChatOutput;
@@ -100,8 +101,9 @@ public final class ChatCodec implements RequestCodec {
     if (!transcript.usage().equals(answer.usage())) {
       return Finding.rejected(WRONG_COUNTS, answer.usage(), transcript.usage());
     }
+    Prompt prompt;
     try {
-      return check(promptOf(transcript, call), call, transcript, answer.output());
+      prompt = promptOf(transcript, call);
     } catch (RequestRefused refused) {
       // Release 0.2.0 has no bound on cost, so its provider may be honest. The consumer is
       // refunded.
@@ -113,6 +115,12 @@ public final class ChatCodec implements RequestCodec {
     } catch (ModelException failure) {
       return Finding.inconclusive("The tokenizer is not available. " + failure.getMessage());
     }
+    try {
+      return check(prompt, call, transcript, answer.output());
+    } catch (RuntimeException e) {
+      // These checks do no I/O, and the device ran them before it signed.
+      return Finding.rejected(MALFORMED, e.toString(), "a transcript that can be checked");
+    }
   }
 
   private Finding check(Prompt prompt, Call call, Transcript transcript, byte[] output) {
@@ -122,7 +130,9 @@ public final class ChatCodec implements RequestCodec {
           "WRONG_PROMPT", "a prompt that differs at token " + (at + 1), "the request's tokens");
     }
     int[] tokens = transcript.answer();
-    if (tokens.length == 0 || !Arrays.stream(tokens).allMatch(vocabulary()::contains)) {
+    IntStream listed = transcript.logits().stream().flatMapToInt(top -> IntStream.of(top.ids()));
+    if (tokens.length == 0
+        || !IntStream.concat(IntStream.of(tokens), listed).allMatch(vocabulary()::contains)) {
       return Finding.rejected(MALFORMED, "no tokens or unknown ones", "tokens of the vocabulary");
     }
     AnswerText text = new AnswerText(this, prompt);

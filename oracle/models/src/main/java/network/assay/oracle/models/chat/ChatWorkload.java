@@ -13,12 +13,16 @@ import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.ParsedRequests;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.ResponseFormat;
+import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.inference.workload.Workload;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Chat completions from a GGUF model. */
 public final class ChatWorkload implements Workload {
   public static final String KIND = "chat";
+
+  /** What a chat template adds, such as a default system prompt. */
+  private static final long TEMPLATE_TOKENS = 1_024;
 
   private static final ParsedRequests<ChatRequest> REQUESTS = new ParsedRequests<>();
 
@@ -56,6 +60,14 @@ public final class ChatWorkload implements Workload {
   @Override
   public byte[] clean(byte[] requestBody, Consumer<String> ignored) {
     return RequestCleaner.clean(requestBody, ignored);
+  }
+
+  /** A token has at least one byte. */
+  @Override
+  public Optional<Usage> usageBound(byte[] requestBody) {
+    int answer =
+        parse(requestBody, InferenceRules.VERSION).maxTokens().orElse(ChatCodec.DEFAULT_MAX_TOKENS);
+    return Optional.of(new Usage(requestBody.length + TEMPLATE_TOKENS, answer));
   }
 
   static ChatRequest parse(byte[] body, int version) {

@@ -41,7 +41,7 @@ public final class LlamaServer implements AutoCloseable {
   // Verbosity 4 names the devices in use; prompts are logged only at 5.
   private static final String FIXED_FLAGS =
       "--host 127.0.0.1 --port 0 --offline --no-ui --slots --no-warmup --fit off"
-          + " --no-context-shift --no-prefill-assistant --verbosity 4 --log-colors off";
+          + " --cache-ram 0 --no-context-shift --no-prefill-assistant --verbosity 4 --log-colors off";
 
   /**
    * What to run.

@@ -65,6 +65,17 @@ public final class MemoryBudget {
     return work.get();
   }
 
+  /**
+   * The longest context in which a model can run alone. Without a limit that is never zero, because
+   * the weights are mapped from their file and need not all be in memory.
+   */
+  synchronized int contextTokens(Footprint model) {
+    long allBytes = limitBytes.orElseGet(() -> defaultBytes() / 3 * 4);
+    long tokens = (allBytes - model.fixedBytes()) / Math.max(1, model.tokenBytes());
+    int least = limitBytes.isPresent() ? 0 : 4 * Rerun.CONTEXT_STEP;
+    return Math.clamp(tokens / Rerun.CONTEXT_STEP * Rerun.CONTEXT_STEP, least, Integer.MAX_VALUE);
+  }
+
   private long loadedBytes() {
     return loaded.values().stream().mapToLong(Long::longValue).sum();
   }

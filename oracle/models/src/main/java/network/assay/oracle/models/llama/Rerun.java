@@ -16,6 +16,8 @@ import network.assay.oracle.inference.chat.Penalties;
  */
 public record Rerun(
     int[] prompt, int[] answer, String grammar, boolean stepwise, Penalties penalties) {
+  static final int CONTEXT_STEP = 1024;
+
   public Rerun(int[] prompt, int[] answer, String grammar, boolean stepwise) {
     this(prompt, answer, grammar, stepwise, Penalties.NONE);
   }
@@ -26,7 +28,7 @@ public record Rerun(
 
   /** The size of the KV cache: in steps, so that most re-runs reuse it. */
   int contextTokens() {
-    return Math.ceilDiv(length(), 1024) * 1024;
+    return Math.ceilDiv(length(), CONTEXT_STEP) * CONTEXT_STEP;
   }
 
   int token(int position) {

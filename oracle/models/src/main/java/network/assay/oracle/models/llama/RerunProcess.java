@@ -54,6 +54,11 @@ public final class RerunProcess implements AutoCloseable {
     return options.memory().use(unload, footprint.bytes(rerun.contextTokens()), () -> run(rerun));
   }
 
+  /** The longest prompt and answer that fit this worker's memory. */
+  public int contextTokens() {
+    return options.memory().contextTokens(footprint);
+  }
+
   private List<Prediction> run(Rerun rerun) {
     Child running = running();
     CompletableFuture<Boolean> timedOut = new CompletableFuture<>();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.rpc.RpcException;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceRules;
@@ -19,6 +20,9 @@ import network.assay.contracts.wire.AuditSeed;
 import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.AuditStates;
 import network.assay.contracts.wire.AuditedModels;
+import network.assay.contracts.wire.FailedAudit;
+import network.assay.contracts.wire.FailedAudits;
+import network.assay.contracts.wire.FailureQuery;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
@@ -59,13 +63,37 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void listModels(Accepted request, StreamObserver<AuditedModels> reply) {
-    respond(
-        reply,
-        () ->
-            AuditedModels.newBuilder()
-                .setRules(InferenceRules.VERSION)
-                .addAllModels(Messages.bytes(context.auditors().loaded()))
-                .build());
+    respond(reply, this::models);
+  }
+
+  private AuditedModels models() {
+    AuditedModels.Builder models =
+        AuditedModels.newBuilder()
+            .setRules(InferenceRules.VERSION)
+            .setSamplesByBlock(true)
+            .setOutOfGas(!context.market().hasGas());
+    for (Bytes32 id : context.auditors().loaded()) {
+      context
+          .auditors()
+          .find(id)
+          .ifPresent(auditor ->
+              models.addModels(Wire.bytes(id)).addContextTokens(auditor.contextTokens().orElse(0)));
+    }
+    return models.build();
+  }
+
+  @Override
+  public void listFailures(FailureQuery query, StreamObserver<FailedAudits> reply) {
+    respond(reply, () -> failuresOf(Address.of(query.getDevice().toByteArray())));
+  }
+
+  private FailedAudits failuresOf(Address device) {
+    List<FailedAudit> failures =
+        markets.stream()
+            .flatMap(market -> market.reruns.failures().of(device).stream())
+            .limit(RecentFailures.PER_DEVICE_MAX)
+            .toList();
+    return FailedAudits.newBuilder().addAllFailures(failures).build();
   }
 
   @Override

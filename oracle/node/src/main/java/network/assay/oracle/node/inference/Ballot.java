@@ -145,7 +145,12 @@ final class Ballot {
 
   Optional<Quorum> quorum() {
     Set<Address> removed = context.chain().removedKeys();
-    for (var tally : votes.entrySet()) {
+    // A member may have signed both a failure and, later, a mere refund.
+    var penaltiesFirst =
+        votes.entrySet().stream()
+            .sorted(Comparator.comparing(tally -> tally.getKey().kind() == AuditFailure.UNJUDGED))
+            .toList();
+    for (var tally : penaltiesFirst) {
       Map<Integer, Signature> valid = new HashMap<>(tally.getValue());
       valid.keySet().removeIf(member -> removed.contains(committee.keys().get(member)));
       if (valid.size() >= committee.quorum()) {

@@ -60,6 +60,8 @@ final class Certifier {
         new WindowRules(context.domain(), context.market().params())
             .check(
                 window, proposal.getEntriesList(), enclaves.accept(window, proposal.getEnclave()));
+    Auditor auditor = context.auditor(window.model());
+    claims.forEach(claim -> claim.requireFit(auditor));
     long chargeableUntilS = checkSessions(window, claims);
     byte[] secret = new byte[Bytes32.SIZE];
     random.nextBytes(secret);
@@ -102,7 +104,7 @@ final class Certifier {
           "TOO_MANY_WINDOWS",
           "The provider has "
               + UNCOMMITTED_MAX
-              + " windows that are uncommitted, or needed a demand in the last day.");
+              + " windows that are uncommitted, or whose openings were late in the last day.");
     }
     return provider;
   }

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
@@ -66,6 +67,22 @@ record Claim(
   /** Whether the request was signed for the market with this domain. */
   boolean isIn(Eip712Domain domain) {
     return id().equals(request.digest(domain));
+  }
+
+  /** Whether the signed counts fit an auditor's context. Sealed responses are never re-run. */
+  boolean fits(Auditor auditor) {
+    long tokens = response.inputTokens() + response.outputTokens();
+    return request.sealed() || auditor.contextTokens().stream().allMatch(most -> tokens <= most);
+  }
+
+  /** Refuses a response whose re-run could only be inconclusive. */
+  void requireFit(Auditor auditor) {
+    if (!fits(auditor)) {
+      throw Refusal.invalid(
+          "CONTEXT_TOO_LONG",
+          "The response to %s is longer than the %d tokens that this oracle can audit."
+              .formatted(id(), auditor.contextTokens().orElseThrow()));
+    }
   }
 
   long chargeableUntilS(InferenceParams params) {

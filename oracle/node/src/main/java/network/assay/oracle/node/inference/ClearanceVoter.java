@@ -120,9 +120,8 @@ final class ClearanceVoter {
     MarketView view = context.view();
     return view.demands(id).stream()
         .map(InferenceState.Demand::seed)
-        .filter(seed ->
-            AuditSampling.seedHash(seed)
-                .equals(view.sampling(id, state, false).seedHashes().get(position)))
+        .filter(
+            seed -> AuditSampling.seedHash(seed).equals(view.seedHashes(id, state).get(position)))
         .findFirst();
   }
 }

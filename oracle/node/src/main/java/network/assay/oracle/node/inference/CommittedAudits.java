@@ -49,7 +49,7 @@ final class CommittedAudits {
     this.state = state;
     WindowProposal proposal = proposal();
     List<Claim> claims = claims(proposal);
-    sampling = context.view().sampling(window.id(), state, !terms(proposal).attestation().isZero());
+    sampling = context.view().freshSampling(window.id(), state, terms(proposal));
     uncharged = uncharged(claims);
     usage =
         WindowUsage.of(

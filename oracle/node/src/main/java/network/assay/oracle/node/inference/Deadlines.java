@@ -21,6 +21,11 @@ record Deadlines(long holdS, long blockS) {
     return Math.max(1, holdS / 60);
   }
 
+  /** How long a device may take to open a sample before its silence counts against it. */
+  long openingS() {
+    return holdS / 3;
+  }
+
   /** How long before a deadline a transaction is sent. */
   long marginS() {
     return Math.min(holdS / 2, Math.max(holdS / 3, INCLUSION_BLOCKS * blockS));

@@ -80,6 +80,25 @@ public final class DeployedMarket implements Market {
   }
 
   @Override
+  public Bytes32 commitBlock(Bytes32 window, long committedAt) {
+    return calls.commitBlock(window, committedAt);
+  }
+
+  @Override
+  public BigInteger unsecuredDebt(Address provider) {
+    BigInteger owed =
+        calls.clearing().bond(provider).orElse(BigInteger.ZERO).min(account(provider).debt());
+    var stake = contracts.money().stake(provider);
+    return stake.staked().subtract(stake.unbonding()).compareTo(owed) < 0 ? owed : BigInteger.ZERO;
+  }
+
+  @Override
+  public void collectDebt(Address provider) {
+    String name = "inference-collect-" + provider.hex() + "-" + account(provider).debt();
+    send(name, id -> calls.clearing().collectDebt(id, provider));
+  }
+
+  @Override
   public boolean hasGas() {
     return purse.apply(SEND_PERCENT).closed().isEmpty();
   }

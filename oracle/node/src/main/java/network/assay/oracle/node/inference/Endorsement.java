@@ -17,7 +17,7 @@ import network.assay.oracle.node.evidence.Wire;
 
 /**
  * The vote of an oracle that has not loaded the model, and of every oracle once a split vote is
- * overdue. It signs a failure that f+1 members have signed, because one of them is honest.
+ * overdue. It accepts a failure that f+1 members have signed, because one of them is honest.
  * Otherwise one colluder among the 2f+1 oracles that certified a window could block every failure.
  * Pure.
  *

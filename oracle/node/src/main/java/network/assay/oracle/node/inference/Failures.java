@@ -66,7 +66,8 @@ record Failures(InferenceParams params, Bytes32 window, Claim claim) {
 
   /**
    * Whether an oracle may leave a failure unsent. Rounded-up failures stand for the small sampled
-   * ones, and sampling alone deters what complaints find.
+   * ones, and sampling alone deters what complaints find. An unjudged failure has no penalty, so
+   * its refund counts.
    *
    * @param selected false if only a complaint reported the response
    */
@@ -76,10 +77,16 @@ record Failures(InferenceParams params, Bytes32 window, Claim claim) {
         || (kind == AuditFailure.CONTRADICTION && selected && params.clears())) {
       return false;
     }
-    BigInteger penalty =
-        sampling.penalty(claim.response().amount(), kind != AuditFailure.REQUESTED);
-    return kind == AuditFailure.UNJUDGED
-        || penalty.compareTo(params.feesOrDefaults().penaltyMin()) < 0;
+    BigInteger worth =
+        kind == AuditFailure.UNJUDGED
+            ? claim.response().total()
+            : sampling.penalty(claim.response().amount(), kind != AuditFailure.REQUESTED);
+    return worth.compareTo(params.feesOrDefaults().penaltyMin()) < 0;
+  }
+
+  /** A refund without a penalty. */
+  AuditFailure refundOnly() {
+    return of(AuditFailure.UNJUDGED, 0);
   }
 
   private AuditFailure selected(AuditSampling sampling, Bytes32 seed, long promptTag) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditFailure;
 
 /**
  * Counts the transactions that a provider causes without paying for them, over the last day.
@@ -16,6 +17,11 @@ final class GasRations {
 
   private final LongSupplier nowS;
   private final Map<Address, Map<Bytes32, Long>> failures = new HashMap<>();
+
+  /** The failures with a penalty. An unjudged one is the fault of an oracle's engine. */
+  private final Map<Address, Map<Bytes32, Long>> faults = new HashMap<>();
+
+  /** The windows whose openings were late. */
   private final Map<Address, Map<Bytes32, Long>> demands = new HashMap<>();
 
   GasRations(LongSupplier nowS) {
@@ -29,10 +35,13 @@ final class GasRations {
   }
 
   /** Counts that failure once, if it is allowed. */
-  synchronized boolean take(Address provider, Bytes32 request) {
-    boolean allowed = allows(provider, request);
+  synchronized boolean take(Address provider, AuditFailure failure) {
+    boolean allowed = allows(provider, failure.request());
     if (allowed) {
-      recent(failures, provider).putIfAbsent(request, nowS.getAsLong());
+      recent(failures, provider).putIfAbsent(failure.request(), nowS.getAsLong());
+    }
+    if (allowed && failure.kind() != AuditFailure.UNJUDGED) {
+      recent(faults, provider).putIfAbsent(failure.request(), nowS.getAsLong());
     }
     return allowed;
   }
@@ -46,7 +55,7 @@ final class GasRations {
   }
 
   synchronized boolean hasUsed(Address provider) {
-    return demands(provider) > 0 || !recent(failures, provider).isEmpty();
+    return demands(provider) > 0 || !recent(faults, provider).isEmpty();
   }
 
   private Map<Bytes32, Long> recent(Map<Address, Map<Bytes32, Long>> all, Address provider) {

@@ -77,6 +77,7 @@ public final class InferenceAudits implements AutoCloseable {
     for (MarketAudits market : markets) {
       market.windows.onBlock(head.timestampS());
       market.clearances.onHead(head);
+      market.debts.onBlock(head.timestampS());
     }
   }
 

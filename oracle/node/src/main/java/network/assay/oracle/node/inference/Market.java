@@ -40,6 +40,17 @@ public interface Market {
   /** Searches the chain's logs, which takes several requests. */
   List<Bytes32> seedHashes(Bytes32 window, long committedAt);
 
+  /** The hash of the block that holds a window's commit. Searches the chain's logs. */
+  Bytes32 commitBlock(Bytes32 window, long committedAt);
+
+  /**
+   * The part of a provider's debt that its own stake no longer secures and that can be collected.
+   */
+  BigInteger unsecuredDebt(Address provider);
+
+  /** Sends {@code collectDebt}, unless the attempt for this debt is still under way. */
+  void collectDebt(Address provider);
+
   /** What a window charged, by session. Searches the chain's logs. */
   Map<Bytes32, BigInteger> charges(Bytes32 window, long committedAt);
 

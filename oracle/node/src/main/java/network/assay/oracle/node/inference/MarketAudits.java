@@ -20,6 +20,7 @@ final class MarketAudits {
   final OpeningIntake intake;
   final Passes passes;
   final Voter voter;
+  final Debts debts;
   final ClearanceVoter clearanceVoter;
   final Clearances clearances;
 
@@ -41,8 +42,10 @@ final class MarketAudits {
                 rations,
                 (oracle, accusation) ->
                     peers.ask(oracle, () -> vote(accusation), stub -> stub.accuse(accusation))));
+    debts = new Debts(context);
     voter =
-        new Voter(context, openings, reruns, windows, () -> (clock.millis() - startedMs) / 1_000);
+        new Voter(
+            context, openings, reruns, windows, debts, () -> (clock.millis() - startedMs) / 1_000);
     certifier =
         new Certifier(context, windows, rations, new Enclaves(context.domain(), hardware, clock));
     intake = new OpeningIntake(context, openings, reruns, windows);

@@ -9,6 +9,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.chain.ChainException;
 import network.assay.oracle.node.error.Refusal;
@@ -22,6 +23,7 @@ import org.springframework.util.ConcurrentLruCache;
 final class MarketView {
   private static final int ENTRIES_MAX = 8_192;
   private static final long ACCOUNT_AGE_MAX_S = 600;
+  private static final long COMMIT_AGE_MAX_S = 60;
 
   private final Market market;
   private final Chain chain;
@@ -29,6 +31,7 @@ final class MarketView {
   private final ConcurrentLruCache<Stamped<Address>, Boolean> bonds;
   private final ConcurrentLruCache<Stamped<Address>, InferenceState.Account> accounts;
   private final ConcurrentLruCache<Bytes32, Long> epochs;
+  private final ConcurrentLruCache<Stamped<Commit>, Bytes32> commitBlocks;
   private final ConcurrentLruCache<Stamped<Bytes32>, InferenceState.Window> windows;
   private final ConcurrentLruCache<Stamped<Bytes32>, List<InferenceState.Demand>> demands;
   private final ConcurrentLruCache<Bytes32, AtomicReference<List<Bytes32>>> certificates =
@@ -38,6 +41,8 @@ final class MarketView {
   /** A cache key that changes when its entry is too old. */
   private record Stamped<T>(T key, long stamp) {}
 
+  private record Commit(Bytes32 window, long committedAt) {}
+
   MarketView(Market market, Chain chain) {
     this.market = market;
     this.chain = chain;
@@ -45,6 +50,9 @@ final class MarketView {
     providers = new ConcurrentLruCache<>(ENTRIES_MAX, at -> readProvider(at.key()));
     bonds = new ConcurrentLruCache<>(ENTRIES_MAX, at -> readBond(at.key()));
     accounts = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.account(at.key()));
+    commitBlocks =
+        new ConcurrentLruCache<>(
+            ENTRIES_MAX, at -> market.commitBlock(at.key().window(), at.key().committedAt()));
     epochs = new ConcurrentLruCache<>(ENTRIES_MAX, this::readEpoch);
     windows = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.window(at.key()));
     demands = new ConcurrentLruCache<>(ENTRIES_MAX, at -> market.demands(at.key()));
@@ -142,13 +150,41 @@ final class MarketView {
     return !Objects.requireNonNull(known.get()).isEmpty();
   }
 
+  /** The sampling rules of a committed window, with the block that holds it now. */
+  AuditSampling freshSampling(Bytes32 id, InferenceState.Window window, InferenceWindow terms) {
+    commitBlocks.remove(commitKey(id, window));
+    return sampling(id, window, terms);
+  }
+
   /** The sampling rules of a committed window. */
-  AuditSampling sampling(Bytes32 id, InferenceState.Window window, boolean attested) {
+  AuditSampling sampling(Bytes32 id, InferenceState.Window window, InferenceWindow terms) {
+    var plain =
+        new AuditSampling(seedHashes(id, window), window.reserve(), !terms.attestation().isZero());
+    return terms.isSampledByBlock()
+        ? plain.withBlockHash(commitBlocks.get(commitKey(id, window)))
+        : plain;
+  }
+
+  /** Whether a seed selects a response under any rules that a window of unknown terms may have. */
+  boolean maySelect(Bytes32 id, InferenceState.Window window, Bytes32 seed, Claim claim) {
+    // The sample of an attested window is a subset of these.
+    var plain = new AuditSampling(seedHashes(id, window), window.reserve(), false);
+    return plain.audits(seed, claim.request(), claim.response())
+        || plain
+            .withBlockHash(commitBlocks.get(commitKey(id, window)))
+            .audits(seed, claim.request(), claim.response());
+  }
+
+  /** A reorganisation can move a commit to another block, so its hash is read again. */
+  private Stamped<Commit> commitKey(Bytes32 id, InferenceState.Window window) {
+    return new Stamped<>(new Commit(id, window.committedAt()), nowS() / COMMIT_AGE_MAX_S);
+  }
+
+  /** The seed hashes of a committed window's certificate. */
+  List<Bytes32> seedHashes(Bytes32 id, InferenceState.Window window) {
     if (!learn(window, List.of()) && !learn(window, market.seedHashes(id, window.committedAt()))) {
       throw new ChainException("The log of window " + id + " does not match its certificate.");
     }
-    List<Bytes32> seedHashes =
-        Objects.requireNonNull(certificates.get(window.certificateHash()).get());
-    return new AuditSampling(seedHashes, window.reserve(), attested);
+    return Objects.requireNonNull(certificates.get(window.certificateHash()).get());
   }
 }

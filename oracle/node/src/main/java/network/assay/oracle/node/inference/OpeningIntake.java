@@ -8,7 +8,6 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
-import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
@@ -68,9 +67,7 @@ final class OpeningIntake {
     }
     if (state.phase() == InferenceState.Phase.OPEN) {
       for (InferenceState.Demand demand : view.demands(window)) {
-        // The sample of an attested window is a subset of this one.
-        if (view.sampling(window, state, false)
-            .audits(demand.seed(), claim.request(), claim.response())) {
+        if (view.maySelect(window, state, demand.seed(), claim)) {
           return;
         }
       }
@@ -89,7 +86,7 @@ final class OpeningIntake {
           "NOT_SUPPORTED", "This market audits a response only after its commit.");
     }
     new WindowRules(context.domain(), params).checkRequested(claim);
-    Auditor _ = context.auditor(claim.session().model());
+    claim.requireFit(context.auditor(claim.session().model()));
     if (openings.find(claim.response().leaf()).isEmpty()) {
       Opening opening = Opening.bind(claim, message);
       if (context
@@ -103,7 +100,7 @@ final class OpeningIntake {
       requireRoom(opening);
       openings.keep(opening, Bytes32.ZERO);
     }
-    reruns.request(claim.response(), true);
+    reruns.request(RerunQueue.Entry.early(claim.response()));
     return openings.result(claim.response());
   }
 

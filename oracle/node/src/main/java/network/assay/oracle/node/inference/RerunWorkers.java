@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Function;
@@ -85,6 +86,12 @@ final class RerunWorkers {
     @Override
     public RequestCodec codec() {
       return all.getFirst().codec();
+    }
+
+    /** Any worker may get the next audit, so the smallest decides. */
+    @Override
+    public OptionalInt contextTokens() {
+      return all.stream().flatMapToInt(copy -> copy.contextTokens().stream()).min();
     }
 
     @Override

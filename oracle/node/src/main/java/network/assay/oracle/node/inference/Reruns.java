@@ -26,6 +26,7 @@ final class Reruns implements AutoCloseable {
       Collections.synchronizedMap(BoundedMap.fifo(InferenceWindow.COUNT_MAX));
   private final AuditContext context;
   private final Openings openings;
+  private final RecentFailures failures = new RecentFailures();
   private final RerunQueue queue = new RerunQueue();
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("assay-rerun-", 0).factory());
@@ -46,15 +47,13 @@ final class Reruns implements AutoCloseable {
     return queue.size();
   }
 
-  /**
-   * Queues the re-run of a stored opening.
-   *
-   * @param accused whether another oracle is waiting for the result
-   */
-  void request(InferenceResponse response, boolean accused) {
-    openings
-        .find(response.leaf())
-        .ifPresent(held -> queue.add(held.provider(), RerunQueue.Entry.of(response, accused)));
+  /** Queues the re-run of a stored opening. */
+  void request(RerunQueue.Entry entry) {
+    openings.find(entry.leaf()).ifPresent(held -> queue.add(held.provider(), entry));
+  }
+
+  RecentFailures failures() {
+    return failures;
   }
 
   private void work() {
@@ -104,7 +103,7 @@ final class Reruns implements AutoCloseable {
             });
   }
 
-  private static Verdict judge(Auditor auditor, Opening opening) {
+  private Verdict judge(Auditor auditor, Opening opening) {
     Bytes32 request = opening.claim().id();
     Finding finding;
     try {
@@ -116,6 +115,7 @@ final class Reruns implements AutoCloseable {
       case Finding.Accepted _ -> new Verdict(AuditResult.PASSED, false, 0);
       case Finding.Rejected why -> {
         LOG.info("The response to {} failed its audit: {}.", request, why.reason());
+        failures.add(opening.claim().session().device(), request, why.reason());
         yield new Verdict(
             AuditResult.FAILED,
             Failures.isContradiction(why),

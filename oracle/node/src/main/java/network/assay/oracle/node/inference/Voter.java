@@ -1,12 +1,16 @@
 package network.assay.oracle.node.inference;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.Accusation;
@@ -25,13 +29,20 @@ final class Voter {
   private final Reruns reruns;
   private final FollowedWindows windows;
   private final LongSupplier uptimeS;
+  private final Debts debts;
+
+  /** When this oracle first endorsed a failure of a request, in chain time. */
+  private final Map<Bytes32, Long> endorsedAtS =
+      Collections.synchronizedMap(BoundedMap.fifo(InferenceWindow.COUNT_MAX));
 
   Voter(
       AuditContext context,
       Openings openings,
       Reruns reruns,
       FollowedWindows windows,
+      Debts debts,
       LongSupplier uptimeS) {
+    this.debts = debts;
     this.windows = windows;
     this.context = context;
     this.openings = openings;
@@ -40,6 +51,14 @@ final class Voter {
   }
 
   AccusationAnswer vote(Accusation accusation) {
+    AccusationAnswer answer = judge(accusation);
+    if (answer.hasFailure()) {
+      debts.watch(context.view().provider(Claim.of(accusation.getEntry()).session().device()));
+    }
+    return answer;
+  }
+
+  private AccusationAnswer judge(Accusation accusation) {
     InferenceWindow window = InferenceWindow.fromWords(accusation.getWindow().toByteArray());
     Claim claim = Claim.parse(context.domain(), accusation.getEntry());
     List<Bytes32> path = Messages.hashes(accusation.getPathList());
@@ -62,17 +81,16 @@ final class Voter {
       return declined("The window did not charge this response.");
     }
     if (context.view().isVoteOverdue(state)) {
-      AccusationAnswer endorsed = endorse(id, claim, accusation);
-      if (endorsed.hasFailure()) {
-        return endorsed;
+      Optional<AuditFailure> supported = supported(id, claim, accusation);
+      if (supported.isPresent()) {
+        return signed(endSplitVote(id, claim, supported.get()));
       }
     }
     if (accusation.getSeed().isEmpty()) {
       return onComplaint(id, Opening.bind(claim, accusation.getOpening()), accusation);
     }
     boolean _ = context.view().learn(state, Messages.hashes(accusation.getSeedHashesList()));
-    AuditSampling sampling =
-        context.view().sampling(id, state, !window.attestation().equals(Bytes32.ZERO));
+    AuditSampling sampling = context.view().sampling(id, state, window);
     return onSelection(id, claim, sampling, accusation);
   }
 
@@ -81,7 +99,7 @@ final class Voter {
     if (opening.claim().request().sealed()) {
       return declined("Sealed responses are not audited.");
     }
-    if (!canRun(opening.claim())) {
+    if (context.auditors().find(opening.claim().session().model()).isEmpty()) {
       return endorse(window, opening.claim(), accusation);
     }
     Auditor auditor = context.auditor(opening.claim().session().model());
@@ -120,7 +138,8 @@ final class Voter {
   private AccusationAnswer onOpened(
       Bytes32 window, Claim claim, Verdict verdict, AuditSampling sampling, Bytes32 seed) {
     if (verdict.equals(Verdict.PENDING)) {
-      reruns.request(claim.response(), true);
+      long committedAt = context.view().window(window).committedAt();
+      reruns.request(RerunQueue.Entry.accused(claim.response(), committedAt));
       return pending("The re-run is not finished.");
     }
     return failures(window, claim)
@@ -147,16 +166,42 @@ final class Voter {
     return signed(failures(window, claim).ofWithheld(sampling, seed));
   }
 
-  /** Never endorses a vote that calls the response withheld, because that may be out of date. */
-  private AccusationAnswer endorse(Bytes32 window, Claim claim, Accusation accusation) {
-    long epoch = InferenceWindow.fromWords(accusation.getWindow().toByteArray()).epoch();
+  /**
+   * One honest oracle's false failure and f faulty votes must not cost an honest provider a
+   * penalty. An oracle whose own re-run passed therefore signs only a refund. The others join it
+   * after a further voteS, in which a real failure has had time to get its quorum.
+   */
+  private AuditFailure endSplitVote(Bytes32 window, Claim claim, AuditFailure supported) {
+    long nowS = context.view().nowS();
+    boolean passed =
+        openings
+            .find(claim.response().leaf())
+            .filter(held -> held.verdict().outcome() == AuditResult.PASSED)
+            .isPresent();
+    long splitS = nowS - endorsedAtS.computeIfAbsent(claim.id(), _ -> nowS);
+    // The failures of an insolvent provider wait for their ration, and not for votes.
+    boolean staysSplit =
+        splitS > context.market().params().voteS()
+            && context.view().isSolvent(context.view().provider(claim.session().device()));
+    return passed || staysSplit ? failures(window, claim).refundOnly() : supported;
+  }
 
+  private AccusationAnswer endorse(Bytes32 window, Claim claim, Accusation accusation) {
+    return supported(window, claim, accusation)
+        .map(this::signed)
+        .orElseGet(() -> pending("This oracle cannot re-run the response, and needs f+1 votes."));
+  }
+
+  /**
+   * The failure with f+1 votes. Never one that calls the response withheld, which may be out of
+   * date.
+   */
+  private Optional<AuditFailure> supported(Bytes32 window, Claim claim, Accusation accusation) {
+    long epoch = InferenceWindow.fromWords(accusation.getWindow().toByteArray()).epoch();
     return new Endorsement(
             context.chain().committee(epoch), context.chain().removedKeys(), context.domain())
         .of(accusation.getVotesList())
-        .filter(failures(window, claim)::isOpened)
-        .map(this::signed)
-        .orElseGet(() -> pending("This oracle has not loaded the model, and needs f+1 votes."));
+        .filter(failures(window, claim)::isOpened);
   }
 
   private Failures failures(Bytes32 window, Claim claim) {
@@ -164,7 +209,7 @@ final class Voter {
   }
 
   private boolean canRun(Claim claim) {
-    return context.auditors().find(claim.session().model()).isPresent();
+    return context.auditors().find(claim.session().model()).filter(claim::fits).isPresent();
   }
 
   private AccusationAnswer signed(AuditFailure failure) {

@@ -62,6 +62,10 @@ final class WindowAudit {
   private final Map<Bytes32, Ballot> ballots = new HashMap<>();
   private final Map<Bytes32, Long> quorumBlocks = new HashMap<>();
   private final Set<Bytes32> withheld = new HashSet<>();
+
+  /** Since when this oracle has been ready to take the openings. */
+  private final long readySinceS;
+
   private boolean demandSent;
 
   WindowAudit(Tools tools, Acknowledged window, Bytes32 seed, AuditSampling sampling) {
@@ -72,6 +76,7 @@ final class WindowAudit {
     this.seed = seed;
     this.sampling = sampling;
     this.seedHashes = sampling.seedHashes();
+    this.readySinceS = context.view().nowS();
     this.extraTurns =
         seed.equals(window.seed())
             ? 0
@@ -125,7 +130,7 @@ final class WindowAudit {
         if (isPassedElsewhere(duty)) {
           return true;
         }
-        tools.reruns().request(claim.response(), false);
+        tools.reruns().request(RerunQueue.Entry.selected(claim.response(), state.committedAt()));
       }
       return false;
     }
@@ -181,16 +186,39 @@ final class WindowAudit {
     // Without clearance any demand extends the hold, and only a missing opening needs this seed.
     boolean missing =
         open.keySet().stream().anyMatch(leaf -> tools.openings().find(leaf).isEmpty());
-    if (clears || missing || state.holdUntil() - nowS <= deadlines.marginS()) {
+    if (missing
+        || (clears ? needsOthers(state) : state.holdUntil() - nowS <= deadlines.marginS())) {
       context.market().demand(window, seedHashes, seed);
+      // An oracle's own backlog or downtime must not count against the provider.
+      if (missing && nowS - readySinceS >= deadlines.openingS()) {
+        tools.rations().noteDemand(provider, window);
+      }
       if (!demandSent) {
         demandSent = true;
-        tools.rations().noteDemand(provider, window);
         context.metrics().count("inference_demands");
         LOG.info(
             "Sent a demand for window {}, where {} audits are unfinished.", window, open.size());
       }
     }
+  }
+
+  /**
+   * A demand keeps this certifier from being skipped, and lets others take over. One that only
+   * waits for its own re-runs saves that gas until half the time before a skip has passed.
+   */
+  private boolean needsOthers(InferenceState.Window state) {
+    boolean onlyQueued =
+        open.values().stream()
+            .allMatch(duty ->
+                context.auditors().find(duty.claim().session().model()).isPresent()
+                    && tools
+                        .openings()
+                        .find(duty.leaf())
+                        .filter(held -> held.verdict().equals(Verdict.PENDING))
+                        .isPresent());
+    long lateAtS =
+        context.view().deadlines().demandAtS(state) + context.market().params().voteS() / 2;
+    return !onlyQueued || context.view().nowS() >= lateAtS;
   }
 
   /** Returns whether the accusation is over. */
@@ -250,7 +278,7 @@ final class WindowAudit {
             && state.holdUntil() - head.timestampS() <= context.view().deadlines().marginS() / 2;
     boolean rationed = isSmall(duty, quorum.failure()) || !context.view().isSolvent(provider);
     if ((urgent || waitedBlocks >= (duty.turn() + extraTurns) * TURN_BLOCKS)
-        && (!rationed || tools.rations().take(provider, duty.claim().id()))) {
+        && (!rationed || tools.rations().take(provider, quorum.failure()))) {
       context.market().fail(duty.proof(), quorum.failure(), quorum.signatures());
     }
   }

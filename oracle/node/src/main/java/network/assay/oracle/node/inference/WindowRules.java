@@ -31,9 +31,10 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
     }
     List<Claim> claims = entries.stream().map(entry -> Claim.parse(domain, entry)).toList();
     List<InferenceResponse> responses = claims.stream().map(Claim::response).toList();
-    if (!window.equals(
+    InferenceWindow plain =
         Windows.of(
-            window.device(), window.model(), window.epoch(), window.attestation(), responses))) {
+            window.device(), window.model(), window.epoch(), window.attestation(), responses);
+    if (!window.equals(plain) && !(params.clears() && window.equals(plain.sampledByBlock()))) {
       throw Refusal.invalid("WRONG_WINDOW", "The window does not follow from its responses.");
     }
     Map<Bytes32, BigInteger> charged = new HashMap<>();

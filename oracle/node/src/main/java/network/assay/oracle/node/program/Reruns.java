@@ -6,10 +6,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ProgramFees;
@@ -28,6 +30,7 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.program.JobFiles;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.service.program.WorkerSocket;
+import network.assay.oracle.inference.catalog.ProgramCatalog;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.verify.Finding;
@@ -52,6 +55,7 @@ public final class Reruns {
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED));
   private final Map<Long, Boolean> unstored =
       Collections.synchronizedMap(BoundedMap.lru(REMEMBERED));
+  private final Supplier<Set<Bytes32>> revoked;
   private final PeerReruns peers = new PeerReruns();
 
   public Reruns(OracleConfig.Programs config, Path dataFolder, AssayContracts contracts) {
@@ -59,15 +63,18 @@ public final class Reruns {
     this.worker = new WorkerSocket(config.workerSocket());
     this.folder = dataFolder.resolve("programs");
     this.contracts = contracts;
+    this.revoked = ProgramCatalog.watchRevoked(contracts);
   }
 
   public PeerReruns peers() {
     return peers;
   }
 
-  /** None while the worker is down. */
+  /** The programs for new jobs. None while the worker is down. */
   public Set<Bytes32> ready() {
-    return worker.isUp() ? programs.keySet() : Set.of();
+    Set<Bytes32> ready = new HashSet<>(worker.isUp() ? programs.keySet() : Set.of());
+    ready.removeAll(revoked.get());
+    return ready;
   }
 
   public JobFiles files(long jobId) {

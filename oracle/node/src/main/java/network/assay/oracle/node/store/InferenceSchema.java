@@ -30,6 +30,11 @@ public final class InferenceSchema {
             complaint INTEGER NOT NULL, chargeable_until_s INTEGER NOT NULL, outcome INTEGER NOT NULL,
             contradiction INTEGER NOT NULL, prompt_tag INTEGER NOT NULL, message BLOB NOT NULL
           ) STRICT\
+          """,
+          """
+          CREATE TABLE inference_debtor(
+            market BLOB NOT NULL, provider BLOB NOT NULL, PRIMARY KEY(market, provider)
+          ) STRICT\
           """);
 
   private InferenceSchema() {}

@@ -24,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -229,15 +230,22 @@ final class AnvilCommittee {
   }
 
   Bytes32 commit(List<Integer> certifiers, List<Opening> served) throws Exception {
+    return commit(certifiers, served, UnaryOperator.identity());
+  }
+
+  Bytes32 commit(
+      List<Integer> certifiers, List<Opening> served, UnaryOperator<InferenceWindow> edit)
+      throws Exception {
     List<WindowEntry> entries = served.stream().map(each -> each.claim().entry()).toList();
     List<InferenceResponse> responses = TestDevice.responses(entries);
     InferenceWindow window =
-        Windows.of(
-            TestDevice.KEY.address(),
-            FakeAuditor.MODEL,
-            contracts.committee().currentEpoch(),
-            Bytes32.ZERO,
-            responses);
+        edit.apply(
+            Windows.of(
+                TestDevice.KEY.address(),
+                FakeAuditor.MODEL,
+                contracts.committee().currentEpoch(),
+                Bytes32.ZERO,
+                responses));
     SignedStruct signed = Wire.struct(window, window.sign(calls.domain(), TestDevice.KEY));
     WindowProposal proposal =
         WindowProposal.newBuilder().setWindow(signed).addAllEntries(entries).build();
@@ -269,8 +277,7 @@ final class AnvilCommittee {
   }
 
   AuditSampling sampling(Bytes32 window) {
-    var state = calls.window(window);
-    return new AuditSampling(calls.seedHashes(window, state.committedAt()), state.reserve(), false);
+    return calls.sampling(window, calls.window(window));
   }
 
   Bytes32 seed(int oracle, Bytes32 window) {
@@ -336,6 +343,21 @@ final class AnvilCommittee {
   /** Waits for the clearance, releases the window, and returns what the provider gets. */
   BigInteger awaitPay(Bytes32 window) throws Exception {
     passUntil("the clearance", () -> anvil.nowS() > calls.releasableAfter(window));
+    return release(window);
+  }
+
+  /** Lets chain time pass in a few steps, so that the oracles see each part of it. */
+  void passSlowly(long seconds) {
+    long untilS = anvil.nowS() + seconds;
+    await("the time")
+        .pollInterval(Duration.ofMillis(600))
+        .until(() -> {
+          anvil.pass(seconds / 4);
+          return anvil.nowS() >= untilS;
+        });
+  }
+
+  BigInteger release(Bytes32 window) throws Exception {
     BigInteger before = contracts.money().credit(provider.address());
     send(List.of(id -> calls.release(id, window)));
     return contracts.money().credit(provider.address()).subtract(before);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditFailure;
@@ -294,5 +295,18 @@ class CertifyTest {
             refusal(
                 () -> OracleIngressGrpc.newBlockingStub(committee.channel(0)).putOpening(other)))
         .isIn("RESOURCE_EXHAUSTED", "CANCELLED");
+  }
+
+  @Test
+  void aResponseBeyondTheStatedContextIsNotCertified() {
+    committee.auditors.getFirst().contextTokens = OptionalInt.of(29);
+    committee.start(List.of(0), 0, Optional.empty());
+    Opening thirtyTokens = device.serve(HONEST);
+    assertThat(
+            committee.ingress(0).listModels(Accepted.getDefaultInstance()).getContextTokensList())
+        .containsExactly(29);
+    assertThat(refused(propose(thirtyTokens))).isEqualTo("CONTEXT_TOO_LONG");
+    committee.auditors.getFirst().contextTokens = OptionalInt.of(30);
+    assertThat(committee.certify(0, propose(thirtyTokens))).isNotNull();
   }
 }

@@ -7,14 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditState;
 import org.junit.jupiter.api.AfterAll;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real oracles audit and clear windows on the real market, while the fourth is silent or lies. */
@@ -64,8 +69,7 @@ class ClearanceTest {
   }
 
   private void isPaidInFull(Bytes32 window, int responses) throws Exception {
-    assertThat(committee.awaitPay(window))
-        .isEqualTo(BigInteger.valueOf(50L * responses * (9_300 - params.feeBps()) / 10_000));
+    assertThat(committee.awaitPay(window)).isEqualTo(fullPay(responses));
   }
 
   @Test
@@ -191,5 +195,75 @@ class ClearanceTest {
             .samples(
                 committee.seed(2, window), served.claim().request(), served.claim().response());
     assertThat(committee.auditors.get(2).reruns).hasSize(sampled ? 1 : 0);
+  }
+
+  @Test
+  void aWindowThatAsksForItIsSampledWithTheHashOfItsBlock() throws Exception {
+    List<Opening> served = Stream.generate(() -> device.serve(HONEST)).limit(600).toList();
+    Bytes32 window = committee.commit(HONEST_ONES, served, InferenceWindow::sampledByBlock);
+    committee.openSamples(window, served);
+    isPaidInFull(window, 600);
+
+    AuditSampling sampling = committee.sampling(window);
+    List<Bytes32> rerun =
+        committee.auditors.stream().flatMap(auditor -> auditor.reruns.stream()).toList();
+    assertThat(rerun).containsExactlyInAnyOrderElementsOf(selected(window, sampling, served));
+    assertThat(Set.copyOf(rerun))
+        .as("the sample that a certifier could foresee")
+        .isNotEqualTo(Set.copyOf(selected(window, sampling.withBlockHash(Bytes32.ZERO), served)));
+  }
+
+  private static List<Bytes32> selected(
+      Bytes32 window, AuditSampling sampling, List<Opening> served) {
+    return HONEST_ONES.stream()
+        .map(oracle -> committee.seed(oracle, window))
+        .flatMap(seed ->
+            served.stream()
+                .map(Opening::claim)
+                .filter(claim -> sampling.audits(seed, claim.request(), claim.response())))
+        .map(Claim::id)
+        .toList();
+  }
+
+  @Test
+  void anOracleWhoseRerunPassedSignsNoPenalty() throws Exception {
+    committee.auditors.subList(0, 2).forEach(auditor -> auditor.rejectsAll = true);
+    Opening served = requested(HONEST);
+    Bytes32 window = committee.commit(HONEST_ONES, List.of(served));
+    committee.openSamples(window, List.of(served));
+    assertThat(committee.awaitPay(window)).isZero();
+    assertThat(failure(served)).isEqualTo(AuditFailure.UNJUDGED);
+    assertThat(market.account(TestDevice.PROVIDER).debt()).isZero();
+  }
+
+  /**
+   * The day has more late windows than an oracle tolerates of a provider whose openings are late.
+   */
+  @Test
+  @Tag("deep")
+  @Timeout(1_200)
+  void anHonestProviderIsPaidInFullAfterADayInWhichEveryRerunWasAnHourLate() throws Exception {
+    for (int hour = 0; hour < 24; hour++) {
+      var gate = new CountDownLatch(1);
+      committee.auditors.forEach(auditor -> auditor.gate = gate);
+      device = committee.openSession();
+      List<Bytes32> windows = new ArrayList<>();
+      while (windows.size() * 23 <= Certifier.UNCOMMITTED_MAX) {
+        // Together, these keep all three certifiers busy.
+        List<Opening> served = Stream.generate(() -> requested(HONEST)).limit(8).toList();
+        windows.add(committee.commit(HONEST_ONES, served));
+        committee.openSamples(windows.getLast(), served);
+      }
+      committee.passSlowly(3_600);
+      gate.countDown();
+      committee.passUntil("the clearance", () -> committee.isCleared(windows.getLast()));
+      for (Bytes32 window : windows) {
+        assertThat(committee.release(window)).isEqualTo(fullPay(8));
+      }
+    }
+  }
+
+  private static BigInteger fullPay(int responses) {
+    return BigInteger.valueOf(50L * responses * (9_300 - params.feeBps()) / 10_000);
   }
 }

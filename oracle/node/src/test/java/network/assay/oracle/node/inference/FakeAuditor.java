@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -33,6 +34,11 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   volatile boolean crashes;
   volatile boolean closed;
 
+  /** Whether this oracle wrongly rejects every response. */
+  volatile boolean rejectsAll;
+
+  volatile OptionalInt contextTokens = OptionalInt.empty();
+
   /** Re-runs wait until this is open. */
   volatile CountDownLatch gate = new CountDownLatch(0);
 
@@ -40,6 +46,7 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
     gate.countDown();
     loaded = true;
     crashes = false;
+    rejectsAll = false;
     reruns.clear();
   }
 
@@ -64,9 +71,14 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
     if (crashes) {
       throw new ModelException("The engine crashed.");
     }
-    return new String(answer.output(), UTF_8).equals(OTHER_WEIGHTS)
+    return rejectsAll || new String(answer.output(), UTF_8).equals(OTHER_WEIGHTS)
         ? Finding.rejected("DISTANCE", 0.5, 0.1)
         : check(call, answer);
+  }
+
+  @Override
+  public OptionalInt contextTokens() {
+    return contextTokens;
   }
 
   @Override

@@ -223,4 +223,19 @@ final class FakeMarket implements Market {
     searchedInLogs.add(id);
     return Objects.requireNonNull(certificates.get(id));
   }
+
+  @Override
+  public Bytes32 commitBlock(Bytes32 window, long committedAt) {
+    return Keccak.hashUtf8("block at " + committedAt);
+  }
+
+  @Override
+  public BigInteger unsecuredDebt(Address provider) {
+    return BigInteger.ZERO;
+  }
+
+  @Override
+  public void collectDebt(Address provider) {
+    throw new AssertionError("The market of release 0.2.0 collects no debt.");
+  }
 }

@@ -13,15 +13,20 @@ import org.junit.jupiter.api.Test;
 class RerunQueueTest {
   private static final Address FLOODER = TestDevice.key("flooder").address();
 
+  private static final long COMMITTED_AT = 1_000;
+
   private final RerunQueue queue = new RerunQueue();
   private int requests;
 
-  private InferenceResponse add(Address provider, long tokens, long amount) {
+  private InferenceResponse response(long tokens, long amount) {
     Bytes32 id = Keccak.hashUtf8("request " + requests++);
-    InferenceResponse response =
-        new InferenceResponse(
-            id, id, id, id, tokens, 0, BigInteger.valueOf(amount), BigInteger.ZERO);
-    queue.add(provider, RerunQueue.Entry.of(response, false));
+    return new InferenceResponse(
+        id, id, id, id, tokens, 0, BigInteger.valueOf(amount), BigInteger.ZERO);
+  }
+
+  private InferenceResponse add(Address provider, long tokens, long amount) {
+    InferenceResponse response = response(tokens, amount);
+    queue.add(provider, RerunQueue.Entry.selected(response, COMMITTED_AT));
     return response;
   }
 
@@ -48,8 +53,8 @@ class RerunQueueTest {
     InferenceResponse filler = add(FLOODER, 30_000, 100);
     InferenceResponse accused = add(FLOODER, 30_000, 1);
     InferenceResponse paid = add(FLOODER, 100, 50);
-    queue.add(FLOODER, RerunQueue.Entry.of(accused, true));
-    queue.add(FLOODER, RerunQueue.Entry.of(accused, false));
+    queue.add(FLOODER, RerunQueue.Entry.accused(accused, COMMITTED_AT));
+    queue.add(FLOODER, RerunQueue.Entry.selected(accused, COMMITTED_AT));
 
     assertThat(List.of(run(1), run(1), run(1)))
         .containsExactly(accused.leaf(), paid.leaf(), filler.leaf());
@@ -60,11 +65,11 @@ class RerunQueueTest {
     InferenceResponse running = add(FLOODER, 100, 50);
     InferenceResponse waiting = add(FLOODER, 100, 1);
     RerunQueue.Turn turn = queue.take();
-    queue.add(FLOODER, RerunQueue.Entry.of(running, true));
+    queue.add(FLOODER, RerunQueue.Entry.accused(running, COMMITTED_AT));
     queue.finish(turn, 1);
 
     assertThat(run(1)).isEqualTo(waiting.leaf());
-    queue.add(FLOODER, RerunQueue.Entry.of(running, false));
+    queue.add(FLOODER, RerunQueue.Entry.selected(running, COMMITTED_AT));
     assertThat(run(1)).isEqualTo(running.leaf());
   }
 
@@ -80,5 +85,18 @@ class RerunQueueTest {
     assertThat(queue.size()).isEqualTo(3);
     running.forEach(turn -> queue.finish(turn, 1));
     assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void nothingThatAProviderSendsLaterOvertakesACommittedSample() throws InterruptedException {
+    InferenceResponse early = response(1, 1_000_000);
+    InferenceResponse later = response(1, 1_000_000);
+    InferenceResponse sample = response(30_000, 1);
+    queue.add(FLOODER, RerunQueue.Entry.early(early));
+    queue.add(FLOODER, RerunQueue.Entry.early(sample));
+    queue.add(FLOODER, RerunQueue.Entry.accused(later, COMMITTED_AT + 1));
+    queue.add(FLOODER, RerunQueue.Entry.selected(sample, COMMITTED_AT));
+    assertThat(List.of(run(1), run(1), run(1)))
+        .containsExactly(sample.leaf(), later.leaf(), early.leaf());
   }
 }

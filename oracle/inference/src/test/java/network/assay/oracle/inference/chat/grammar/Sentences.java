@@ -1,5 +1,8 @@
 package network.assay.oracle.inference.chat.grammar;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,7 +45,10 @@ final class Sentences {
 
   private final Map<String, Node> rules = new HashMap<>();
 
+  private final String grammar;
+
   Sentences(String grammar) {
+    this.grammar = grammar;
     grammar
         .lines()
         .map(line -> line.split(" ::= ", 2))
@@ -133,8 +139,22 @@ final class Sentences {
     return open.isEmpty() ? Optional.of(text.toString()) : Optional.empty();
   }
 
+  /** Also checks that the agent's matcher agrees. */
   boolean accepts(String text) {
-    return ends(new Rule("root"), text, Set.of(0)).contains(text.length());
+    boolean accepted = ends(new Rule("root"), text, Set.of(0)).contains(text.length());
+    assertThat(matches(text)).as("the matcher on %s", text).isEqualTo(accepted);
+    return accepted;
+  }
+
+  /** Single bytes split every character, as tokens may. */
+  private boolean matches(String text) {
+    GrammarMatcher matcher = new GrammarMatcher(grammar);
+    for (byte each : text.getBytes(UTF_8)) {
+      if (!matcher.add(new byte[] {each})) {
+        return false;
+      }
+    }
+    return matcher.isComplete();
   }
 
   private Set<Integer> ends(Node node, String text, Set<Integer> starts) {
