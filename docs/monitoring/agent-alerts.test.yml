@@ -11,7 +11,9 @@ tests:
       - {series: 'assay_agent_jobs_closed_total{instance="a", outcome="settled"}', values: '0+5x60'}
       - {series: 'assay_agent_jobs_closed_total{instance="a", outcome="unpaid"}', values: '0x9 1+1x50'}
       - {series: 'assay_agent_inference_suspended{instance="a"}', values: '0x9 1x50'}
+      - {series: 'assay_agent_inference_audits_failed_total{instance="a"}', values: '0x9 1x50'}
     alert_rule_test:
+      - {eval_time: 5m, alertname: AgentAuditFailed, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentGone, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentDown, exp_alerts: []}
       - {eval_time: 5m, alertname: AgentDegraded, exp_alerts: []}
@@ -43,6 +45,11 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, instance: a, outcome: unpaid}
             exp_annotations: {summary: "Several jobs ended without pay; assay agent status gives the reasons"}
+      - eval_time: 30m
+        alertname: AgentAuditFailed
+        exp_alerts:
+          - exp_labels: {severity: ticket, instance: a}
+            exp_annotations: {summary: "An inference response failed its audit; the log gives the reason and the cost"}
       - eval_time: 30m
         alertname: AgentInferenceSuspended
         exp_alerts:

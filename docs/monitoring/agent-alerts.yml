@@ -25,6 +25,10 @@ groups:
         expr: increase(assay_agent_jobs_closed_total{outcome="unpaid"}[1h]) > 3
         labels: {severity: ticket}
         annotations: {summary: "Several jobs ended without pay; assay agent status gives the reasons"}
+      - alert: AgentAuditFailed
+        expr: increase(assay_agent_inference_audits_failed_total[1h]) > 0
+        labels: {severity: ticket}
+        annotations: {summary: "An inference response failed its audit; the log gives the reason and the cost"}
       - alert: AgentInferenceSuspended
         expr: assay_agent_inference_suspended == 1
         labels: {severity: page}

@@ -45,6 +45,7 @@ import network.assay.agent.runtime.ModelsRuntime;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
+import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
@@ -58,6 +59,7 @@ import network.assay.contracts.service.FollowedSetting;
 import network.assay.contracts.service.Health;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.service.spring.HealthIndicators;
+import network.assay.oracle.inference.catalog.ProgramCatalog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -155,7 +157,8 @@ class AgentConfiguration {
                         contracts,
                         new ChainTransactions(sender, Duration.ofMinutes(5)),
                         oracles,
-                        KeySigner.of(config.deviceKey()))))
+                        KeySigner.of(config.deviceKey()),
+                        new LastKnown<>(ProgramCatalog.watchRevoked(contracts)))))
         .map(containers -> containers.with(settings.offer().paymentTerms()))
         .orElse(null);
   }

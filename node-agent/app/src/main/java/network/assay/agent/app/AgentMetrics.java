@@ -92,6 +92,20 @@ class AgentMetrics {
         "Pay that waits for audits",
         () -> dollars(inference.status().heldPay()));
     gauge(
+        "inference.debt.dollars",
+        "Penalties that later pay must cover",
+        () -> dollars(inference.status().debt()));
+    FunctionCounter.builder(
+            PREFIX + "inference.audits.failed",
+            inference,
+            selling -> (double) selling.status().failedAudits())
+        .register(registry);
+    FunctionCounter.builder(
+            PREFIX + "inference.forfeited.dollars",
+            inference,
+            selling -> dollars(selling.status().forfeited()))
+        .register(registry);
+    gauge(
         "inference.suspended",
         "1 while the provider is suspended",
         () -> Long.signum(inference.status().suspendedUntil()));

@@ -1,12 +1,17 @@
 package network.assay.agent.engines;
 
+import java.io.IOException;
+import java.util.Optional;
 import network.assay.agent.engines.chat.ChatEngine;
 import network.assay.agent.engines.chat.Qualification;
 import network.assay.agent.engines.chat.QualifiedEngine;
 import network.assay.agent.engines.llama.LlamaBackend;
 import network.assay.agent.engines.onnx.EmbeddingEngine;
 import network.assay.agent.engines.vllm.VllmBackend;
+import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.Workloads;
@@ -23,8 +28,29 @@ public final class Engines {
     return engine instanceof ChatEngine chat
         ? new QualifiedEngine(
             chat,
-            () -> Qualification.run(model, chat, options.threads(), Qualification.SHORT).refusal())
+            () ->
+                damage(model)
+                    .or(() ->
+                        Qualification.run(model, chat, options.threads(), Qualification.SHORT)
+                            .refusal()))
         : engine;
+  }
+
+  /** The engine and its reference read the same files, so a comparison would not show damage. */
+  private static Optional<String> damage(LocalModel model) {
+    for (var file : model.paths().entrySet()) {
+      ModelFile listed = model.manifest().files().get(file.getKey());
+      try {
+        if (listed != null && !FileHashes.matches(file.getValue(), listed)) {
+          return Optional.of(
+              "The file %s is damaged. Delete it, and restart the agent to fetch it again."
+                  .formatted(file.getValue()));
+        }
+      } catch (IOException e) {
+        throw new ModelException("The file " + file.getValue() + " cannot be read.", e);
+      }
+    }
+    return Optional.empty();
   }
 
   /** An engine whose answers nobody has audited yet. */

@@ -31,7 +31,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
     List<Bytes32> ready = new ArrayList<>(runtime.models());
     containers.ifPresent(
         here -> here.abilities().met().forEach(needs -> ready.add(needs.capability())));
-    containers.ifPresent(here -> ready.addAll(here.manifests().keySet()));
+    containers.ifPresent(here -> ready.addAll(here.programsOnSale()));
     return ready;
   }
 

@@ -15,6 +15,8 @@ import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.AuditedModels;
+import network.assay.contracts.wire.FailedAudit;
+import network.assay.contracts.wire.FailureQuery;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
@@ -48,6 +50,14 @@ final class AuditOracles {
   AuditedModels models(Committee committee, Address oracle) throws PortException {
     return call(
         committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listModels(Accepted.getDefaultInstance()));
+  }
+
+  List<FailedAudit> failures(Committee committee, Address oracle, Address device)
+      throws PortException {
+    FailureQuery query =
+        FailureQuery.newBuilder().setDevice(ByteString.copyFrom(device.toArray())).build();
+    return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listFailures(query))
+        .getFailuresList();
   }
 
   SignedMessage<WindowAck> certify(Committee committee, Address oracle, WindowProposal proposal)

@@ -3,6 +3,7 @@ package network.assay.agent.app.inference;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.contracts.protocol.Bytes32;
@@ -15,10 +16,17 @@ final class Claims {
   private final WindowBuilder builder;
   private final TaskGroup tasks;
   private final Certifier certifier;
+  private final AuditFailures failures;
   private final Runnable attestationRefused;
   private final Map<Bytes32, WindowClaim> running = new ConcurrentHashMap<>();
 
-  Claims(Context context, WindowBuilder builder, TaskGroup tasks, Runnable attestationRefused) {
+  Claims(
+      Context context,
+      WindowBuilder builder,
+      TaskGroup tasks,
+      AuditFailures failures,
+      Runnable attestationRefused) {
+    this.failures = failures;
     this.context = context;
     this.builder = builder;
     this.tasks = tasks;
@@ -53,6 +61,7 @@ final class Claims {
             certifier,
             tasks,
             window,
+            failures,
             () -> {
               attestationRefused.run();
               builder.dissolve(id);
@@ -87,6 +96,14 @@ final class Claims {
   /** Whether every response has been paid or given up. */
   boolean areSettled() {
     return builder.isEmpty() && running.isEmpty();
+  }
+
+  /** Further work on a model would be unpaid too while one of its windows cannot be certified. */
+  Optional<String> obstacle(Bytes32 model) {
+    return running.values().stream()
+        .flatMap(claim -> claim.refusalFor(model).stream())
+        .findAny()
+        .map(why -> "Sales are paused until a window is certified. " + why);
   }
 
   int count() {

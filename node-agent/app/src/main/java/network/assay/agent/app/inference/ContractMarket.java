@@ -10,11 +10,13 @@ import java.util.function.Supplier;
 import network.assay.agent.app.chain.ChainTransactions;
 import network.assay.agent.app.chain.Onboarding;
 import network.assay.agent.execute.PortException;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Address;
@@ -121,6 +123,25 @@ public final class ContractMarket implements Market {
   @Override
   public List<Bytes32> seedHashes(Bytes32 window, long committedAt) {
     return calls.seedHashes(window, committedAt);
+  }
+
+  @Override
+  public Bytes32 commitBlock(Bytes32 window, long committedAt) {
+    return calls.commitBlock(window, committedAt);
+  }
+
+  @Override
+  public Outcome outcome(Bytes32 window, long committedAt) {
+    List<ChainLog> logs = calls.outcomeLogs(window, committedAt);
+    return new Outcome(
+        logs.stream()
+            .flatMap(log -> log.decode(InferenceMarketAbi.ResponseFailed.TYPE).stream())
+            .map(failed -> new Forfeit(failed.request(), failed.kind(), failed.forfeit()))
+            .toList(),
+        logs.stream()
+            .flatMap(log -> log.decode(InferenceMarketAbi.WindowReleased.TYPE).stream())
+            .map(InferenceMarketAbi.WindowReleased::paid)
+            .findFirst());
   }
 
   @Override

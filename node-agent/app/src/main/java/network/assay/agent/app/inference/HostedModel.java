@@ -62,7 +62,10 @@ final class HostedModel implements AutoCloseable {
   /** Validates a call, and returns the most that it can use on this device. */
   Usage usageMax(Call call) {
     Usage most = engine.codec().usageMax(call);
-    return engine.profile().map(profile -> profile.fit(most)).orElse(most);
+    return engine
+        .profile()
+        .map(profile -> profile.within(call.serving().contextTokens()).fit(most))
+        .orElse(most);
   }
 
   /** Whether release 0.2.0 cannot read this engine's transcripts. */

@@ -57,6 +57,7 @@ public final class InferenceService implements AutoCloseable {
   private final OracleCoverage coverage;
   private final Offers offers;
   private final SessionBudgets budgets;
+  private final AuditFailures failures;
   private final Claims claims;
   private final RequestServer server;
   private final CoordinatorTerms payments;
@@ -90,10 +91,14 @@ public final class InferenceService implements AutoCloseable {
     this.membership = new Membership(context, config.reserve());
     this.models = new HostedModels(context, config, source, host.tee());
     this.coverage = new OracleCoverage(context, tasks);
-    this.offers = new Offers(context, slots, models, coverage, this::obstacle);
+    this.offers = new Offers(context, slots, models, coverage, this::obstacle, this::claimObstacle);
     this.budgets = new SessionBudgets(context);
-    WindowBuilder builder = new WindowBuilder(context, budgets, config.windowS(market.params()));
-    this.claims = new Claims(context, builder, tasks, offers::pauseEnclaves);
+    WindowBuilder builder =
+        new WindowBuilder(context, budgets, coverage, config.windowS(market.params()));
+    this.failures =
+        new AuditFailures(
+            context, id -> models.find(id).ifPresent(model -> model.engine().requalify()));
+    this.claims = new Claims(context, builder, tasks, failures, offers::pauseEnclaves);
     this.server = new RequestServer(context, offers, budgets, builder);
     this.payments = new CoordinatorTerms(context, budgets);
     this.link =
@@ -125,6 +130,8 @@ public final class InferenceService implements AutoCloseable {
     tasks.repeat("attest the enclave", RETRY_MAX, every(WAITING_POLL, models::attest));
     tasks.repeat(
         "ask the oracles for their models", RETRY_MAX, every(WAITING_POLL, this::askOracles));
+    tasks.repeat(
+        "ask the oracles for failed audits", RETRY_MAX, polled(() -> false, this::askForFailures));
     tasks.repeat("reach the coordinator", RETRY_MAX, link::maintain);
     tasks.repeat(
         "name the coordinator", PRUNE_INTERVAL, every(WAITING_POLL, payments::nameCoordinator));
@@ -177,6 +184,16 @@ public final class InferenceService implements AutoCloseable {
     coverage.refresh(models.wanted().stream().map(wanted -> wanted.listing().id()).toList());
   }
 
+  private void askForFailures() {
+    if (!claims.areSettled()) {
+      failures.askOracles();
+    }
+  }
+
+  private Optional<String> claimObstacle(Bytes32 model) {
+    return claims.obstacle(model);
+  }
+
   private void closeWindows() {
     claims.closeWindows(obstacle().isPresent());
     budgets.maintain();
@@ -206,7 +223,9 @@ public final class InferenceService implements AutoCloseable {
         claims.heldPay(),
         claims.count(),
         membership.isSuspended(account) ? account.suspendedUntil() : 0,
-        models.wanted().stream().map(this::status).toList());
+        models.wanted().stream().map(this::status).toList(),
+        failures.count(),
+        failures.forfeited());
   }
 
   private InferenceStatus.Model status(HostedModels.Wanted wanted) {
@@ -225,6 +244,7 @@ public final class InferenceService implements AutoCloseable {
 
   private List<String> problems() {
     List<String> problems = new ArrayList<>(tasks.failures());
+    failures.problem().ifPresent(problems::add);
     if (membership.state() == Membership.State.LEAVING
         || membership.state() == Membership.State.LEFT) {
       return problems;

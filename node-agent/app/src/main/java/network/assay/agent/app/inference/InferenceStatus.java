@@ -12,6 +12,8 @@ import network.assay.contracts.protocol.Bytes32;
  * @param heldPay committed on chain and waiting for audits
  * @param windows closed and not yet paid
  * @param suspendedUntil chain time; 0 unless the provider is suspended now
+ * @param failedAudits since the agent started
+ * @param forfeited the refunds and penalties of those that are on chain
  */
 public record InferenceStatus(
     String membership,
@@ -23,7 +25,9 @@ public record InferenceStatus(
     BigInteger heldPay,
     int windows,
     long suspendedUntil,
-    List<Model> models) {
+    List<Model> models,
+    long failedAudits,
+    BigInteger forfeited) {
 
   /**
    * A listed model that the agent is configured to sell.

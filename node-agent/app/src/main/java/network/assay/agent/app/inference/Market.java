@@ -2,6 +2,7 @@ package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -20,6 +21,16 @@ import network.assay.contracts.protocol.inference.WindowAck;
  * not answer. Writes return once their transaction is mined.
  */
 interface Market {
+  /**
+   * What a failed audit cost.
+   *
+   * @param total the refund and the penalty
+   */
+  record Forfeit(Bytes32 request, int kind, BigInteger total) {}
+
+  /** What became of a window. {@code paid} is what its release credited to the provider. */
+  record Outcome(List<Forfeit> forfeits, Optional<BigInteger> paid) {}
+
   Eip712Domain domain();
 
   InferenceParams params();
@@ -48,6 +59,12 @@ interface Market {
   List<InferenceState.Demand> demands(Bytes32 window);
 
   List<Bytes32> seedHashes(Bytes32 window, long committedAt);
+
+  /** The hash of the block that holds a window's commit. */
+  Bytes32 commitBlock(Bytes32 window, long committedAt);
+
+  /** Searches the chain's logs. */
+  Outcome outcome(Bytes32 window, long committedAt);
 
   void join() throws PortException, InterruptedException;
 

@@ -2,6 +2,7 @@ package network.assay.agent.app.inference;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
@@ -33,6 +34,7 @@ final class Offers {
   private final HostedModels models;
   private final OracleCoverage coverage;
   private final Supplier<Optional<String>> providerObstacle;
+  private final Function<Bytes32, Optional<String>> claimObstacle;
   private volatile long enclavesPausedUntilMs = Long.MIN_VALUE;
 
   Offers(
@@ -40,7 +42,9 @@ final class Offers {
       int slots,
       HostedModels models,
       OracleCoverage coverage,
-      Supplier<Optional<String>> providerObstacle) {
+      Supplier<Optional<String>> providerObstacle,
+      Function<Bytes32, Optional<String>> claimObstacle) {
+    this.claimObstacle = claimObstacle;
     this.context = context;
     this.slots = slots;
     this.models = models;
@@ -60,6 +64,7 @@ final class Offers {
     }
     return coverage
         .obstacle(id)
+        .or(() -> claimObstacle.apply(id))
         .or(() ->
             model
                 .filter(hosted -> hosted.needsVersionedRules() && coverage.rules(id) == 0)
@@ -72,6 +77,11 @@ final class Offers {
     return InferenceRules.agreed(
         coverage.rules(model.id()),
         model.engine().profile().map(EngineProfile::tier).orElse(InferenceTier.NONE));
+  }
+
+  /** The longest prompt and answer that the oracles can audit. */
+  int contextTokens(HostedModel model) {
+    return coverage.contextTokens(model.id());
   }
 
   Optional<HostedModel> onSale(Bytes32 id) {
@@ -106,7 +116,7 @@ final class Offers {
         model.prices(),
         model.engine().hardware(),
         rules(model),
-        model.engine().profile(),
+        model.engine().profile().map(profile -> profile.within(contextTokens(model))),
         enclave.map(ModelEnclave::id).orElse(Bytes32.ZERO),
         enclave.map(ModelEnclave::evidence).orElseGet(EnclaveEvidence::getDefaultInstance));
   }

@@ -85,8 +85,8 @@ final class Openings {
     }
   }
 
-  Bytes32 certificateHash() {
-    return sampling.certificateHash();
+  AuditSampling sampling() {
+    return sampling;
   }
 
   /** Starts whatever is outstanding, given the seeds that are demanded on chain. */

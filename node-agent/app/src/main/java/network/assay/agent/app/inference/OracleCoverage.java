@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
@@ -26,7 +27,21 @@ final class OracleCoverage {
 
   private static final long RENEW_MS = 30_000;
 
-  private record Listing(Set<ByteString> models, int rules, long readAtMs) {}
+  private record Listing(AuditedModels audited, long readAtMs) {
+    boolean has(Bytes32 model) {
+      return indexOf(model) >= 0;
+    }
+
+    int contextTokens(Bytes32 model) {
+      int index = indexOf(model);
+      int stated = index < audited.getContextTokensCount() ? audited.getContextTokens(index) : 0;
+      return stated > 0 ? stated : Integer.MAX_VALUE;
+    }
+
+    private int indexOf(Bytes32 model) {
+      return audited.getModelsList().indexOf(ByteString.copyFrom(model.toArray()));
+    }
+  }
 
   private final Context context;
   private final Executor executor;
@@ -56,10 +71,7 @@ final class OracleCoverage {
   private void ask(Committee current, Address oracle) {
     try {
       AuditedModels audited = context.oracles().models(current, oracle);
-      listings.put(
-          oracle,
-          new Listing(
-              Set.copyOf(audited.getModelsList()), audited.getRules(), context.monotonicMs()));
+      listings.put(oracle, new Listing(audited, context.monotonicMs()));
     } catch (PortException e) {
       LOG.debug("Failed to list an oracle's models: {}", e.getMessage());
     } finally {
@@ -73,31 +85,51 @@ final class OracleCoverage {
     if (current == null) {
       return Optional.of("The oracles have not been asked for their models yet.");
     }
-    long count = listingsOf(current, model).count();
-    return count >= current.quorum()
-        ? Optional.empty()
-        : Optional.of(
-            "Only %d of the %d required oracles have loaded the model."
-                .formatted(count, current.quorum()));
+    long loaded = listingsOf(current, model).count();
+    long funded =
+        listingsOf(current, model).filter(listing -> !listing.audited().getOutOfGas()).count();
+    if (loaded < current.quorum()) {
+      return Optional.of(
+          "Only %d of the %d required oracles have loaded the model."
+              .formatted(loaded, current.quorum()));
+    }
+    return funded < current.quorum()
+        ? Optional.of(
+            "Only %d of the %d required oracles have gas.".formatted(funded, current.quorum()))
+        : Optional.empty();
   }
 
   /** The newest rules version that 2f+1 oracles with the model support. */
   int rules(Bytes32 model) {
-    return committee
-        .flatMap(current ->
-            listingsOf(current, model)
-                .map(Listing::rules)
-                .sorted(Comparator.reverseOrder())
-                .skip(current.quorum() - 1L)
-                .findFirst())
-        .orElse(0);
+    return agreed(model, listing -> listing.audited().getRules()).orElse(0);
+  }
+
+  /** The longest prompt and answer that 2f+1 oracles with the model can audit. */
+  int contextTokens(Bytes32 model) {
+    return agreed(model, listing -> listing.contextTokens(model)).orElse(Integer.MAX_VALUE);
+  }
+
+  /** Whether 2f+1 oracles of this epoch certify a window that is sampled by its block. */
+  boolean samplesByBlock(Bytes32 model, long epoch) {
+    return context.params().clears()
+        && committee.filter(current -> current.epoch() == epoch).isPresent()
+        && agreed(model, listing -> listing.audited().getSamplesByBlock()).orElse(false);
+  }
+
+  /** The largest value that 2f+1 oracles with the model reach. */
+  private <T extends Comparable<T>> Optional<T> agreed(Bytes32 model, Function<Listing, T> value) {
+    return committee.flatMap(current ->
+        listingsOf(current, model)
+            .map(value)
+            .sorted(Comparator.reverseOrder())
+            .skip(current.quorum() - 1L)
+            .findFirst());
   }
 
   private Stream<Listing> listingsOf(Committee current, Bytes32 model) {
-    ByteString id = ByteString.copyFrom(model.toArray());
     return current.keys().stream()
         .flatMap(oracle -> listing(oracle, VALID_MS).stream())
-        .filter(listing -> listing.models().contains(id));
+        .filter(listing -> listing.has(model));
   }
 
   private Optional<Listing> listing(Address oracle, long ageMaxMs) {

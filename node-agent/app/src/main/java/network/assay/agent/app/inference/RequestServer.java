@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.Payload;
@@ -41,6 +42,10 @@ final class RequestServer {
   private final SessionBudgets budgets;
   private final WindowBuilder windows;
   private final SecureRandom random = new SecureRandom();
+
+  /** vLLM asks for a salt that its other users cannot guess. */
+  private final byte[] cacheSecret = random.generateSeed(Bytes32.SIZE);
+
   private final Map<Bytes32, CountDownLatch> running = new ConcurrentHashMap<>();
 
   RequestServer(Context context, Offers offers, SessionBudgets budgets, WindowBuilder windows) {
@@ -117,7 +122,7 @@ final class RequestServer {
     HostedModel model = admit(call);
     Optional<ModelEnclave> enclave = offers.enclave(model);
     Payload payload = call.payload(enclave);
-    Call work = new Call(payload.body(), call.id(), call.request().rules());
+    Call work = new Call(payload.body(), call.id(), call.request().rules(), serving(call, model));
     BigInteger costMax = costMax(call, confidential(call, () -> model.usageMax(work)));
     try (SessionBudgets.Reservation reservation =
         budgets.reserve(call.request().session(), call.session().budget(), costMax)) {
@@ -144,6 +149,14 @@ final class RequestServer {
       reservation.charge(response.total());
       return content;
     }
+  }
+
+  /**
+   * Each consumer has its own prompt cache, so that none can test guesses about another's prompts.
+   */
+  private Call.Serving serving(SignedCall call, HostedModel model) {
+    return new Call.Serving(
+        Keccak.hash(cacheSecret, call.session().consumer().toArray()), offers.contextTokens(model));
   }
 
   private HostedModel admit(SignedCall call) throws InterruptedException {

@@ -35,12 +35,14 @@ final class WindowBuilder {
 
   private final Context context;
   private final SessionBudgets budgets;
+  private final OracleCoverage coverage;
   private final long windowMs;
   private final GroupCommit<Map.Entry<ServedResponse, ResponseOpening>, ServedResponse> commits =
       new GroupCommit<>(64, this::addAll);
   private final Map<Key, Batch> batches = new LinkedHashMap<>();
 
-  WindowBuilder(Context context, SessionBudgets budgets, long windowS) {
+  WindowBuilder(Context context, SessionBudgets budgets, OracleCoverage coverage, long windowS) {
+    this.coverage = coverage;
     this.context = context;
     this.budgets = budgets;
     this.windowMs = windowS * 1_000;
@@ -151,13 +153,15 @@ final class WindowBuilder {
       LOG.warn("{} responses can no longer be charged.", lost.size());
     }
     if (!chosen.isEmpty()) {
-      InferenceWindow window =
+      InferenceWindow plain =
           Windows.of(
               context.device(),
               key.model(),
               key.epoch(),
               key.attestation(),
               chosen.stream().map(ServedResponse::response).toList());
+      InferenceWindow window =
+          coverage.samplesByBlock(key.model(), key.epoch()) ? plain.sampledByBlock() : plain;
       context.journal().addWindow(window.digest(context.domain()), window, chosen);
       closed.accept(window);
     }

@@ -37,7 +37,11 @@ final class WindowClaim {
   private final InferenceWindow window;
   private final Bytes32 id;
   private final Runnable dissolve;
+  private final AuditFailures failures;
   private volatile @Nullable Openings openings;
+  private volatile Optional<String> refusal = Optional.empty();
+  private List<Bytes32> demanded = List.of();
+  private @Nullable BigInteger explainedPay;
   private volatile BigInteger heldPay = BigInteger.ZERO;
 
   /** {@code dissolve} is run instead of a commit if oracles refuse the window's enclave. */
@@ -46,7 +50,9 @@ final class WindowClaim {
       Certifier certifier,
       Executor executor,
       InferenceWindow window,
+      AuditFailures failures,
       Runnable dissolve) {
+    this.failures = failures;
     this.context = context;
     this.certifier = certifier;
     this.executor = executor;
@@ -66,6 +72,11 @@ final class WindowClaim {
     return heldPay;
   }
 
+  /** Why oracles did not certify this window at the last attempt, if it is for this model. */
+  Optional<String> refusalFor(Bytes32 model) {
+    return refusal.filter(_ -> window.model().equals(model));
+  }
+
   /** Whether the window is committed and every oracle has received what it selected. */
   boolean isOpened() {
     Openings current = openings;
@@ -79,7 +90,7 @@ final class WindowClaim {
     return switch (state.phase()) {
       case NONE -> commit();
       case OPEN -> hold(state);
-      case CLOSED -> finish();
+      case CLOSED -> paid(state);
     };
   }
 
@@ -96,13 +107,14 @@ final class WindowClaim {
       return finish();
     }
     try {
-      context
-          .market()
-          .commit(window, charges, certifier.certify(id, committee(), proposal(responses)));
+      var certificate = certifier.certify(id, committee(), proposal(responses));
+      refusal = Optional.empty();
+      context.market().commit(window, charges, certificate);
       LOG.info("Committed window {} with {} responses.", id, window.count());
       return SOON;
     } catch (Certifier.NoQuorum e) {
       if (!e.enclaveRefused || window.attestation().isZero()) {
+        refusal = Optional.of(String.valueOf(e.getMessage()));
         throw new PortException(String.valueOf(e.getMessage()), e);
       }
       LOG.warn(
@@ -139,8 +151,12 @@ final class WindowClaim {
   }
 
   private Duration hold(InferenceState.Window state) throws PortException, InterruptedException {
-    openings(state)
-        .deliver(context.market().demands(id).stream().map(InferenceState.Demand::seed).toList());
+    refusal = Optional.empty();
+    List<Bytes32> seeds =
+        context.market().demands(id).stream().map(InferenceState.Demand::seed).toList();
+    openings(state, !seeds.equals(demanded)).deliver(seeds);
+    demanded = seeds;
+    explainPay(state);
     long nowS = context.market().timeS();
     long dueS = nowS > state.holdUntil() ? context.market().releasableAfter(id) : state.holdUntil();
     long leftS = dueS + 1 - nowS;
@@ -148,20 +164,69 @@ final class WindowClaim {
       return Collections.min(List.of(Duration.ofSeconds(leftS), pollInterval(context.params())));
     }
     context.market().release(id);
-    LOG.info("Released the pay of window {}: {} base units.", id, state.pay());
     return SOON;
   }
 
-  private Openings openings(InferenceState.Window state) {
+  /** A failure's refund lowers the held pay, so the logs are searched only when that changes. */
+  private void explainPay(InferenceState.Window state) {
+    if (explainedPay == null) {
+      explainedPay =
+          context.journal().responses(id).stream()
+              .map(served -> served.response().amount())
+              .reduce(BigInteger.ZERO, BigInteger::add);
+    }
+    if (!explainedPay.equals(state.pay()) && outcome(state).isPresent()) {
+      explainedPay = state.pay();
+    }
+  }
+
+  private Duration paid(InferenceState.Window state) {
+    outcome(state)
+        .flatMap(Market.Outcome::paid)
+        .ifPresent(paid ->
+            LOG.info(
+                "Released the pay of window {}: {} base units after fees, refunds and debt.",
+                id,
+                paid));
+    return finish();
+  }
+
+  /** Reports the window's failures. An endpoint that serves no logs must not hold up the pay. */
+  private Optional<Market.Outcome> outcome(InferenceState.Window state) {
+    try {
+      Market.Outcome outcome = context.market().outcome(id, state.committedAt());
+      outcome.forfeits().forEach(forfeit -> failures.forfeited(window.model(), forfeit));
+      return Optional.of(outcome);
+    } catch (RuntimeException e) {
+      LOG.warn("The events of window {} cannot be read: {}", id, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** A demand may mean that a reorganisation moved the commit, which changes the sample. */
+  private Openings openings(InferenceState.Window state, boolean newDemand) {
     Openings current = openings;
-    if (current == null || !current.certificateHash().equals(state.certificateHash())) {
+    if (current == null
+        || !current.sampling().certificateHash().equals(state.certificateHash())
+        || (newDemand && !current.sampling().blockHash().equals(blockHash(state)))) {
       stopOpenings();
       current =
           new Openings(
-              context, executor, id, committee(), sampling(state), pollInterval(context.params()));
+              context,
+              executor,
+              id,
+              committee(),
+              sampling(state).withBlockHash(blockHash(state)),
+              pollInterval(context.params()));
       openings = current;
     }
     return current;
+  }
+
+  private Bytes32 blockHash(InferenceState.Window state) {
+    return window.isSampledByBlock()
+        ? context.market().commitBlock(id, state.committedAt())
+        : Bytes32.ZERO;
   }
 
   /** The journal has the committed certificate, unless an oracle was removed in the meantime. */

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import network.assay.agent.app.chain.ChainTransactions;
 import network.assay.agent.app.link.Endpoint;
@@ -39,12 +41,21 @@ public record SoldPrograms(
     AssayContracts contracts,
     ChainTransactions transactions,
     GrpcOracles oracles,
-    EcdsaSigner device)
+    EcdsaSigner device,
+    Supplier<Set<Bytes32>> revoked)
     implements Programs {
+  @Override
+  public boolean isRevoked(Bytes32 program) {
+    return revoked.get().contains(program);
+  }
+
   @Override
   public Optional<String> engage(long jobId, Order order, JobSpec spec)
       throws IOException, InterruptedException {
     try {
+      if (isRevoked(spec.readiness())) {
+        return Optional.of("UNKNOWN_PROGRAM: The governor has revoked the program.");
+      }
       ProgramFees fees =
           ProgramFees.of(
               contracts, Objects.requireNonNull(manifests.get(spec.readiness())), order, spec);
@@ -60,10 +71,10 @@ public record SoldPrograms(
             "UNKNOWN_PROGRAM: Only %d oracles can re-run the program now, but it needs %d."
                 .formatted(paid.size() + unpaid.size(), committee.quorum()));
       }
+      // With only 2f+1 paid, one oracle that withholds its acknowledgement would void the job.
       boolean enough =
           fees.fees().signatures().size() == committee.n()
-              && paid.size() + those(unpaid, oracle -> pay(fees, committee, oracle)).size()
-                  >= committee.quorum();
+              && those(unpaid, oracle -> pay(fees, committee, oracle)).size() == unpaid.size();
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }

@@ -2,7 +2,9 @@ package network.assay.agent.app.inference;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -23,6 +25,8 @@ import network.assay.oracle.verify.Finding;
  */
 final class EchoEngine implements Engine, RequestCodec {
   final AtomicInteger runs = new AtomicInteger();
+  final AtomicInteger requalifications = new AtomicInteger();
+  final List<Call> calls = new CopyOnWriteArrayList<>();
   volatile boolean ready = true;
   volatile Optional<EngineProfile> profile = Optional.empty();
 
@@ -46,6 +50,7 @@ final class EchoEngine implements Engine, RequestCodec {
   @Override
   public Answer answer(Call call, Consumer<String> deltas, BooleanSupplier cancelled) {
     String prompt = new String(call.body(), UTF_8);
+    calls.add(call);
     int run = runs.incrementAndGet();
     if (prompt.startsWith("crash")) {
       throw new ModelException("The engine crashed on " + prompt);
@@ -74,6 +79,11 @@ final class EchoEngine implements Engine, RequestCodec {
   @Override
   public Optional<EngineProfile> profile() {
     return profile;
+  }
+
+  @Override
+  public void requalify() {
+    requalifications.incrementAndGet();
   }
 
   @Override

@@ -3,6 +3,7 @@ package network.assay.agent.app.inference;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +65,7 @@ final class FakeMarket implements Market, Clock {
   volatile long epoch = 1;
   volatile long freeStake = 1_000;
 
+  private final List<Forfeit> forfeits = new CopyOnWriteArrayList<>();
   private final List<Address> oracles;
   private final AtomicLong skippedS = new AtomicLong();
 
@@ -180,6 +182,31 @@ final class FakeMarket implements Market, Clock {
         .findFirst()
         .orElseThrow()
         .seedHashes();
+  }
+
+  @Override
+  public Bytes32 commitBlock(Bytes32 window, long committedAt) {
+    return Keccak.hashUtf8("block " + committedAt);
+  }
+
+  @Override
+  public Outcome outcome(Bytes32 window, long committedAt) {
+    return new Outcome(List.copyOf(forfeits), Optional.empty());
+  }
+
+  /** Refunds a response from a held window. */
+  void fail(Bytes32 id, Forfeit forfeit, long refund) {
+    InferenceState.Window held = window(id);
+    forfeits.add(forfeit);
+    windows.put(
+        id,
+        new InferenceState.Window(
+            held.phase(),
+            held.committedAt(),
+            held.holdUntil(),
+            held.pay().subtract(BigInteger.valueOf(refund)),
+            held.reserve(),
+            held.certificateHash()));
   }
 
   @Override

@@ -20,6 +20,9 @@ import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.AuditSeed;
 import network.assay.contracts.wire.AuditedModels;
+import network.assay.contracts.wire.FailedAudit;
+import network.assay.contracts.wire.FailedAudits;
+import network.assay.contracts.wire.FailureQuery;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
@@ -47,6 +50,9 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase {
   volatile int outputBytesMax = Integer.MAX_VALUE;
 
   volatile int rules = InferenceRules.VERSION;
+  volatile int contextTokens;
+  volatile boolean outOfGas;
+  final List<FailedAudit> failures = new CopyOnWriteArrayList<>();
 
   FakeOracle(int index) {
     key = Provider.key("oracle " + index);
@@ -67,8 +73,15 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase {
         observer,
         AuditedModels.newBuilder()
             .setRules(rules)
+            .addContextTokens(contextTokens)
+            .setOutOfGas(outOfGas)
             .addAllModels(models.stream().map(id -> ByteString.copyFrom(id.toArray())).toList())
             .build());
+  }
+
+  @Override
+  public void listFailures(FailureQuery query, StreamObserver<FailedAudits> observer) {
+    reply(observer, FailedAudits.newBuilder().addAllFailures(failures).build());
   }
 
   @Override

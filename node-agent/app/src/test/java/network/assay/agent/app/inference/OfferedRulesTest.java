@@ -2,7 +2,9 @@ package network.assay.agent.app.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -62,5 +64,37 @@ class OfferedRulesTest extends ProviderTestBase {
         Optional.of(new EngineProfile(Sampler.LLAMA_9222, InferenceTier.NONE, 1, 20));
     provider.awaitOffers(1);
     assertThat(coordinator.offers.getFirst().getRules()).isZero();
+  }
+
+  @Test
+  void theContextIsWhatAQuorumOfOraclesCanAudit() {
+    List<Integer> stated = List.of(5, 16, 18, 0);
+    IntStream.range(0, 4).forEach(i -> provider.oracles.get(i).contextTokens = stated.get(i));
+    provider.engine.profile =
+        Optional.of(new EngineProfile(Sampler.LLAMA, InferenceTier.FULL, 1, 20));
+    provider.start();
+    Provider.until(
+        "the third largest context",
+        () -> {
+          market.skip(1);
+          return coordinator.offers.stream().anyMatch(offer -> offer.getContextTokens() == 16);
+        });
+    InferenceSession session = provider.open(1_000);
+    assertThat(
+            coordinator
+                .send(provider.call(session, "hi", InferenceRules.FULL.flags()))
+                .response()
+                .amount())
+        .isEqualTo(20);
+    assertThat(provider.engine.calls.getLast().serving().contextTokens()).isEqualTo(16);
+  }
+
+  @Test
+  void oraclesWithoutGasWithdrawTheOffer() {
+    provider.oracles.subList(0, 2).forEach(oracle -> oracle.outOfGas = true);
+    provider.launch();
+    provider.awaitProblem("Only 2 of the 3 required oracles have gas");
+    provider.oracles.getFirst().outOfGas = false;
+    provider.awaitOffers(1);
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
@@ -22,6 +23,7 @@ public final class Draft {
   private final ChatCodec codec;
   private final Prompt prompt;
   private final Sampling sampling;
+  private final Bytes32 cacheKey;
   private final int tokensMax;
   private final Consumer<String> deltas;
   private final BooleanSupplier cancelled;
@@ -42,7 +44,10 @@ public final class Draft {
     this.codec = codec;
     this.prompt = codec.prompt(call);
     this.sampling = Sampling.of(prompt, call.nonce(), profile.sampler());
-    this.tokensMax = (int) profile.fit(codec.usageMax(call)).outputTokens();
+    this.tokensMax =
+        (int)
+            profile.within(call.serving().contextTokens()).fit(codec.usageMax(call)).outputTokens();
+    this.cacheKey = call.serving().cacheKey();
     this.deltas = deltas;
     this.cancelled = cancelled;
     this.text = new AnswerText(codec, prompt);
@@ -50,6 +55,11 @@ public final class Draft {
 
   public Sampling sampling() {
     return sampling;
+  }
+
+  /** The engine may reuse only what it cached under this key. */
+  public Bytes32 cacheKey() {
+    return cacheKey;
   }
 
   /** The prompt, followed by the answer so far. */

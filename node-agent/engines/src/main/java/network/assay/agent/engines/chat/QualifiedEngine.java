@@ -5,6 +5,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -24,6 +25,9 @@ public final class QualifiedEngine implements Engine {
       "The engine is not running, makes no progress, or is being qualified after a restart.";
   private static final long RETRY_S = 60;
 
+  /** A consumer may be able to provoke failed audits, and each qualification occupies the CPU. */
+  private static final long REQUALIFY_PAUSE_S = 600;
+
   private final ChatEngine engine;
   private final Supplier<Optional<String>> qualification;
   private final ScheduledExecutorService timer =
@@ -31,6 +35,8 @@ public final class QualifiedEngine implements Engine {
           2, Thread.ofPlatform().daemon().name("qualification").factory());
   private volatile OptionalLong qualified = OptionalLong.empty();
   private volatile String obstacle = PENDING;
+  private final AtomicBoolean doubted = new AtomicBoolean();
+  private long ticksToRequalify;
   private OptionalLong tried = OptionalLong.empty();
   private long ticksToRetry;
 
@@ -50,10 +56,10 @@ public final class QualifiedEngine implements Engine {
   /** A refusal stands until the next restart. A qualification that could not finish is repeated. */
   private void check() {
     OptionalLong run = engine.backend().run();
-    if (run.isEmpty() || (run.equals(tried) && --ticksToRetry != 0)) {
+    if (run.isEmpty() || (run.equals(tried) && --ticksToRetry != 0 && !isRequalificationDue())) {
       return;
     }
-    boolean restarted = tried.isPresent();
+    boolean restarted = tried.isPresent() && !run.equals(qualified);
     tried = run;
     ticksToRetry = 0;
     Optional<String> refusal;
@@ -68,10 +74,25 @@ public final class QualifiedEngine implements Engine {
     }
     obstacle = refusal.map(cause -> "The engine does not qualify. " + cause).orElse(PENDING);
     if (refusal.isPresent()) {
+      qualified = OptionalLong.empty();
       LOG.warn("{}", obstacle);
     } else {
       qualified = run;
     }
+  }
+
+  private boolean isRequalificationDue() {
+    if (--ticksToRequalify > 0 || qualified.isEmpty() || !doubted.getAndSet(false)) {
+      return false;
+    }
+    ticksToRequalify = REQUALIFY_PAUSE_S;
+    LOG.info("Qualifying the engine again, because an audit failed.");
+    return true;
+  }
+
+  @Override
+  public void requalify() {
+    doubted.set(true);
   }
 
   @Override

@@ -94,7 +94,6 @@ final class Generation {
     }
     return slot.tag(request)
         .put("n_predict", maxTokens)
-        .put("cache_prompt", true)
         .put("chat_parser", PARSE_NOTHING)
         .put("repeat_last_n", Penalties.WINDOW)
         .put("repeat_penalty", penalties.repetition())
@@ -127,7 +126,7 @@ final class Generation {
       }
       int length = bytes.length - backend.vocabulary().piece(token).length;
       List<List<Integer>> candidates = backend.omitted().candidates(bytes, length, omitted);
-      if (candidates.isEmpty() || (candidates.size() > 1 && !slot.reserve())) {
+      if (candidates.isEmpty()) {
         return false;
       }
       candidates.getFirst().forEach(id -> add(id, JsonNodeFactory.instance.missingNode()));
@@ -138,6 +137,7 @@ final class Generation {
   }
 
   private void add(int token, JsonNode probabilities) {
+    slot.promptRead();
     draft.add(
         token,
         switch (sampling.logitsAt(draft.size())) {

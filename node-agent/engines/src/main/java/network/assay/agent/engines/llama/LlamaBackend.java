@@ -36,11 +36,12 @@ public final class LlamaBackend implements ChatBackend {
   private final String precision;
   private final AtomicReference<JsonNode> lastSlots =
       new AtomicReference<>(MissingNode.getInstance());
-  private final CallSlot.Reservations reservations = new CallSlot.Reservations();
+  private final Slots slots;
 
   /** Returns when the model is loaded. */
   public LlamaBackend(LocalModel model, ChatCodec codec, EngineOptions options) {
     settings = settings(model, options);
+    slots = new Slots(settings.slots());
     tier = options.chat().tierOf(model.manifest());
     precision = precision(model.manifest(), options.chat());
     shared =
@@ -105,7 +106,7 @@ public final class LlamaBackend implements ChatBackend {
 
   @Override
   public void generate(Draft draft) {
-    try (CallSlot slot = new CallSlot(shared.server(), reservations)) {
+    try (CallSlot slot = new CallSlot(shared.server(), slots, draft.cacheKey(), draft.context())) {
       new Generation(shared, slot, draft).run();
     } catch (LlamaServer.Refusal refusal) {
       throw refused(refusal);
@@ -139,9 +140,9 @@ public final class LlamaBackend implements ChatBackend {
   /** Newer builds list the progress of each slot. Older ones answer only between two batches. */
   @Override
   public boolean hasAdvanced() {
-    JsonNode slots = shared.server().get("/slots");
-    return !slots.equals(lastSlots.getAndSet(slots))
-        || slots.findValue("n_prompt_tokens_processed") == null;
+    JsonNode listed = shared.server().get("/slots");
+    return !listed.equals(lastSlots.getAndSet(listed))
+        || listed.findValue("n_prompt_tokens_processed") == null;
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.audit.chat.GumbelReplay;
 import network.assay.oracle.inference.chat.Penalties;
 import network.assay.oracle.inference.chat.Sampling;
@@ -15,7 +16,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** One request to vLLM's {@code /v1/completions}, in token ids. */
-record Completion(int[] prompt, int maxTokens, Sampling sampling) {
+record Completion(int[] prompt, int maxTokens, Sampling sampling, Bytes32 cacheKey) {
   private static final String ID_PREFIX = "token_id:";
 
   /**
@@ -39,6 +40,9 @@ record Completion(int[] prompt, int maxTokens, Sampling sampling) {
       request
           .putObject("structured_outputs")
           .put("grammar", sampling.grammar().replace(") .*\n", ") [^\\x00]*\n"));
+    }
+    if (!cacheKey.isZero()) {
+      request.put("cache_salt", cacheKey.hex());
     }
     Penalties penalties = sampling.penalties();
     penalties

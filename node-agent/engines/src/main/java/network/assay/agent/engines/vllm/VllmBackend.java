@@ -1,7 +1,10 @@
 package network.assay.agent.engines.vllm;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,15 +15,16 @@ import network.assay.agent.engines.chat.ChatBackend;
 import network.assay.agent.engines.chat.Draft;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.audit.chat.GumbelReplay;
+import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.models.chat.ChatCodec;
-import network.assay.oracle.models.chat.Vocabulary;
 import tools.jackson.databind.JsonNode;
 
 /** Uses a vLLM server that the provider runs. */
@@ -29,6 +33,11 @@ public final class VllmBackend implements ChatBackend {
       "vLLM has an unknown sampler, so its answers would fail audits. Turn off speculative decoding and"
           + " logits processors, keep the default --logprobs-mode, and on a GPU use model runner V2.";
   private static final int TEST_TOKENS = 24;
+  private static final String THINKING_REQUEST =
+"""
+{"reasoning_effort":"high","messages":[{"role":"user","content":"Why is the sky blue?"}]}\
+""";
+  private static final String UNLIKELY_ANSWER = "root ::= \"zq 7391 xj\"\n";
   private static final long POLL_S = 2;
 
   /** On the server's own logits, only ties and the rounding of 16-bit logits cause a margin. */
@@ -74,8 +83,10 @@ public final class VllmBackend implements ChatBackend {
         Math.min(
             manifest.contextTokens(),
             options.chat().contextTokens().orElse(ChatCodec.CONTEXT_TOKENS_MAX));
+    Sampler sampler = sampler();
+    requireGrammarInTraces(sampler);
     return new EngineProfile(
-        sampler(),
+        sampler,
         options.chat().tierOf(manifest),
         Math.max(1, options.slots()),
         Math.min(context, served.path("max_model_len").asInt(context)));
@@ -96,7 +107,7 @@ public final class VllmBackend implements ChatBackend {
     int[] prompt = codec.exchange("Tell me a story.", "").prompt();
     List<Completion.Token> tokens = new ArrayList<>();
     http.stream(
-        new Completion(prompt, TEST_TOKENS, testSampling(Sampler.VLLM_GPU))
+        new Completion(prompt, TEST_TOKENS, testSampling(Sampler.VLLM_GPU), Bytes32.ZERO)
             .request(servedName)
             .put("ignore_eos", true),
         event -> {
@@ -114,13 +125,31 @@ public final class VllmBackend implements ChatBackend {
     throw new ModelException(UNKNOWN_SAMPLER);
   }
 
+  /** With a reasoning parser, vLLM leaves the grammar off while the prompt's trace is open. */
+  private void requireGrammarInTraces(Sampler sampler) {
+    Prompt prompt = codec.prompt(new Call(THINKING_REQUEST.getBytes(UTF_8), Bytes32.ZERO));
+    if (prompt.traceEnd().isEmpty()) {
+      return;
+    }
+    Sampling forced = new Sampling(0, 1, Bytes32.ZERO, UNLIKELY_ANSWER, sampler);
+    GrammarCheck check = new GrammarCheck(codec.vocabulary(), UNLIKELY_ANSWER);
+    http.stream(
+        new Completion(prompt.tokens(), TEST_TOKENS, forced, Bytes32.ZERO).request(servedName),
+        event -> Completion.tokens(event).stream().allMatch(token -> check.accept(known(token))));
+  }
+
   private static Sampling testSampling(Sampler sampler) {
     return new Sampling(2, 1, Bytes32.ZERO, "", sampler);
   }
 
   @Override
   public void generate(Draft draft) {
-    Completion completion = new Completion(draft.context(), draft.tokensLeft(), draft.sampling());
+    Completion completion =
+        new Completion(draft.context(), draft.tokensLeft(), draft.sampling(), draft.cacheKey());
+    Optional<GrammarCheck> grammar =
+        Optional.of(draft.sampling().grammar())
+            .filter(text -> !text.isEmpty())
+            .map(text -> new GrammarCheck(codec.vocabulary(), text));
     GumbelReplay replay =
         new GumbelReplay(draft.sampling(), completion.prompt().length, completion.maxTokens());
     http.stream(
@@ -131,7 +160,8 @@ public final class VllmBackend implements ChatBackend {
               .intValueOpt()
               .ifPresent(draft::promptProgress);
           // The usage follows the last token.
-          return Completion.tokens(event).stream().allMatch(token -> accept(token, replay, draft))
+          return Completion.tokens(event).stream()
+                  .allMatch(token -> accept(token, replay, grammar, draft))
               || event.at("/choices/0/finish_reason").isString();
         });
   }
@@ -140,20 +170,23 @@ public final class VllmBackend implements ChatBackend {
    * Replays every token, because a server may change its sampling under load. Such an answer is
    * never signed. The reported logits do not suffice to replay a bias or penalties.
    */
-  private boolean accept(Completion.Token token, GumbelReplay replay, Draft draft) {
-    Vocabulary vocabulary = codec.vocabulary();
-    if (!vocabulary.contains(token.id())) {
-      throw new ModelException("vLLM serves a model with another vocabulary.");
-    }
+  private boolean accept(
+      Completion.Token token, GumbelReplay replay, Optional<GrammarCheck> grammar, Draft draft) {
+    int id = known(token);
     if (draft.sampling().penalties().isNeutral()
         && token.margin(replay, draft.size()) > OWN_MARGIN_MAX) {
       throw new ModelException(UNKNOWN_SAMPLER);
     }
-    draft.add(token.id(), token.top().first(Sampling.TOP_K));
-    byte[] piece = vocabulary.piece(token.id());
-    boolean mayLeaveGrammar =
-        !draft.sampling().grammar().isEmpty() && (piece.length == 0 || piece[0] == 0);
-    return draft.flush() && !mayLeaveGrammar;
+    boolean mayGoOn = grammar.map(check -> check.accept(id)).orElse(true);
+    draft.add(id, token.top().first(Sampling.TOP_K));
+    return draft.flush() && mayGoOn;
+  }
+
+  private int known(Completion.Token token) {
+    if (!codec.vocabulary().contains(token.id())) {
+      throw new ModelException("vLLM serves a model with another vocabulary.");
+    }
+    return token.id();
   }
 
   @Override

@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import network.assay.agent.engines.Engines;
 import network.assay.agent.engines.llama.LlamaBackend;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
@@ -51,5 +59,41 @@ class StalledEngineTest {
       Awaitility.await("the restart").atMost(Duration.ofMinutes(2)).until(engine::isReady);
       assertThat(engine.answer(call, _ -> {}, () -> false).usage().outputTokens()).isPositive();
     }
+  }
+
+  @Test
+  void aFailedAuditWithdrawsAnEngineWhoseWeightsAreDamaged(@TempDir Path folder) throws Exception {
+    assumeTrue(LlamaInstallation.find().isPresent(), "llama.cpp is not installed");
+    LocalModel model = withHashes(ByteModel.write(folder, "F32", 0));
+    try (Engine engine = Engines.qualified(model, new EngineOptions(1, 1))) {
+      assertThat(engine.isReady()).as(engine.obstacle()).isTrue();
+      try (FileChannel weights =
+          FileChannel.open(model.path(Manifest.WEIGHTS), StandardOpenOption.WRITE)) {
+        weights.write(ByteBuffer.allocate(1_024), weights.size() - 1_024);
+      }
+      engine.requalify();
+      Awaitility.await("the withdrawal")
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> !engine.isReady());
+      assertThat(engine.obstacle()).contains("is damaged");
+    }
+  }
+
+  private static LocalModel withHashes(LocalModel model) throws IOException {
+    Manifest plain = model.manifest();
+    var files =
+        Map.of(Manifest.WEIGHTS, FileHashes.describe("weights.gguf", model.path(Manifest.WEIGHTS)));
+    return new LocalModel(
+        new Manifest(
+            plain.name(),
+            plain.kind(),
+            plain.precision(),
+            plain.contextTokens(),
+            plain.source(),
+            files,
+            plain.settings(),
+            plain.bands(),
+            plain.calibration()),
+        model.paths());
   }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
@@ -20,7 +22,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 @Tag("integration")
 class CallSlotTest {
-  private final CallSlot.Reservations reservations = new CallSlot.Reservations();
+  private static final Bytes32 FIRST = Keccak.hashUtf8("first wallet");
+  private static final Bytes32 SECOND = Keccak.hashUtf8("second wallet");
+
+  private final Slots slots = new Slots(2);
   private LlamaServer server;
 
   @BeforeEach
@@ -46,36 +51,40 @@ class CallSlotTest {
     return server.post("/completion", slot.tag(request)).requiredAt("/timings/cache_n").asInt();
   }
 
-  private int completeAlone(int... prompt) {
-    try (CallSlot slot = new CallSlot(server, reservations)) {
-      return complete(slot, prompt);
+  private int completeAlone(Bytes32 cacheKey, int... prompt) {
+    try (CallSlot slot = new CallSlot(server, slots, cacheKey, prompt)) {
+      int cached = complete(slot, prompt);
+      slot.promptRead();
+      return cached;
     }
   }
 
   @Test
-  void aPromptStaysCachedAfterItsSlotWasReused() {
-    for (int first = 10; first < 15; first++) {
-      assertThat(completeAlone(first, 1, 2, 3, 4, 5)).isZero();
-    }
-    assertThat(completeAlone(10, 1, 2, 3, 4, 5, 6)).isEqualTo(6);
+  void aPromptIsCachedOnlyForItsOwnConsumer() {
+    assertThat(completeAlone(FIRST, 1, 2, 3, 4, 5)).isZero();
+    assertThat(completeAlone(SECOND, 1, 2, 3, 4, 5)).isZero();
+    assertThat(completeAlone(FIRST, 1, 2, 3, 4, 5, 6)).isEqualTo(5);
+    assertThat(completeAlone(SECOND, 1, 2, 3, 4, 5, 6)).isEqualTo(5);
+    assertThat(completeAlone(Bytes32.ZERO, 1, 2, 3, 4, 5, 6)).as("in another's slot").isZero();
   }
 
   @Test
-  void aReservedSlotIsNotTakenByASimilarPrompt() {
-    try (CallSlot slot = new CallSlot(server, reservations)) {
+  void aCancelledCallDoesNotInheritItsSlotsCache() {
+    completeAlone(FIRST, 1, 2, 3, 4, 5);
+    completeAlone(FIRST, 9, 2, 3, 4, 5);
+    for (int i = 0; i < 2; i++) {
+      new CallSlot(server, slots, SECOND, new int[] {1, 2, 3, 4, 5}).close();
+    }
+    assertThat(completeAlone(SECOND, 1, 2, 3, 4, 5)).isZero();
+  }
+
+  @Test
+  void aSlotInUseIsNotTakenByASimilarPrompt() {
+    try (CallSlot slot = new CallSlot(server, slots, FIRST, new int[] {1, 2, 3, 4})) {
       complete(slot, 1, 2, 3, 4);
-      assertThat(slot.reserve()).isTrue();
-      completeAlone(1, 2, 3, 9);
+      slot.promptRead();
+      completeAlone(FIRST, 1, 2, 3, 9);
       assertThat(slot.tokens()).startsWith(1, 2, 3, 4);
-    }
-  }
-
-  @Test
-  void aSlotThatWasReusedCannotBeReserved() {
-    try (CallSlot slot = new CallSlot(server, reservations)) {
-      complete(slot, 1, 2, 3, 4);
-      completeAlone(1, 2, 3, 9);
-      assertThat(slot.reserve()).isFalse();
     }
   }
 }

@@ -37,6 +37,9 @@ final class Recording implements AutoCloseable {
   volatile boolean down;
   volatile UnaryOperator<String> edit = UnaryOperator.identity();
 
+  volatile UnaryOperator<String> editRequest = UnaryOperator.identity();
+  volatile String lastRequest = "";
+
   private final Map<String, String> streams = new ConcurrentHashMap<>();
   private final Optional<URI> real;
   private final HttpServer server =
@@ -77,7 +80,9 @@ final class Recording implements AutoCloseable {
     }
   }
 
-  private String stream(byte[] request) {
+  private String stream(byte[] received) {
+    lastRequest = new String(received, UTF_8);
+    byte[] request = editRequest.apply(lastRequest).getBytes(UTF_8);
     return streams.computeIfAbsent(
         Hashes.sha256Hex(request),
         _ ->

@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -24,6 +26,7 @@ import network.assay.oracle.audit.chat.ChatAuditor;
 import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
@@ -93,6 +96,7 @@ abstract class VllmCases {
   @AfterEach
   void restore() {
     server.edit = UnaryOperator.identity();
+    server.editRequest = UnaryOperator.identity();
   }
 
   private EngineOptions options(String key) throws IOException {
@@ -112,6 +116,13 @@ abstract class VllmCases {
             + settings
             + "}";
     return new Call(body.getBytes(UTF_8), Keccak.hashUtf8(body));
+  }
+
+  /** The server answers with prose, as it does with a reasoning parser while a trace is open. */
+  private void ignoreGrammars() {
+    audited(call("\"top_p\":0.8"));
+    String prose = server.lastRequest;
+    server.editRequest = request -> request.contains("structured_outputs") ? prose : request;
   }
 
   private String audited(Call call) {
@@ -224,5 +235,52 @@ abstract class VllmCases {
     await("the outage").atMost(Duration.ofMinutes(2)).until(() -> !engine.isReady());
     server.down = false;
     await("the new qualification").atMost(Duration.ofMinutes(5)).until(engine::isReady);
+  }
+
+  @Test
+  void anAnswerOutsideItsGrammarIsNotReturned() {
+    ignoreGrammars();
+    Call json =
+        new Call(
+            call("\"top_p\":0.8,\"presence_penalty\":1,\"response_format\":{\"type\":\"json_object\"}")
+                .body(),
+            Bytes32.ZERO);
+    assertThatThrownBy(() -> audited(json)).hasMessageContaining("--reasoning-parser");
+  }
+
+  @Test
+  void aServerThatIgnoresGrammarsInATraceDoesNotQualify() {
+    ignoreGrammars();
+    Manifest plain = model.manifest();
+    Map<String, String> settings = new HashMap<>(plain.settings());
+    settings.put("reasoning", "<think> </think>");
+    Manifest thinking =
+        new Manifest(
+            plain.name(),
+            plain.kind(),
+            plain.precision(),
+            plain.contextTokens(),
+            plain.source(),
+            plain.files(),
+            settings,
+            plain.bands(),
+            plain.calibration());
+    assertThatThrownBy(
+            () -> Engines.open(new LocalModel(thinking, model.paths()), options(Recording.KEY)))
+        .hasMessageContaining("--reasoning-parser");
+  }
+
+  @Test
+  void aConsumersCacheKeyIsTheServersSalt() {
+    Call own = call("\"top_p\":0.8");
+    String salt = "\"cache_salt\":\"" + own.nonce().hex() + "\",";
+    server.editRequest = request -> request.replace(salt, "");
+    audited(
+        new Call(
+            own.body(),
+            own.nonce(),
+            own.rules(),
+            new Call.Serving(own.nonce(), Integer.MAX_VALUE)));
+    assertThat(server.lastRequest).contains(salt);
   }
 }

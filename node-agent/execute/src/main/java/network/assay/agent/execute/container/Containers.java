@@ -9,7 +9,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.JobSpec;
-import network.assay.contracts.protocol.program.ProgramManifest;
 
 /**
  * What this operator runs for strangers.
@@ -54,8 +53,11 @@ public record Containers(
     return new Containers(sandbox, most, keys, cards, ports, payment, Optional.of(sold));
   }
 
-  public Map<Bytes32, ProgramManifest> manifests() {
-    return programs.map(Programs::manifests).orElse(Map.of());
+  /** The programs for which new jobs are taken. */
+  public List<Bytes32> programsOnSale() {
+    return programs.stream()
+        .flatMap(sold -> sold.manifests().keySet().stream().filter(id -> !sold.isRevoked(id)))
+        .toList();
   }
 
   /** The same with these cards. */
@@ -87,7 +89,7 @@ public record Containers(
       return Optional.of("The workload " + spec.workload() + " is not a container.");
     }
     ContainerJob job = spec.container().get();
-    if (spec.isReplayed() && !manifests().containsKey(spec.readiness())) {
+    if (spec.isReplayed() && !programsOnSale().contains(spec.readiness())) {
       return Optional.of("This device does not sell that program.");
     }
     if (job.isSealed() && !keys.holds(job.sealedTo())) {

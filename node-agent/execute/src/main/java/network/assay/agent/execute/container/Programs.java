@@ -18,6 +18,9 @@ import network.assay.contracts.protocol.program.UnitTask;
 public interface Programs {
   Map<Bytes32, ProgramManifest> manifests();
 
+  /** Whether the governor has revoked a program. Its accepted jobs still need its manifest. */
+  boolean isRevoked(Bytes32 program);
+
   /** Pays the oracles' fees. Returns why they would not pay for the job, if so. Can be repeated. */
   Optional<String> engage(long jobId, Order order, JobSpec spec)
       throws IOException, InterruptedException;

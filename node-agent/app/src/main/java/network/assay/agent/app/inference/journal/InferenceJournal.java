@@ -137,6 +137,11 @@ public final class InferenceJournal {
     return db.first(RESPONSES + "claim IS NOT '' LIMIT 1", (row, _) -> served(row));
   }
 
+  /** The response to a request, unless it is paid or given up. */
+  public Optional<ServedResponse> unpaid(Bytes32 request) {
+    return db.first(RESPONSES + "claim IS NOT '' AND id=?", (row, _) -> served(row), request.hex());
+  }
+
   /** The responses that are in no window yet, oldest first. */
   public List<ServedResponse> unclaimed() {
     return db.list(RESPONSES + "claim IS NULL ORDER BY turn", (row, _) -> served(row));

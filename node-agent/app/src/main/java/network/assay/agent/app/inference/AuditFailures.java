@@ -1,0 +1,154 @@
+package network.assay.agent.app.inference;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import network.assay.agent.app.inference.journal.ServedResponse;
+import network.assay.agent.execute.PortException;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.InferenceWindow;
+import network.assay.contracts.wire.FailedAudit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells the provider about failed audits. The oracles know the reason at once. The chain shows the
+ * exact cost, but only after the response's window is committed. Thread-safe.
+ */
+final class AuditFailures {
+  private static final Logger LOG = LoggerFactory.getLogger(AuditFailures.class);
+  private static final Duration REPORTED_FOR = Duration.ofHours(1);
+  private static final Pattern REASON = Pattern.compile("[A-Z_]{1,40}");
+  private static final int PER_ORACLE_MAX = 32;
+
+  private record Notice(String text, long atMs) {}
+
+  private final Context context;
+  private final Consumer<Bytes32> onModel;
+  private final Map<Bytes32, String> reasons = BoundedMap.fifo(InferenceWindow.COUNT_MAX);
+  private final Map<Market.Forfeit, Boolean> forfeits = BoundedMap.fifo(InferenceWindow.COUNT_MAX);
+  private long count;
+  private BigInteger forfeited = BigInteger.ZERO;
+  private Optional<Notice> latest = Optional.empty();
+
+  /** {@code onModel} receives the model of each response that the oracles rejected. */
+  AuditFailures(Context context, Consumer<Bytes32> onModel) {
+    this.context = context;
+    this.onModel = onModel;
+  }
+
+  /** Asks every oracle, and believes what f+1 of them report. */
+  void askOracles() {
+    Committee committee = context.market().committee(context.view().epoch());
+    committee.keys().stream()
+        .gather(Gatherers.mapConcurrent(committee.keys().size(), oracle -> ask(committee, oracle)))
+        .flatMap(answer -> answer.entrySet().stream())
+        .collect(
+            Collectors.groupingBy(
+                Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())))
+        .forEach((request, given) -> {
+          if (given.size() > committee.f()) {
+            rejected(request, mostCommon(given));
+          }
+        });
+  }
+
+  /** One oracle's reasons, by request. */
+  private Map<Bytes32, String> ask(Committee committee, Address oracle) {
+    Map<Bytes32, String> given = new HashMap<>();
+    try {
+      for (FailedAudit failure : context.oracles().failures(committee, oracle, context.device())) {
+        if (given.size() < PER_ORACLE_MAX
+            && failure.getRequest().size() == Bytes32.SIZE
+            && REASON.matcher(failure.getReason()).matches()) {
+          given.put(Bytes32.of(failure.getRequest().toByteArray()), failure.getReason());
+        }
+      }
+    } catch (PortException e) {
+      LOG.debug("Failed to list an oracle's failed audits: {}", e.getMessage());
+    }
+    return given;
+  }
+
+  private static String mostCommon(List<String> given) {
+    return given.stream()
+        .max(Comparator.comparingInt(reason -> Collections.frequency(given, reason)))
+        .orElseThrow();
+  }
+
+  private synchronized void rejected(Bytes32 request, String reason) {
+    Optional<ServedResponse> served =
+        reasons.containsKey(request) ? Optional.empty() : context.journal().unpaid(request);
+    if (served.isPresent()) {
+      remember(request, reason);
+      onModel.accept(served.get().session().model());
+      tell(
+          "The response to %s failed its audit with %s. That costs its price of %s base units, and a penalty of at least half as much."
+              .formatted(request, reason, served.get().response().amount()));
+    }
+  }
+
+  /** Reports a failure on chain, unless it is known. */
+  synchronized void forfeited(Bytes32 model, Market.Forfeit forfeit) {
+    if (forfeits.put(forfeit, true) != null) {
+      return;
+    }
+    if (!reasons.containsKey(forfeit.request())) {
+      remember(forfeit.request(), describe(forfeit.kind()));
+      if (forfeit.kind() != AuditFailure.UNJUDGED) {
+        onModel.accept(model);
+      }
+    }
+    forfeited = forfeited.add(forfeit.total());
+    tell(
+        "The failed audit of %s (%s) cost %s base units."
+            .formatted(forfeit.request(), reasons.get(forfeit.request()), forfeit.total()));
+  }
+
+  private static String describe(int kind) {
+    return switch (kind) {
+      case AuditFailure.UNJUDGED -> "the oracles could not judge it";
+      case AuditFailure.CONTRADICTION -> "the device signed two responses";
+      case AuditFailure.INVALID -> "it failed the exact checks";
+      default -> "it failed its re-run, or was not opened in time";
+    };
+  }
+
+  private void remember(Bytes32 request, String reason) {
+    reasons.put(request, reason);
+    count++;
+  }
+
+  private void tell(String text) {
+    LOG.warn("{}", text);
+    latest = Optional.of(new Notice(text, context.monotonicMs()));
+  }
+
+  /** The latest failure, if it is at most an hour old. */
+  synchronized Optional<String> problem() {
+    return latest
+        .filter(notice -> context.monotonicMs() - notice.atMs() <= REPORTED_FOR.toMillis())
+        .map(Notice::text);
+  }
+
+  synchronized long count() {
+    return count;
+  }
+
+  synchronized BigInteger forfeited() {
+    return forfeited;
+  }
+}
