@@ -89,6 +89,9 @@ public final class CoordinatorCommand {
       mixinStandardHelpOptions = true,
       description = "Run the coordinator until it is stopped.")
   public static final class Up implements Callable<Integer> {
+    /** Below the 60 s that the Helm chart allows. */
+    private static final Duration STOP_MAX = Duration.ofSeconds(40);
+
     @Option(
         names = "--config",
         required = true,
@@ -104,12 +107,28 @@ public final class CoordinatorCommand {
       startLogging();
       CoordinatorNode node = CoordinatorNode.start(settings);
       node.followOracles(() -> read().oracles());
-      Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node)));
       System.out.printf(
           "coordinator %s%n  consumers  http port %d%n  agents     gRPC port %d, pin %s%n",
           node.address(), node.httpPort(), node.grpcPort(), node.tlsPin());
       new CountDownLatch(1).await(); // the shutdown hook ends it
       return 0;
+    }
+
+    /**
+     * With a frozen database, each part waits for its own timeout in turn. Leaving them unfinished
+     * is as safe as a crash, and the JVM exits when this hook returns.
+     */
+    private static void stop(CoordinatorNode node) {
+      try {
+        if (!Thread.ofPlatform().daemon().name("stop").start(node::close).join(STOP_MAX)) {
+          System.err.printf(
+              "assay coordinator: exiting after %d s without a clean stop. Is the database responding?%n",
+              STOP_MAX.toSeconds());
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
 
     private CoordinatorConfig read() {

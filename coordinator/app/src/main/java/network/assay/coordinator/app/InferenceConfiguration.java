@@ -15,6 +15,7 @@ import network.assay.coordinator.app.inference.ContractsInferenceChain;
 import network.assay.coordinator.app.inference.InferenceChain;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.http.InferenceHttpConfiguration;
+import network.assay.coordinator.app.monitoring.CoordinatorHealth;
 import network.assay.coordinator.app.scheduling.PeriodicTask;
 import network.assay.coordinator.app.scheduling.PeriodicTasks;
 import network.assay.coordinator.app.store.Database;
@@ -94,7 +95,9 @@ class InferenceConfiguration {
   }
 
   @Bean
-  PeriodicTask inferenceOfferTask(PeriodicTasks tasks, InferenceModule inference) {
+  PeriodicTask inferenceOfferTask(
+      PeriodicTasks tasks, InferenceModule inference, CoordinatorHealth health) {
+    health.add("probes", inference::probeHealth);
     return tasks.background("inference offers", Duration.ofSeconds(10), inference::refreshOffers);
   }
 

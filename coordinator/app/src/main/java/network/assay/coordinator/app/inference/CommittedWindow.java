@@ -1,6 +1,5 @@
 package network.assay.coordinator.app.inference;
 
-import java.util.List;
 import java.util.Set;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
@@ -11,10 +10,10 @@ import network.assay.contracts.protocol.inference.InferenceRequest;
 /**
  * A window that is on chain.
  *
- * @param seeds those that oracles have revealed so far, checked against {@code seedHashes}
+ * @param seeds those that oracles have revealed so far, checked against the certificate
  */
 record CommittedWindow(
-    InferenceState.Window onChain, List<Bytes32> seedHashes, Set<Bytes32> seeds) {
+    InferenceState.Window onChain, AuditSampling unattested, Set<Bytes32> seeds) {
   /** Whether an oracle has to audit a response. */
   enum Selection {
     SELECTED,
@@ -24,7 +23,10 @@ record CommittedWindow(
   }
 
   boolean hasAllSeeds() {
-    return seeds.stream().map(AuditSampling::seedHash).toList().containsAll(seedHashes);
+    return seeds.stream()
+        .map(AuditSampling::seedHash)
+        .toList()
+        .containsAll(unattested.seedHashes());
   }
 
   /** Whether no failure can be applied any more. */
@@ -34,7 +36,9 @@ record CommittedWindow(
 
   /** Repeats the oracles' sampling, so that no oracle has to be believed. */
   Selection selection(InferenceReceipt receipt, boolean attested) {
-    AuditSampling sampling = new AuditSampling(seedHashes, onChain.reserve(), attested);
+    AuditSampling sampling =
+        new AuditSampling(
+            unattested.seedHashes(), onChain.reserve(), attested, unattested.blockHash());
     InferenceRequest request = receipt.request().message();
     if (seeds.stream()
         .anyMatch(seed -> sampling.audits(seed, request, receipt.response().message()))) {

@@ -20,6 +20,7 @@ import network.assay.contracts.protocol.BlockPace;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SessionFinal;
@@ -177,8 +178,8 @@ public final class ContractsInferenceChain implements InferenceChain {
   }
 
   @Override
-  public List<Bytes32> seedHashes(Bytes32 window, long committedAt) {
-    return ask(() -> market.seedHashes(window, committedAt));
+  public AuditSampling sampling(Bytes32 window, InferenceState.Window state) {
+    return ask(() -> market.sampling(window, state));
   }
 
   @Override
@@ -199,6 +200,11 @@ public final class ContractsInferenceChain implements InferenceChain {
   @Override
   public BigInteger tokenBalance(Address account) {
     return chain.tokenBalance(account);
+  }
+
+  @Override
+  public BigInteger credit(Address account) {
+    return chain.credit(account);
   }
 
   @Override

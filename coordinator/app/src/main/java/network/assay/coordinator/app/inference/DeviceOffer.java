@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.oracle.inference.manifest.Manifest;
 
 /**
  * An offer whose signature and enclave statement were checked. Consumers and oracles judge the
@@ -50,6 +51,13 @@ public record DeviceOffer(
 
   public InferenceRules rules() {
     return service.rules();
+  }
+
+  /** The context that the device serves. */
+  int contextTokens(Manifest manifest) {
+    return service.contextTokens() > 0
+        ? Math.min(manifest.contextTokens(), service.contextTokens())
+        : manifest.contextTokens();
   }
 
   public InferenceOffer terms() {

@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.BlockPace;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SessionFinal;
@@ -53,7 +54,8 @@ public interface InferenceChain {
 
   InferenceState.Window window(Bytes32 id);
 
-  List<Bytes32> seedHashes(Bytes32 window, long committedAt);
+  /** The sampling of a committed window, as if it were not attested. */
+  AuditSampling sampling(Bytes32 window, InferenceState.Window state);
 
   /** Whether the market has applied an audit failure to this request. */
   boolean failed(Bytes32 request);
@@ -69,6 +71,9 @@ public interface InferenceChain {
   Committee committee(long epoch);
 
   BigInteger tokenBalance(Address account);
+
+  /** The vault credit of an account. */
+  BigInteger credit(Address account);
 
   default PayerSignatures signatures() {
     return PayerSignatures.KEYS_ONLY;

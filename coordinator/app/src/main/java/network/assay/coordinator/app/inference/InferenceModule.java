@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
@@ -72,7 +73,8 @@ public final class InferenceModule implements AutoCloseable {
             new Router(
                 new Router.Limits(
                     with.waitingMax(), Math.ceilDiv(with.waitingMax(), 4), Router.PRICE_SPREAD),
-                with.clockMs()));
+                with.clockMs()),
+            new AuditLimits(oracles));
     keeper = new SessionKeeper(chain, sessionStore, offers, executor);
     sessions = new Sessions(chain, offers, sessionStore, keeper);
     diagnosis = new SaleDiagnosis(this, oracles, with.clockMs());
@@ -97,7 +99,12 @@ public final class InferenceModule implements AutoCloseable {
 
   public void refreshOffers() {
     offers.refresh();
+    probes.readFunds();
     probes.startDue(executor);
+  }
+
+  public HealthReading probeHealth() {
+    return probes.health();
   }
 
   public void announceReplica() {

@@ -1,10 +1,8 @@
 package network.assay.coordinator.app.inference;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -29,7 +27,7 @@ final class InterruptedRequests {
 
   private record Begun(Bytes32 id, SignedMessage<InferenceRequest> request) {}
 
-  private final GroupCommit<Begun, Boolean> commits = new GroupCommit<>(256, this::insert);
+  private final GroupCommit<Begun, Begun> commits = new GroupCommit<>(256, this::insert);
   private final InferenceChain chain;
   private final JdbcClient jdbc;
   private final ReceiptStore receipts;
@@ -43,34 +41,25 @@ final class InterruptedRequests {
     this.oracles = oracles;
   }
 
-  /** Records a request before its device sees it. Returns false if it is recorded already. */
-  boolean begin(Bytes32 id, SignedMessage<InferenceRequest> request) {
-    return commits.run(new Begun(id, request));
+  /** Records a request before its device sees it. */
+  void begin(Bytes32 id, SignedMessage<InferenceRequest> request) {
+    commits.run(new Begun(id, request));
   }
 
-  private List<Boolean> insert(List<Begun> rows) {
-    Set<Bytes32> added =
-        new HashSet<>(
-            jdbc.sql(
-                    "INSERT INTO inference_requests SELECT * FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::bytea[]) ON CONFLICT DO NOTHING RETURNING id")
-                .param(ReceiptStore.array(rows.stream().map(Begun::id).toList()))
-                .param(
-                    ReceiptStore.array(
-                        rows.stream().map(each -> each.request.message().session()).toList()))
-                .param(
-                    rows.stream()
-                        .map(each -> each.request.message().words())
-                        .toArray(byte[][]::new))
-                .param(
-                    rows.stream()
-                        .map(each -> each.request.signature().toArray())
-                        .toArray(byte[][]::new))
-                .query((row, _) -> Bytes32.of(row.getBytes(1)))
-                .list());
-    return rows.stream().map(each -> added.remove(each.id)).toList();
+  private List<Begun> insert(List<Begun> rows) {
+    jdbc.sql(
+            "INSERT INTO inference_requests SELECT * FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::bytea[]) ON CONFLICT DO NOTHING")
+        .param(ReceiptStore.array(rows.stream().map(Begun::id).toList()))
+        .param(
+            ReceiptStore.array(
+                rows.stream().map(each -> each.request.message().session()).toList()))
+        .param(rows.stream().map(each -> each.request.message().words()).toArray(byte[][]::new))
+        .param(rows.stream().map(each -> each.request.signature().toArray()).toArray(byte[][]::new))
+        .update();
+    return rows;
   }
 
-  void forget(Bytes32 id) {
+  private void forget(Bytes32 id) {
     jdbc.sql("DELETE FROM inference_requests WHERE id = ?").param(id.toArray()).update();
   }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
@@ -38,6 +39,7 @@ public final class ModelDirectory implements AutoCloseable {
   /** When each model may be loaded next; the maximum while it is loading or loaded. */
   private final Map<Bytes32, Long> loadAfterMs = new HashMap<>();
 
+  private final LastKnown<List<ListedModel>> latest = new LastKnown<>(this::reread);
   private volatile @Nullable Listing listing;
 
   /** A model whose requests and responses can be checked. */
@@ -58,12 +60,12 @@ public final class ModelDirectory implements AutoCloseable {
     this.clockMs = clockMs;
   }
 
-  /** The listed models as of a few seconds ago. */
+  /** The listed models as of a few seconds ago, or of before an outage of the chain. */
   public List<ListedModel> listed() {
     Listing known = listing;
     return known != null && clockMs.getAsLong() - known.readAtMs() < LIST_AGE_MAX_MS
         ? known.models()
-        : reread();
+        : latest.get();
   }
 
   List<ListedModel> reread() {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
@@ -40,20 +41,24 @@ public final class OfferBook {
 
   private final ReplicaDirectory replicas;
   private final Router router;
+  private final AuditLimits limits;
+  private final LastKnown<ChainTime> time;
 
-  /** An offer that can be bought now. */
+  private record ChainTime(long seconds, long readAtMs) {}
+
+  /**
+   * An offer that can be bought now.
+   *
+   * @param contextTokens what the device serves and the oracles can audit
+   */
   public record Available(
-      DeviceOffer offer, ModelDirectory.Loaded model, int freeSlots, Router.Figures measured) {
+      DeviceOffer offer,
+      ModelDirectory.Loaded model,
+      int freeSlots,
+      Router.Figures measured,
+      int contextTokens) {
     Router.Target target() {
       return new Router.Target(offer.terms().device(), offer.terms().model());
-    }
-
-    /** The context that this device serves. */
-    public int contextTokens() {
-      int listed = model.listed().manifest().contextTokens();
-      return offer.service().contextTokens() > 0
-          ? Math.min(listed, offer.service().contextTokens())
-          : listed;
     }
   }
 
@@ -62,7 +67,10 @@ public final class OfferBook {
       ModelDirectory models,
       LongSupplier clockMs,
       ReplicaDirectory replicas,
-      Router router) {
+      Router router,
+      AuditLimits limits) {
+    this.limits = limits;
+    this.time = new LastKnown<>(() -> new ChainTime(chain.nowS(), clockMs.getAsLong()));
     this.replicas = replicas;
     this.router = router;
     this.chain = chain;
@@ -135,6 +143,18 @@ public final class OfferBook {
     hiddenUntilMs.put(device, clockMs.getAsLong() + PENALTY.toMillis());
   }
 
+  /**
+   * The chain's time, estimated during an outage, so that open sessions still find their offers.
+   */
+  public long nowS() {
+    ChainTime known = time.get();
+    return known.seconds() + (clockMs.getAsLong() - known.readAtMs()) / 1_000;
+  }
+
+  AuditLimits limits() {
+    return limits;
+  }
+
   Router router() {
     return router;
   }
@@ -186,12 +206,16 @@ public final class OfferBook {
           .forEach((id, offer) -> {
             if (listed.contains(id)
                 && state(link, offer, nowS).compareTo(OfferState.REDUCED_ONLY) >= 0) {
+              ModelDirectory.Loaded model = models.loaded(id).orElseThrow();
               all.add(
                   new Available(
                       offer,
-                      models.loaded(id).orElseThrow(),
+                      model,
                       link.freeSlots(id),
-                      router.figures(new Router.Target(link.device(), id))));
+                      router.figures(new Router.Target(link.device(), id)),
+                      Math.min(
+                          limits.contextTokens(id),
+                          offer.contextTokens(model.listed().manifest()))));
             }
           });
     }
@@ -260,6 +284,9 @@ public final class OfferBook {
     for (DeviceLink link : links.values()) {
       link.setSelling(chain.sells(link.device()) && !chain.paysOther(link.device()));
       link.offers().keySet().forEach(models::prepare);
+    }
+    if (!links.isEmpty()) {
+      limits.refresh();
     }
   }
 }

@@ -22,6 +22,7 @@ import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditQuery;
 import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.AuditStates;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.OracleAuditsGrpc.OracleAuditsBlockingStub;
 import network.assay.contracts.wire.ResponseOpening;
@@ -63,11 +64,13 @@ final class OracleAuditClient {
   }
 
   /** The models that each oracle that answered has loaded, by its pin. */
-  Map<Bytes32, Set<ByteString>> models() {
-    return ask(
-        channels.get(),
-        TIMEOUT,
-        stub -> Set.copyOf(stub.listModels(Accepted.getDefaultInstance()).getModelsList()));
+  Map<Bytes32, AuditedModels> models() {
+    return ask(channels.get(), TIMEOUT, stub -> stub.listModels(Accepted.getDefaultInstance()));
+  }
+
+  /** How many oracles are configured. */
+  int count() {
+    return channels.get().size();
   }
 
   /** The seeds of a committed window that oracles reveal and that match its certificate. */

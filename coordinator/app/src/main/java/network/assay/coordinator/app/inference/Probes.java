@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Secp256k1;
@@ -22,6 +24,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TokenPrices;
+import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.oracle.inference.routing.Router;
 import org.slf4j.Logger;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Pauses an offer whose engine gives wrong answers. A consumer's prompt can make an honest re-run
  * fail, so a failure only starts a probe: an audited request of this coordinator's own, paid from
- * its fees. Thread-safe.
+ * its vault credit, or else from its wallet. Thread-safe.
  */
 final class Probes {
   private static final Logger LOG = LoggerFactory.getLogger(Probes.class);
@@ -40,6 +43,8 @@ final class Probes {
    */
   private static final BigInteger COST_MAX = BigInteger.valueOf(10_000);
 
+  private static final long FUNDS_AGE_MAX_MS = 60_000;
+  private static final long PAYMENT_VALID_S = 600;
   private static final int RESULT_POLLS = 300;
   private static final int UNANSWERED_MAX = 2;
 
@@ -54,11 +59,40 @@ final class Probes {
 
   private final Map<Router.Target, Long> notBeforeS = new ConcurrentHashMap<>();
 
+  private volatile boolean funded = true;
+  private long fundsDueMs;
+
   Probes(InferenceModule module, Secp256k1.PrivateKey key, LongSupplier clockMs) {
     this.module = module;
     this.chain = module.chain();
     this.key = key;
     this.clockMs = clockMs;
+  }
+
+  /** Reads what {@link #health} reports, once a minute. */
+  void readFunds() {
+    if (chain.terms().params().clears() && clockMs.getAsLong() >= fundsDueMs) {
+      funded = hasCredit(COST_MAX) || chain.tokenBalance(key.address()).compareTo(COST_MAX) >= 0;
+      fundsDueMs = clockMs.getAsLong() + FUNDS_AGE_MAX_MS;
+    }
+  }
+
+  private boolean hasCredit(BigInteger amount) {
+    return chain.credit(key.address()).compareTo(amount) >= 0;
+  }
+
+  /** A lack of funds degrades the coordinator only while an offer needs a probe. */
+  HealthReading health() {
+    if (!chain.terms().params().clears()) {
+      return HealthReading.up("off, because the market of release 0.2.0 suspends providers itself");
+    }
+    if (funded) {
+      return HealthReading.up("on");
+    }
+    String off = "off, because " + key.address() + " has less than $0.01 of vault credit or tokens";
+    return suspected.isEmpty()
+        ? HealthReading.up(off)
+        : HealthReading.degraded(off + "; offers that failed an audit stay listed");
   }
 
   void onFailure(InferenceSession session) {
@@ -130,7 +164,7 @@ final class Probes {
             prices.input(),
             prices.output(),
             budget,
-            PaymentMethods.PRIOR_BALANCE,
+            hasCredit(budget) ? PaymentMethods.PRIOR_BALANCE : PaymentMethods.EIP3009,
             chain.nowS() + params.sessionMaxS() / 2,
             random.nextLong(Long.MAX_VALUE));
     return Optional.of(request(session, body.get(), terms.rules()));
@@ -138,7 +172,7 @@ final class Probes {
 
   private InferenceReceipt request(InferenceSession session, byte[] body, InferenceRules rules) {
     Eip712Domain domain = chain.terms().domain();
-    Bytes32 id = module.sessions().openOwn(session, session.sign(domain, key)).id();
+    Bytes32 id = module.sessions().openOwn(session, payment(session)).id();
     var offer = new Router.Target(session.device(), session.model());
     if (suspected.merge(offer, 1, Integer::sum) > UNANSWERED_MAX) {
       module.offers().setPaused(offer, true);
@@ -167,6 +201,23 @@ final class Probes {
     } finally {
       var _ = module.sessions().end(id, new SessionClose(id).sign(domain, key));
     }
+  }
+
+  private MarketCalls.Payment payment(InferenceSession session) {
+    MarketTerms market = chain.terms();
+    if (session.lane() == PaymentMethods.PRIOR_BALANCE) {
+      return new MarketCalls.Payment(0, 0, session.sign(market.domain(), key));
+    }
+    long validBefore = chain.nowS() + PAYMENT_VALID_S;
+    var transfer =
+        new PaymentAuthorization(
+            key.address(),
+            market.vault(),
+            session.budget(),
+            BigInteger.ZERO,
+            BigInteger.valueOf(validBefore),
+            session.digest(market.domain()));
+    return new MarketCalls.Payment(0, validBefore, key.sign(transfer.digest(market.token())));
   }
 
   /** Waits until f+1 oracles agree that the response passed or failed. */

@@ -186,13 +186,13 @@ public final class Receipts {
     }
     CommittedWindow known = windows.get(id);
     if (known == null || !known.onChain().certificateHash().equals(onChain.certificateHash())) {
-      known = new CommittedWindow(onChain, market.seedHashes(id, onChain.committedAt()), Set.of());
+      known = new CommittedWindow(onChain, market.sampling(id, onChain), Set.of());
     }
     Set<Bytes32> seeds = new HashSet<>(known.seeds());
     if (!known.hasAllSeeds()) {
-      seeds.addAll(oracles.seeds(id, known.seedHashes()));
+      seeds.addAll(oracles.seeds(id, known.unattested().seedHashes()));
     }
-    CommittedWindow window = new CommittedWindow(onChain, known.seedHashes(), seeds);
+    CommittedWindow window = new CommittedWindow(onChain, known.unattested(), seeds);
     windows.put(id, window);
     if (windows.size() > WINDOWS_CACHED_MAX) {
       windows.pollFirstEntry();

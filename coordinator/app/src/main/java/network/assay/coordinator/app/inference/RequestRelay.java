@@ -211,8 +211,9 @@ public final class RequestRelay {
             .loaded(session.model())
             .orElseThrow(() ->
                 Refusals.deviceUnavailable(session.device(), "does not offer this model now"));
-    Optional<Enclave> enclave =
-        Optional.ofNullable(link.offers().get(session.model())).flatMap(DeviceOffer::enclave);
+    Optional<DeviceOffer> offer = Optional.ofNullable(link.offers().get(session.model()));
+    offer.ifPresent(terms -> book.limits().requireAuditable(model, terms, submission));
+    Optional<Enclave> enclave = offer.flatMap(DeviceOffer::enclave);
     InferenceCall call =
         InferenceCall.newBuilder()
             .setRequest(WireMessages.write(submission.request()))
@@ -222,15 +223,11 @@ public final class RequestRelay {
     StringBuilder streamed = new StringBuilder();
     InferenceResult result;
     Bytes32 id = submission.request().message().digest(chain.terms().domain());
-    boolean first = interrupted.begin(id, submission.request());
+    // A device may charge even a request that it refuses, so the record stays until the session
+    // closes.
+    interrupted.begin(id, submission.request());
     try (DeviceLink.Exchange exchange = link.start(session.model(), call)) {
       result = stream(exchange, slot, sink, streamed, hasStandby);
-    } catch (RequestRefused refused) {
-      // A device that disconnects may still charge what it has generated.
-      if (first && !refused.code().equals("DEVICE_UNAVAILABLE")) {
-        interrupted.forget(id);
-      }
-      throw refused;
     }
     try {
       ResponseCheck check = new ResponseCheck(chain.terms(), model, submission, enclave, result);

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.network.SaleStatus;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.oracle.inference.catalog.ListedModel;
 
 /** Collects what {@code assay doctor} needs to explain a missing offer. */
@@ -21,7 +21,7 @@ public final class SaleDiagnosis {
   private final InferenceModule inference;
   private final OracleAuditClient oracles;
   private final LongSupplier clockMs;
-  private Map<Bytes32, Set<ByteString>> answers = Map.of();
+  private Map<Bytes32, AuditedModels> answers = Map.of();
   private long askAgainMs;
 
   SaleDiagnosis(InferenceModule inference, OracleAuditClient oracles, LongSupplier clockMs) {
@@ -32,7 +32,7 @@ public final class SaleDiagnosis {
 
   /** One model, or the first hundred. A name that is not listed gives no entry. */
   public SaleStatus of(Optional<String> name) {
-    Map<Bytes32, Set<ByteString>> loaded = loaded();
+    Map<Bytes32, AuditedModels> loaded = loaded();
     long nowS = inference.chain().nowS();
     Stream<ListedModel> chosen =
         name.isPresent()
@@ -51,15 +51,15 @@ public final class SaleDiagnosis {
             .toList());
   }
 
-  private static List<Bytes32> auditors(Map<Bytes32, Set<ByteString>> loaded, Bytes32 model) {
+  private static List<Bytes32> auditors(Map<Bytes32, AuditedModels> loaded, Bytes32 model) {
     ByteString id = ByteString.copyFrom(model.toArray());
     return loaded.entrySet().stream()
-        .filter(oracle -> oracle.getValue().contains(id))
+        .filter(oracle -> oracle.getValue().getModelsList().contains(id))
         .map(Map.Entry::getKey)
         .toList();
   }
 
-  private synchronized Map<Bytes32, Set<ByteString>> loaded() {
+  private synchronized Map<Bytes32, AuditedModels> loaded() {
     if (clockMs.getAsLong() >= askAgainMs) {
       answers = oracles.models();
       askAgainMs = clockMs.getAsLong() + REUSE_MS;

@@ -52,10 +52,10 @@ public final class Sessions {
     return add(id, terms, payment, nowS);
   }
 
-  /** Opens a session from this coordinator's vault credit, even for a paused offer. */
-  StoredSession openOwn(InferenceSession terms, Signature signature) {
+  /** Opens a session that this coordinator pays for, even for a paused offer. */
+  StoredSession openOwn(InferenceSession terms, MarketCalls.Payment payment) {
     Bytes32 id = terms.digest(market.domain());
-    var payment = new MarketCalls.Payment(0, 0, signature);
+
     checkPayment(id, terms, payment);
     return add(id, terms, payment, chain.nowS());
   }

@@ -21,11 +21,13 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.SessionFinal;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.payment.PaymentMethods;
+import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.chain.PayerSignatures;
 import network.assay.coordinator.app.chain.Sender;
 import network.assay.coordinator.app.chain.Sender.Sent;
@@ -57,6 +59,7 @@ final class FakeMarket implements InferenceChain {
   /** The payments that were sent, each with its signature. */
   final List<String> steps = new CopyOnWriteArrayList<>();
 
+  volatile boolean unavailable;
   final AtomicLong time = new AtomicLong(1_000_000);
   final Map<Address, BigInteger> balances = new ConcurrentHashMap<>();
   final Set<Address> suspended = ConcurrentHashMap.newKeySet();
@@ -114,6 +117,7 @@ final class FakeMarket implements InferenceChain {
 
   @Override
   public long nowS() {
+    requireChain();
     return time.get();
   }
 
@@ -124,6 +128,7 @@ final class FakeMarket implements InferenceChain {
 
   @Override
   public List<ListedModel> models() {
+    requireChain();
     return List.of(EchoWorkload.MODEL);
   }
 
@@ -147,8 +152,13 @@ final class FakeMarket implements InferenceChain {
   }
 
   @Override
-  public List<Bytes32> seedHashes(Bytes32 window, long committedAt) {
-    return FakeOracle.SEED_HASHES;
+  public AuditSampling sampling(Bytes32 window, InferenceState.Window state) {
+    return new AuditSampling(FakeOracle.SEED_HASHES, state.reserve(), false);
+  }
+
+  @Override
+  public BigInteger credit(Address account) {
+    return BigInteger.ZERO;
   }
 
   @Override
@@ -202,7 +212,7 @@ final class FakeMarket implements InferenceChain {
     return new Sender.Included(Keccak.hashUtf8(name + session).hex());
   }
 
-  private void credit(Address account, BigInteger amount) {
+  private void pay(Address account, BigInteger amount) {
     balances.merge(account, amount, BigInteger::add);
   }
 
@@ -226,7 +236,7 @@ final class FakeMarket implements InferenceChain {
         "open",
         simulateOpen(session, payment),
         () -> {
-          credit(source(session, payment), amount.negate());
+          pay(source(session, payment), amount.negate());
           begin(session, amount);
         });
   }
@@ -276,7 +286,7 @@ final class FakeMarket implements InferenceChain {
         "close",
         Optional.of("NotYetDue()").filter(_ -> nowS() <= s.endsAt() + NOTICE_S),
         () -> {
-          credit(Objects.requireNonNull(consumers.get(id)), s.balance());
+          pay(Objects.requireNonNull(consumers.get(id)), s.balance());
           sessions.put(
               id,
               new InferenceState.Session(
@@ -292,8 +302,8 @@ final class FakeMarket implements InferenceChain {
         "transfer",
         simulateTransfer(payment),
         () -> {
-          credit(payment.payer(), payment.authorization().value().negate());
-          credit(payment.authorization().to(), payment.authorization().value());
+          pay(payment.payer(), payment.authorization().value().negate());
+          pay(payment.authorization().to(), payment.authorization().value());
         });
   }
 
@@ -305,7 +315,7 @@ final class FakeMarket implements InferenceChain {
         "refund",
         Optional.of("RefundTooEarly()").filter(_ -> nowS() < refundableAt),
         () -> {
-          credit(payer, tokenBalance(deposit));
+          pay(payer, tokenBalance(deposit));
           balances.remove(deposit);
         });
   }
@@ -329,5 +339,11 @@ final class FakeMarket implements InferenceChain {
   @Override
   public Sent settle(InferenceSession session, Signature close, SignedMessage<SessionFinal> total) {
     throw new AssertionError("No fake device signs a total.");
+  }
+
+  private void requireChain() {
+    if (unavailable) {
+      throw new ChainUnavailable("The endpoint does not answer.", null);
+    }
   }
 }

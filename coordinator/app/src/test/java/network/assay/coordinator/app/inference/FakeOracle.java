@@ -31,6 +31,7 @@ import network.assay.contracts.wire.AuditQuery;
 import network.assay.contracts.wire.AuditSeed;
 import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.AuditStates;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
@@ -47,6 +48,8 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
   final AtomicInteger queries = new AtomicInteger();
   final AtomicReference<Bytes32> revealed;
   final ManagedChannel channel;
+  volatile int contextTokens;
+
   private final int index;
   private final Server server;
 
@@ -133,5 +136,15 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
   public void close() {
     channel.shutdownNow();
     server.shutdownNow();
+  }
+
+  @Override
+  public void listModels(Accepted request, StreamObserver<AuditedModels> reply) {
+    reply.onNext(
+        AuditedModels.newBuilder()
+            .addModels(ByteString.copyFrom(EchoWorkload.MODEL.id().toArray()))
+            .addContextTokens(contextTokens)
+            .build());
+    reply.onCompleted();
   }
 }

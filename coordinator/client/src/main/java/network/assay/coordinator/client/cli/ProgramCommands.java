@@ -80,6 +80,10 @@ final class ProgramCommands {
     } catch (ConfigProblem e) {
       throw new ConsumerException("INVALID_PROGRAM", String.valueOf(e.getMessage()), e);
     }
+    if (program.name().startsWith("0x")) {
+      throw new ConsumerException(
+          "INVALID_PROGRAM", "A program's name must not start with 0x, because ids do.");
+    }
     String id =
         options
             .registrar(endpoint.rpc(options))

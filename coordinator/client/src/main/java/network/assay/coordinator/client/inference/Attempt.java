@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
@@ -35,33 +36,69 @@ record Attempt(
       Duration.ofSeconds(InferenceRequest.CLOCK_SKEW_MAX_S / 2);
 
   Completion run() throws InterruptedException {
+    Optional<Exchange> earlier = purchase.signed().unanswered(offer.device());
+    if (earlier.isEmpty()) {
+      return signAndSend();
+    }
+    if (earlier.get().isExpired(nowS())) {
+      throw new RequestRefused(
+          400, Errors.REQUEST_EXPIRED, "", "The request is too old to repeat.");
+    }
+    if (!client.budget().resume(earlier.get().reservation())) {
+      throw new RequestRefused(409, "SESSION_ENDED", "", "The session has ended.");
+    }
+    return holding(earlier.get().reservation(), () -> send(earlier.get()));
+  }
+
+  private Completion signAndSend() throws InterruptedException {
     Optional<RequestCodec> codec = purchase.codec(offer);
     codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
-    BigInteger costMax = offer.costMax(purchase.request());
+    BigInteger costMax = purchase.costMax(offer);
     Function<BigInteger, PaidSession> draft = deposit -> client.sessions().draft(offer, deposit);
     Budget.Reservation reservation =
         client.budget().reserve(offer, costMax, devices, purchase.isCheapest(offer), draft);
+    return holding(
+        reservation,
+        () -> {
+          prepare(reservation);
+          client
+              .budget()
+              .prepareNext(offer, costMax, devices, draft)
+              .ifPresent(next -> {
+                var _ = CompletableFuture.runAsync(() -> open(next), Thread::startVirtualThread);
+              });
+          var exchange =
+              new Exchange(client.domain(), reservation, purchase.request(), codec, nowS());
+          purchase.signed().add(offer.device(), exchange);
+          return send(exchange);
+        });
+  }
+
+  /**
+   * Runs the request while its reservation counts as running, and tells the budget how it ended.
+   */
+  private Completion holding(Budget.Reservation reservation, Supplier<Completion> request) {
+    BigInteger costMax = purchase.costMax(offer);
     try {
-      prepare(reservation);
-      client
-          .budget()
-          .prepareNext(offer, costMax, devices, draft)
-          .ifPresent(next -> {
-            var _ = CompletableFuture.runAsync(() -> open(next), Thread::startVirtualThread);
-          });
-      return exchange(reservation, codec);
+      return request.get();
     } catch (RequestRefused refused) {
-      if (Errors.TOO_EXPENSIVE.contains(refused.code())
-          && reservation.amountMax().compareTo(costMax) < 0) {
-        throw Errors.insufficientQuota();
+      boolean budgetIsShort =
+          Errors.TOO_EXPENSIVE.contains(refused.code())
+              && reservation.amountMax().compareTo(costMax) < 0;
+      if (!budgetIsShort) {
+        if (Errors.endsSession(refused)) {
+          client.budget().retire(reservation.session());
+        }
+        throw refused;
       }
-      if (Errors.endsSession(refused)) {
-        client.budget().retire(reservation.session());
-      }
-      throw refused;
     } finally {
       client.budget().finish(reservation);
     }
+    throw client.budget().insufficient(costMax);
+  }
+
+  private long nowS() {
+    return client.settings().clock.instant().getEpochSecond();
   }
 
   private void prepare(Budget.Reservation reservation) {
@@ -83,21 +120,22 @@ record Attempt(
     }
   }
 
-  private Completion exchange(Budget.Reservation reservation, Optional<RequestCodec> codec) {
-    var exchange =
-        new Exchange(
-            client.domain(),
-            reservation,
-            purchase.request(),
-            codec,
-            client.settings().clock.instant().getEpochSecond());
-    ResponseFormat format = purchase.format(exchange.id(), offer.rules());
+  private Completion send(Exchange exchange) {
+    Budget.Reservation reservation = exchange.reservation();
+    ResponseFormat format = purchase.format(exchange.id(), reservation.session().offer.rules());
     InferenceReceipt receipt = receive(exchange, reservation, format);
     client.budget().charge(reservation, receipt.cost());
     client.receipts().add(receipt);
     byte[] output = receipt.content().orElseThrow().output();
     Usage usage = Exchange.usage(receipt);
     try {
+      if (format.isCancelled(output) && purchase.signed().replacesCutAnswer(offer.device())) {
+        throw new RequestRefused(
+            502,
+            Errors.COORDINATOR_UNREACHABLE,
+            "",
+            "The answer was cut off when the connection broke.");
+      }
       if (format.streams()) {
         format.finish(output, usage).forEach(purchase::send);
       }
@@ -118,15 +156,9 @@ record Attempt(
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused && !Errors.MAY_BE_CHARGED.contains(refused.code())) {
         client.budget().refuse(reservation);
-        // A device that disconnects may still charge what it has generated.
-        if (refused.code().equals(Errors.DEVICE_UNAVAILABLE)) {
-          client.receipts().expect(exchange.id(), client.budget()::count);
-        } else {
-          client.receipts().cancel(exchange.id());
-        }
-      } else {
-        client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
       }
+      // Whoever refused the request still has its signature.
+      client.receipts().expect(exchange.id(), cost -> client.budget().charge(reservation, cost));
       throw e;
     }
   }

@@ -31,7 +31,53 @@ final class Budget {
   private static final BigInteger REQUESTS_PER_DEPOSIT = BigInteger.valueOf(8);
 
   /** A part of a session's deposit that one request may spend. */
-  record Reservation(PaidSession session, BigInteger amountMax) {}
+  static final class Reservation {
+    private enum State {
+      HELD,
+      REFUSED,
+      CHARGED
+    }
+
+    private final PaidSession session;
+    private final BigInteger amountMax;
+    private State state = State.HELD;
+
+    private Reservation(PaidSession session, BigInteger amountMax) {
+      this.session = session;
+      this.amountMax = amountMax;
+      count(amountMax);
+    }
+
+    PaidSession session() {
+      return session;
+    }
+
+    BigInteger amountMax() {
+      return amountMax;
+    }
+
+    /** A known cost is final. Returns whether the state has changed. */
+    private boolean become(State next) {
+      if (state == State.CHARGED) {
+        return false;
+      }
+      count(amountMax.negate());
+      state = next;
+      count(amountMax);
+      return true;
+    }
+
+    private void count(BigInteger amount) {
+      switch (state) {
+        case HELD -> {
+          session.used = session.used.add(amount);
+          session.reserved = session.reserved.add(amount);
+        }
+        case REFUSED -> session.refused = session.refused.add(amount);
+        case CHARGED -> {}
+      }
+    }
+  }
 
   private final BigInteger total;
   private final InstantSource clock;
@@ -107,14 +153,14 @@ final class Budget {
         return take(oldest.get(), costMax);
       }
       BigInteger free = free();
-      BigInteger left = live().map(PaidSession::room).reduce(free, BigInteger::add);
+      BigInteger left = left();
       BigInteger amount = costMax.min(left).max(BigInteger.ONE);
       BigInteger depositMin = amount.max(offer.terms().depositMin());
       boolean isShort = left.compareTo(costMax.max(depositMin)) < 0;
       Optional<PaidSession> roomiest = of(offer).max(Comparator.comparing(PaidSession::room));
       BigInteger room = roomiest.map(PaidSession::room).orElse(BigInteger.ZERO);
       if (!cheapest && (isShort || free.compareTo(depositMin) < 0)) {
-        throw Errors.insufficientQuota();
+        throw insufficient(costMax.max(depositMin));
       }
       // A running request will return most of its reservation, which saves the gas of a new
       // session.
@@ -130,7 +176,7 @@ final class Budget {
       } else if (left.compareTo(depositMin) >= 0) {
         retire(live().min(Comparator.comparing(session -> session.lastUsed)).orElseThrow());
       } else {
-        throw Errors.insufficientQuota();
+        throw insufficient(costMax.max(depositMin));
       }
     }
     throw Errors.stopping();
@@ -143,6 +189,28 @@ final class Budget {
         .filter(session -> session.offer.prices().equals(offer.prices()))
         .filter(session -> session.offer.enclave().equals(offer.enclave()))
         .filter(session -> session.offer.rules().equals(offer.rules()));
+  }
+
+  /**
+   * The refusal of a request that the budget cannot pay. Sessions that hold money for failed
+   * requests are closed, so that their devices state what they really cost.
+   */
+  synchronized RequestRefused insufficient(BigInteger needed) {
+    BigInteger left = left();
+    retireIf(session -> session.running == 0 && session.reserved.signum() > 0);
+    BigInteger held =
+        total
+            .subtract(left)
+            .subtract(settled)
+            .subtract(
+                sessions.stream()
+                    .map(session -> session.used.subtract(session.reserved))
+                    .reduce(BigInteger.ZERO, BigInteger::add));
+    return Errors.insufficientQuota(left, needed, held);
+  }
+
+  private BigInteger left() {
+    return live().map(PaidSession::room).reduce(free(), BigInteger::add);
   }
 
   private BigInteger free() {
@@ -169,10 +237,19 @@ final class Budget {
   }
 
   private Reservation take(PaidSession session, BigInteger amount) {
-    session.used = session.used.add(amount);
     session.running++;
     session.lastUsed = clock.instant();
     return new Reservation(session, amount);
+  }
+
+  /** The same signed request runs again. Returns false if its session takes no more requests. */
+  synchronized boolean resume(Reservation reservation) {
+    if (stopped || reservation.session.retired) {
+      return false;
+    }
+    reservation.become(Reservation.State.HELD);
+    reservation.session.running++;
+    return true;
   }
 
   /** The request no longer runs. Its maximum stays reserved until its cost is known. */
@@ -184,21 +261,17 @@ final class Budget {
 
   /** The device signed this cost, or the request was never signed and the cost is zero. */
   synchronized void charge(Reservation reservation, BigInteger cost) {
-    PaidSession session = reservation.session();
-    session.used = session.used.subtract(reservation.amountMax()).add(cost);
-    spent = spent.add(cost);
-    notifyAll();
-  }
-
-  /** A request was charged although it was refused. Its session is already liable for it. */
-  synchronized void count(BigInteger cost) {
-    spent = spent.add(cost);
+    if (reservation.become(Reservation.State.CHARGED)) {
+      reservation.session.used = reservation.session.used.add(cost);
+      spent = spent.add(cost);
+      notifyAll();
+    }
   }
 
   /** The coordinator says that the request was not served. */
   synchronized void refuse(Reservation reservation) {
-    charge(reservation, BigInteger.ZERO);
-    reservation.session().refused = reservation.session().refused.add(reservation.amountMax());
+    reservation.become(Reservation.State.REFUSED);
+    notifyAll();
   }
 
   /** No further request uses this session. */
@@ -229,12 +302,13 @@ final class Budget {
     return sessions.stream().filter(each -> each.retired && each.running == 0).toList();
   }
 
-  /** Replaces a closed session's liability with what the chain charged it. */
-  synchronized void settle(PaidSession session, BigInteger charged) {
-    if (sessions.remove(session)) {
-      settled = settled.add(charged);
-      notifyAll();
+  /** Lowers a retired session's liability to what the chain allows. */
+  synchronized void settle(PaidSession session, ChainView.Charge charge) {
+    session.chargeMax = session.chargeMax.min(charge.most());
+    if (charge.isFinal() && sessions.remove(session)) {
+      settled = settled.add(charge.most());
     }
+    notifyAll();
   }
 
   /** Takes an amount for a job, or returns a negative one. */

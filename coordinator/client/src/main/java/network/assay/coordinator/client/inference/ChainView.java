@@ -15,8 +15,11 @@ interface ChainView {
   /** The listed model with this name or id. */
   Optional<ListedModel> model(String nameOrId);
 
-  /** What a session was charged in all; empty until it is closed. */
-  Optional<BigInteger> finalCharge(Bytes32 session);
+  /** The most that a session can be charged in all. It is final once the session is closed. */
+  record Charge(BigInteger most, boolean isFinal) {}
+
+  /** Empty if the session is not on chain. */
+  Optional<Charge> charge(Bytes32 session);
 
   static ChainView of(AssayContracts contracts) {
     var catalog = new ModelCatalog(contracts);
@@ -32,10 +35,13 @@ interface ChainView {
       }
 
       @Override
-      public Optional<BigInteger> finalCharge(Bytes32 session) {
+      public Optional<Charge> charge(Bytes32 session) {
         return Optional.of(contracts.inference().session(session))
-            .filter(state -> state.phase() == InferenceState.Phase.CLOSED)
-            .map(InferenceState.Session::charged);
+            .filter(state -> state.phase() != InferenceState.Phase.NONE)
+            .map(state ->
+                new Charge(
+                    state.charged().add(state.balance()),
+                    state.phase() == InferenceState.Phase.CLOSED));
       }
     };
   }

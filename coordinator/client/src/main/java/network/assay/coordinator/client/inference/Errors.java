@@ -3,6 +3,7 @@ package network.assay.coordinator.client.inference;
 import java.math.BigInteger;
 import java.util.Set;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /** The errors that the client raises itself, and the codes that it acts on. */
@@ -16,6 +17,9 @@ final class Errors {
 
   static final String DEVICE_SILENT = "DEVICE_SILENT";
 
+  static final String AMOUNT_TOO_LOW = "AMOUNT_TOO_LOW";
+  static final String REQUEST_EXPIRED = "REQUEST_EXPIRED";
+
   /** After these, the request's maximum stays reserved until its receipt arrives. */
   static final Set<String> MAY_BE_CHARGED =
       Set.of(COORDINATOR_UNREACHABLE, INVALID_RESPONSE, DEVICE_SILENT);
@@ -25,7 +29,7 @@ final class Errors {
       Set.of("SESSION_EXHAUSTED", "SESSION_ENDED", "SESSION_UNKNOWN", "PRICE_TOO_LOW");
 
   /** The request could cost more than its signed maximum or the rest of its session. */
-  static final Set<String> TOO_EXPENSIVE = Set.of("SESSION_EXHAUSTED", "AMOUNT_TOO_LOW");
+  static final Set<String> TOO_EXPENSIVE = Set.of("SESSION_EXHAUSTED", AMOUNT_TOO_LOW);
 
   private Errors() {}
 
@@ -51,13 +55,18 @@ final class Errors {
   }
 
   /** The status is 402, because several OpenAI clients retry every 429. */
-  static RequestRefused insufficientQuota() {
+  static RequestRefused insufficientQuota(BigInteger left, BigInteger needed, BigInteger held) {
+    String returning =
+        held.signum() > 0
+            ? " Another %s is held for requests of unknown cost, and returns as their sessions are settled."
+                .formatted(Amounts.dollars(held))
+            : "";
     return new RequestRefused(
         402,
         INSUFFICIENT_QUOTA,
         "",
-        "What is left of the budget cannot pay for this request. Start the proxy again with a new"
-            + " --budget, or ask for fewer tokens.");
+        "The budget has %s left, but this request needs %s.%s Ask for fewer tokens, or start the proxy again with a new --budget."
+            .formatted(Amounts.dollars(left), Amounts.dollars(needed), returning));
   }
 
   static RequestRefused budgetBelow(BigInteger depositMin) {

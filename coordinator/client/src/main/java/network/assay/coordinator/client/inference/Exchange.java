@@ -31,6 +31,7 @@ final class Exchange {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private final Eip712Domain domain;
+  private final Budget.Reservation reservation;
   private final PaidSession session;
   private final Payload payload;
   private final SignedMessage<InferenceRequest> request;
@@ -48,6 +49,7 @@ final class Exchange {
     byte[] salt = new byte[Bytes32.SIZE];
     RANDOM.nextBytes(salt);
     this.domain = domain;
+    this.reservation = reservation;
     this.session = reservation.session();
     this.codec = codec;
     this.payload = new Payload(Bytes32.of(salt), call.body());
@@ -63,6 +65,15 @@ final class Exchange {
 
   Bytes32 id() {
     return id;
+  }
+
+  Budget.Reservation reservation() {
+    return reservation;
+  }
+
+  /** Whether a device refuses to start on it because of its age. */
+  boolean isExpired(long nowS) {
+    return nowS - request.message().issuedAt() > InferenceRequest.CLOCK_SKEW_MAX_S;
   }
 
   /** Sends the request, passes on its text, and returns the checked receipt with its content. */

@@ -207,7 +207,7 @@ public final class InferenceClient implements AutoCloseable {
 
   private void settleClosedSessions(ChainView chain) {
     for (PaidSession session : parts.budget().unsettled()) {
-      chain.finalCharge(session.id).ifPresent(charge -> parts.budget().settle(session, charge));
+      chain.charge(session.id).ifPresent(charge -> parts.budget().settle(session, charge));
     }
   }
 

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.routing.Router;
+import network.assay.oracle.inference.workload.Usage;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -110,11 +111,20 @@ public record ModelOffer(
   }
 
   /**
-   * An upper bound on what a request can cost, found without a tokenizer. A conversation fits the
-   * context, and a batch of texts has at most two tokens for each byte of JSON.
+   * An upper bound on what a request can cost, found without a tokenizer. Where the workload gives
+   * no bound, a conversation fits the context, and a batch of texts has at most two tokens for each
+   * byte of JSON.
    */
-  BigInteger costMax(ApiRequest request) {
-    BigInteger amount = prices().amount(contextTokens + 2L * request.body().length, contextTokens);
+  BigInteger costMax(ApiRequest request, Optional<Usage> bound) {
+    BigInteger amount =
+        bound
+            .map(most ->
+                prices()
+                    .amount(
+                        Math.min(contextTokens, most.inputTokens()),
+                        Math.min(contextTokens, most.outputTokens())))
+            .orElseGet(
+                () -> prices().amount(contextTokens + 2L * request.body().length, contextTokens));
     return amount.add(auditFee(request.audit(), amount)).max(BigInteger.ONE);
   }
 

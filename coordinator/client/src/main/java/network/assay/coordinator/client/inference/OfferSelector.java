@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -49,6 +50,10 @@ final class OfferSelector {
 
   private final Map<String, Listing> listings = new ConcurrentHashMap<>();
   private final Map<String, Bytes32> modelIds = new ConcurrentHashMap<>();
+
+  /** An open session needs no chain, so a model that was found stays known through an outage. */
+  private final Map<String, LastKnown<Optional<Bytes32>>> catalog = new ConcurrentHashMap<>();
+
   private final Set<Bytes32> acceptedEnclaves = ConcurrentHashMap.newKeySet();
   private volatile Instant checkedAt = Instant.EPOCH;
   private final Router router;
@@ -168,7 +173,14 @@ final class OfferSelector {
   }
 
   private Optional<Bytes32> catalogId(String model) {
-    return settings.chain.flatMap(chain -> chain.model(model)).map(ListedModel::id);
+    LastKnown<Optional<Bytes32>> reading =
+        catalog.getOrDefault(
+            model,
+            new LastKnown<>(
+                () -> settings.chain.flatMap(chain -> chain.model(model)).map(ListedModel::id)));
+    Optional<Bytes32> id = reading.get();
+    catalog.compute(model, (_, _) -> id.isPresent() ? reading : null);
+    return id;
   }
 
   private List<Listed> listed(Optional<String> model) {

@@ -33,6 +33,12 @@ final class PaidSession {
   /** The maxima of requests that were refused. Only the chain proves that they cost nothing. */
   BigInteger refused = BigInteger.ZERO;
 
+  /** The part of {@link #used} whose cost is not known yet. */
+  BigInteger reserved = BigInteger.ZERO;
+
+  /** The most that the chain still lets it be charged. The device's signed total lowers it. */
+  BigInteger chargeMax;
+
   int running;
   Instant lastUsed;
   boolean retired;
@@ -44,6 +50,7 @@ final class PaidSession {
     this.terms = terms;
     this.id = id;
     this.key = key;
+    this.chargeMax = terms.budget();
     this.lastUsed = now;
     this.usableUntil = now.plusSeconds((terms.expiry() - offer.terms().timeS()) * 9 / 10);
     this.renewAt =
@@ -56,6 +63,6 @@ final class PaidSession {
 
   /** The most that the session can ever be charged. */
   BigInteger liability() {
-    return retired ? used.add(refused).min(terms.budget()) : terms.budget();
+    return retired ? used.add(refused).min(chargeMax) : terms.budget();
   }
 }

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.inference;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
+import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.inference.workload.Workload;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -77,9 +79,13 @@ final class Purchase {
   private final Set<Address> wasFull = new HashSet<>();
   private final Map<Router.Target, ModelOffer> offers = new HashMap<>();
   private final Map<InferenceRules, Boolean> allowedBy = new HashMap<>();
+  private final SignedRequests signed = new SignedRequests();
   private final RequestShape shape;
   private final long startNs = System.nanoTime();
   private Optional<RequestRefused> lastFailure = Optional.empty();
+
+  /** Empty once a device has counted more tokens. */
+  private Optional<Usage> usageBound = Optional.empty();
 
   /** The longest context that the request has exceeded. */
   private int tooShort;
@@ -152,6 +158,7 @@ final class Purchase {
     if (format(Bytes32.ZERO, InferenceRules.FULL).streams()) {
       caller.onStream.run();
     }
+    usageBound = workload.usageBound(request.body());
     for (int failures = 0; ; ) {
       requireCaller();
       try {
@@ -165,9 +172,10 @@ final class Purchase {
             || timeLeft().isNegative()) {
           throw refused;
         }
-        // That the budget cannot pay a dearer device says less than why the cheaper one failed.
-        lastFailure =
-            lastFailure.filter(_ -> refused.status() == 402).or(() -> Optional.of(refused));
+        // That another device is too dear, or that a repeat came too late, says less than the
+        // earlier failure.
+        boolean saysLess = refused.status() == 402 || refused.code().equals(Errors.REQUEST_EXPIRED);
+        lastFailure = lastFailure.filter(_ -> saysLess).or(() -> Optional.of(refused));
         // A load balancer needs a moment to drop a replica that has died.
         Thread.sleep(unreachable ? RETRY_PAUSE_MS << (failures - 1) : 0);
       }
@@ -198,7 +206,13 @@ final class Purchase {
   /** Notes what a failure says about the device, and returns whether another attempt could help. */
   private boolean learn(Attempt attempt, RequestRefused refused) {
     Address device = attempt.offer().device();
-    if (refused.code().equals(RequestRefused.TOO_LONG)) {
+    signed.refused(device, refused, attempt.queues());
+    if (refused.code().equals(Errors.REQUEST_EXPIRED) && lastFailure.isPresent()) {
+      return true;
+    }
+    if (refused.code().equals(Errors.AMOUNT_TOO_LOW) && usageBound.isPresent()) {
+      usageBound = Optional.empty();
+    } else if (refused.code().equals(RequestRefused.TOO_LONG)) {
       tooShort = Math.max(tooShort, attempt.offer().contextTokens());
     } else if (refused.code().equals(Router.BUSY) && !attempt.queues()) {
       wasFull.add(device);
@@ -252,7 +266,9 @@ final class Purchase {
               .of(
                   model,
                   device ->
-                      !excluded.contains(device) && request.device().orElse(device).equals(device));
+                      !excluded.contains(device)
+                          && signed.allows(device)
+                          && request.device().orElse(device).equals(device));
     } catch (RequestRefused none) {
       throw none.code().equals(Errors.COORDINATOR_UNREACHABLE) ? none : lastFailure.orElse(none);
     }
@@ -296,6 +312,14 @@ final class Purchase {
 
   boolean isCheapest(ModelOffer offer) {
     return shape.costAt(offer.prices()) <= lowestCost;
+  }
+
+  BigInteger costMax(ModelOffer offer) {
+    return offer.costMax(request, usageBound);
+  }
+
+  SignedRequests signed() {
+    return signed;
   }
 
   ApiRequest request() {

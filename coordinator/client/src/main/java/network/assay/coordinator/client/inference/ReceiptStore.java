@@ -66,19 +66,12 @@ final class ReceiptStore {
    */
   void begin(Bytes32 id) {
     try {
-      markers.touch(id);
+      if (!Files.exists(markers.file(id))) {
+        markers.touch(id);
+      }
     } catch (IOException e) {
       throw new RequestRefused(
           500, "CANNOT_STORE", "", "The request was not sent, because it cannot be recorded: " + e);
-    }
-  }
-
-  /** Drops the record of a request that was refused. */
-  void cancel(Bytes32 id) {
-    try {
-      forget(id);
-    } catch (IOException e) {
-      settings.warnings.accept("The record of request " + id + " cannot be deleted: " + e);
     }
   }
 

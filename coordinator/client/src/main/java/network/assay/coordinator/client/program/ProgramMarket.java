@@ -59,7 +59,7 @@ public record ProgramMarket(
   public static ProgramManifest find(AssayContracts contracts, String nameOrId) {
     List<ProgramManifest> listed = ProgramCatalog.listed(contracts);
     return listed.stream()
-        .filter(each -> each.name().equals(nameOrId) || each.id().hex().equals(nameOrId))
+        .filter(ProgramCatalog.matching(nameOrId))
         .findFirst()
         .orElseThrow(() ->
             new ConsumerException(

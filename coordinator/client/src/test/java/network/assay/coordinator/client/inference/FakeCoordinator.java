@@ -255,6 +255,10 @@ public final class FakeCoordinator implements AutoCloseable {
     InferenceReceipt receipt =
         device.answer(session, new SignedMessage<>(request, signature(body)), payload);
     receipts.put(id, receipt);
+    if (device.fault == Fault.BUSY_BUT_CHARGES) {
+      now = now.plusSeconds(5);
+      throw new RequestRefused(503, "BUSY", "", "The device is busy.");
+    }
     exchange.sendResponseHeaders(200, 0);
     try {
       stream(exchange.getResponseBody(), device, receipt, payload);

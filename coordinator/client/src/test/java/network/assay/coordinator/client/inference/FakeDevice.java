@@ -39,6 +39,7 @@ final class FakeDevice {
     WRONG_TRANSCRIPT,
     NO_RESULT,
     BUSY,
+    BUSY_BUT_CHARGES,
     SILENT,
     SHORT_CONTEXT,
     UNAVAILABLE

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -57,7 +58,8 @@ class InferenceClientTest {
   private static final ApiRequest STREAM = request("\"stream\":true");
 
   @AutoClose private final FakeCoordinator market = new FakeCoordinator();
-  private final Map<Bytes32, BigInteger> finalCharges = new ConcurrentHashMap<>();
+  private final Map<Bytes32, ChainView.Charge> charges = new ConcurrentHashMap<>();
+  private volatile Runnable onChainRead = () -> {};
   private final Path folder;
 
   InferenceClientTest(@TempDir Path folder) throws IOException {
@@ -90,12 +92,13 @@ class InferenceClientTest {
             new ChainView() {
               @Override
               public Optional<ListedModel> model(String nameOrId) {
+                onChainRead.run();
                 return Optional.of(new ListedModel(model, Address.ZERO, manifest));
               }
 
               @Override
-              public Optional<BigInteger> finalCharge(Bytes32 session) {
-                return Optional.ofNullable(finalCharges.get(session));
+              public Optional<Charge> charge(Bytes32 session) {
+                return Optional.ofNullable(charges.get(session));
               }
             });
     return settings;
@@ -248,7 +251,10 @@ class InferenceClientTest {
       assertThat(market.claimable()).isBetween(2_900L, 3_000L);
       market.refusal = Optional.empty();
       assertRefused(() -> client.complete(WHOLE), "insufficient_quota", "--budget");
-      market.sessions.keySet().forEach(id -> finalCharges.put(id, BigInteger.ZERO));
+      market
+          .sessions
+          .keySet()
+          .forEach(id -> charges.put(id, new ChainView.Charge(BigInteger.ZERO, true)));
       await("the budget returns").ignoreExceptions().untilAsserted(() -> client.complete(WHOLE));
     }
   }
@@ -388,6 +394,43 @@ class InferenceClientTest {
     try (InferenceClient client = market.client(folder).open()) {
       assertThat(client.complete(WHOLE).receipt().session().device())
           .isEqualTo(market.dear.key.address());
+    }
+  }
+
+  @Test
+  void theBudgetOfFailedRequestsReturnsOnceTheirSessionIsSettled() throws IOException {
+    market.devices.remove(market.dear);
+    market.cheap.fault = Fault.NO_RESULT;
+    try (InferenceClient client =
+        withChain(FakeCoordinator.MODEL).budget(BigInteger.valueOf(600)).open()) {
+      for (int i = 0; i < 3; i++) {
+        assertThatThrownBy(() -> client.complete(STREAM)).isInstanceOf(RequestRefused.class);
+      }
+      market.cheap.fault = Fault.NONE;
+      assertThatThrownBy(() -> client.complete(WHOLE))
+          .hasMessageMatching(
+              "The budget has \\S+ left, but this request needs \\S+ Another \\S+ is held .*");
+      await("the sessions end").until(() -> !market.ended.isEmpty());
+      market
+          .sessions
+          .keySet()
+          .forEach(id -> charges.put(id, new ChainView.Charge(BigInteger.valueOf(100), false)));
+      await("the budget returns").ignoreExceptions().untilAsserted(() -> client.complete(WHOLE));
+    }
+  }
+
+  @Test
+  void anOpenSessionOutlastsAnOutageOfTheChain() throws IOException {
+    var outage = new CompletableFuture<Void>();
+    try (InferenceClient client = withChain(FakeCoordinator.MODEL).open()) {
+      client.complete(WHOLE);
+      onChainRead = outage::join;
+      for (int minute = 0; minute < 2; minute++) {
+        market.now = market.now.plusSeconds(61);
+        assertThat(client.complete(WHOLE).receipt().cost()).isEqualTo(100);
+      }
+      outage.complete(null);
+      assertThat(market.sessions).hasSize(1);
     }
   }
 }

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -74,14 +75,15 @@ class RoutingTest {
   }
 
   @Test
-  void aBrokenConnectionIsRetriedAsANewRequest() throws IOException {
+  void aBrokenConnectionIsRetriedWithTheSameRequest() throws IOException {
     market.pause =
         () ->
             market.cheap.fault =
                 market.requests.size() == 1 ? FakeDevice.Fault.NO_RESULT : FakeDevice.Fault.NONE;
     try (InferenceClient client = settings.open()) {
       assertThat(client.complete(REQUEST).receipt().cost()).isEqualTo(100);
-      assertThat(market.requests).hasSize(2).doesNotHaveDuplicates();
+      assertThat(market.requests).hasSize(2).containsOnly(market.requests.getFirst());
+      assertThat(client.spent()).isEqualTo(100);
     }
   }
 
@@ -116,5 +118,17 @@ class RoutingTest {
       await().until(() -> Files.notExists(decided));
     }
     assertThat(pending).exists();
+  }
+
+  @Test
+  void aDeviceThatIsAlwaysBusyGetsOneSignedRequestAndItsChargeIsFound() throws IOException {
+    market.devices.remove(market.dear);
+    market.cheap.fault = FakeDevice.Fault.BUSY_BUT_CHARGES;
+    try (InferenceClient client = settings.open()) {
+      assertThatThrownBy(() -> client.complete(REQUEST)).hasMessageContaining("busy");
+      assertThat(market.requests).hasSizeGreaterThan(10).containsOnly(market.requests.getFirst());
+      market.now = market.now.plusSeconds(600);
+      await().until(() -> client.spent().intValueExact() == 100);
+    }
   }
 }

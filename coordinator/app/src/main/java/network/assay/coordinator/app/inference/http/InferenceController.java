@@ -64,7 +64,7 @@ public class InferenceController {
       @Parameter(description = "reduced also lists the offers of that tier") @RequestParam("tier")
           Optional<String> tier) {
     Optional<Bytes32> model = name.map(this::modelId);
-    long nowS = inference.chain().nowS();
+    long nowS = inference.offers().nowS();
     List<InferenceViews.Offer> offers =
         (tier.equals(Optional.of(InferenceTier.REDUCED.label()))
                 ? inference.offers().ofEveryTier(nowS)
