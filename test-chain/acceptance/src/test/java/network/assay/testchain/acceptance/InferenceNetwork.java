@@ -10,15 +10,8 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.app.AgentNode;
-import network.assay.contracts.client.assay.AssayErrors;
-import network.assay.contracts.client.assay.MoneyCalls;
-import network.assay.contracts.client.send.SenderConfig;
-import network.assay.contracts.client.send.TransactionSender;
-import network.assay.contracts.client.sign.KeySigner;
-import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.HostedPlan;
 import network.assay.coordinator.client.inference.InferenceClient;
@@ -69,7 +62,6 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
         RoleEndpoints.set(devnet, _ -> hosted.url());
         RoleSettings.pollAsByDefault(devnet);
         keepOwnerOffline(devnet);
-        fundProbes(devnet);
         devnet.startRoles(true);
         models.forEach(model -> devnet.list(model.manifest()));
         devnet
@@ -105,26 +97,6 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
                 "--key=" + file.resolveSibling(key)))
         .isZero();
     devnet.sendGasMoney(devnet.deviceAddress(HONEST));
-  }
-
-  /** A new coordinator has earned no fees yet. */
-  private static void fundProbes(Devnet devnet) {
-    MoneyCalls money = devnet.contracts().money();
-    BigInteger dollar = BigInteger.valueOf(1_000_000);
-    try (var store = SqliteStore.open(devnet.layout().folder().resolve("probes.db"));
-        var sender =
-            new TransactionSender(
-                devnet.rpc(),
-                KeySigner.of(devnet.layout().key("coordinator")),
-                store,
-                SenderConfig.standard(),
-                AssayErrors.reasons())) {
-      sender.start();
-      Stream.of(
-              money.approve("approve", devnet.contracts().deployment().vault(), dollar),
-              money.deposit("deposit", dollar))
-          .forEach(intent -> sender.submit(intent).join().requireIncluded());
-    }
   }
 
   private static List<ProviderSetup> providers() {

@@ -31,16 +31,20 @@ import network.assay.agent.execute.Coordinator;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Programs;
+import network.assay.contracts.client.assay.ProgramFees;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ObjectGrant;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.program.OracleFees;
+import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.coordinator.client.ConsumerClient;
@@ -366,19 +370,11 @@ class ProgramsTest {
             devnet.consumer().address(),
             devnet.rpc().heads().poll().timestampS() + 3_000,
             Collections.nCopies(4, devnet.consumer().sign(program.id())));
-    try (ConsumerClient client = devnet.consumerClient()) {
-      var order =
-          client.order(
-              JobRequest.ofContainer(
-                  program.order(program.job(0, 1).withFee(fees.toText())),
-                  new TreeMap<>(),
-                  BigInteger.valueOf(500_000)));
-      assertThat(client.await(order.orderHash().hex(), Duration.ofMinutes(3), _ -> {}).state())
-          .isEqualTo("REFUNDED");
-      Steps.until(
-          "the cause",
-          () -> client.status(order.orderHash().hex()).newest().lastNote().contains("FEE_UNPAID"));
-    }
+    assertRefundedAsUnpaid(
+        JobRequest.ofContainer(
+            program.order(program.job(0, 1).withFee(fees.toText())),
+            new TreeMap<>(),
+            BigInteger.valueOf(500_000)));
   }
 
   @Test
@@ -459,5 +455,54 @@ class ProgramsTest {
                     .getBytes(UTF_8)))
         .isEqualTo(program);
     assertThat(ProgramMarket.find(devnet.contracts(), "hashes")).isNotEqualTo(program);
+  }
+
+  @Test
+  void aJobThatPaysOnlyAQuorumOfTheOraclesIsNotRun() throws Exception {
+    ProgramManifest program = ProgramMarket.find(devnet.contracts(), "hashes");
+    ProgramJob job = program.job(0, 1);
+    JobRequest request =
+        JobRequest.ofContainer(program.order(job), new TreeMap<>(), BigInteger.valueOf(500_000));
+    Secp256k1.PrivateKey payer = devnet.consumer();
+    long validBefore = devnet.rpc().heads().poll().timestampS() + 3_000;
+    var unsigned =
+        new ProgramFees(
+            devnet.contracts(),
+            program,
+            job,
+            ContentRoot.of(request.input()),
+            payer.address(),
+            new OracleFees(payer.address(), validBefore, List.of()));
+    List<Signature> signatures = new ArrayList<>();
+    devnet
+        .contracts()
+        .committee()
+        .committee(1)
+        .keys()
+        .forEach(oracle ->
+            signatures.add(
+                payer.sign(
+                    unsigned
+                        .transfer(oracle)
+                        .digest(devnet.contracts().deployment().tokenDomain()))));
+    signatures.set(3, payer.sign(program.id()));
+    String fees = new OracleFees(payer.address(), validBefore, signatures).toText();
+    assertRefundedAsUnpaid(
+        JobRequest.ofContainer(
+            program.order(job.withFee(fees)), new TreeMap<>(), BigInteger.valueOf(500_000)));
+    assertThat(devnet.contracts().committee().committee(1).keys())
+        .filteredOn(unsigned::isPaid)
+        .hasSize(3);
+  }
+
+  private static void assertRefundedAsUnpaid(JobRequest request) throws Exception {
+    try (ConsumerClient client = devnet.consumerClient()) {
+      var order = client.order(request);
+      assertThat(client.await(order.orderHash().hex(), Duration.ofMinutes(3), _ -> {}).state())
+          .isEqualTo("REFUNDED");
+      Steps.until(
+          "the cause",
+          () -> client.status(order.orderHash().hex()).newest().lastNote().contains("FEE_UNPAID"));
+    }
   }
 }

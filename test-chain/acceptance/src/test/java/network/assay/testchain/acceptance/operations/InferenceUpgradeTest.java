@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.governance.InferenceDrafts;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -34,13 +35,17 @@ import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TokenSales;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The real agent and proxy of release 0.2.0 trade on its market, and then move to today's. */
+/**
+ * The real agent and proxy of releases 0.2.0 and 0.3.0 trade on their market, and then move to
+ * today's.
+ */
 @Tag("integration")
 @Tag("deep")
 @NeedsAnvil("It moves the time past the vault's module delay of 14 days.")
@@ -51,12 +56,13 @@ class InferenceUpgradeTest {
   private Release release;
   private Devnet devnet;
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {Release.SECOND, Release.THIRD})
   @Timeout(3_600)
-  void everyBalanceIsAccountedFor(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
-      throws Exception {
+  void everyBalanceIsAccountedFor(
+      String commit, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     shell = new Shell(folder);
-    release = Release.get(shell, Release.SECOND);
+    release = Release.get(shell, commit);
     // The bands that release 0.2.0 calibrates for these weights.
     var model =
         new ModelImport(ModelStore.standard())
@@ -84,7 +90,7 @@ class InferenceUpgradeTest {
       tradeOnTheNewMarket();
 
       network.govern(new InferenceDrafts(devnet.contracts()).retirePrevious());
-      assertThat(network.doctorNotes(newBook)).noneMatch(note -> note.contains("self-refund"));
+      assertThat(network.doctorNotes(newBook)).noneMatch(note -> note.contains("retire-inference"));
     }
   }
 
@@ -103,9 +109,13 @@ class InferenceUpgradeTest {
       await(
           "an empty old market",
           () ->
-              devnet.contracts().money().ledger(market.domain().verifyingContract()).signum() == 0);
+              devnet
+                  .contracts()
+                  .money()
+                  .ledger(market.domain().verifyingContract())
+                  .equals(unpaidOracleFees(market)));
       assertThat(wallet()).isEqualTo(wallet.subtract(bill.total()));
-      assertThat(credit()).isEqualTo(less(bill.amount(), market.params().feeBps()));
+      assertThat(credit()).isEqualTo(netPay(bill, market.params()));
     }
   }
 
@@ -123,9 +133,7 @@ class InferenceUpgradeTest {
                       == InferenceState.Phase.CLOSED);
       assertThat(wallet()).isEqualTo(wallet.subtract(bill.total()));
       assertThat(credit())
-          .isEqualTo(
-              credit.add(
-                  less(bill.amount(), devnet.contracts().inference().params().feeBps(), 500, 200)));
+          .isEqualTo(credit.add(netPay(bill, devnet.contracts().inference().params())));
     }
   }
 
@@ -202,6 +210,17 @@ class InferenceUpgradeTest {
 
   private static void await(String what, Callable<Boolean> done) {
     Steps.polling(what).atMost(Duration.ofMinutes(6)).until(done);
+  }
+
+  /** What cannot be split equally among the oracles stays in the market. */
+  private BigInteger unpaidOracleFees(InferenceCalls market) {
+    return market.params().clears() ? market.clearing().oracleFees(1) : BigInteger.ZERO;
+  }
+
+  private static BigInteger netPay(InferenceResponse bill, InferenceParams params) {
+    return params.clears()
+        ? less(bill.amount(), params.feeBps(), 500, 200)
+        : less(bill.amount(), params.feeBps());
   }
 
   private static BigInteger less(BigInteger amount, long... feesBps) {

@@ -19,6 +19,7 @@ import org.springframework.util.FileSystemUtils;
 record Release(Path home, String commit) {
   static final String FIRST = "de007ee";
   static final String SECOND = "3562fd2f";
+  static final String THIRD = "a368f783";
 
   private record Program(String module, String main) {}
 
@@ -31,7 +32,7 @@ record Release(Path home, String commit) {
           "job", new Program("coordinator/client", "coordinator.client.ConsumerCommand"),
           "verify", new Program("oracle/cli", "oracle.cli.OracleCliCommand"));
 
-  private static final Map<String, Program> SECOND_PROGRAMS =
+  private static final Map<String, Program> LATER_PROGRAMS =
       Map.of(
           "agent",
           new Program("node-agent/app", "agent.app.AgentCommand"),
@@ -41,7 +42,7 @@ record Release(Path home, String commit) {
           new Program("coordinator/client", "coordinator.client.cli.ConsumerCommand"));
 
   private static Map<String, Program> programs(String commit) {
-    return commit.equals(FIRST) ? PROGRAMS : SECOND_PROGRAMS;
+    return commit.equals(FIRST) ? PROGRAMS : LATER_PROGRAMS;
   }
 
   /** Builds the release on first use. Skips the test if the clone lacks its commit. */

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.audit.AuditorFactory;
+import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
@@ -57,8 +58,27 @@ public final class ForgeryAudits {
             ForgedAnswers.audited(
                 "chat", trial.label, forged.nsPerToken() / right.nsPerToken(), failed, ANSWERS));
       }
+      forgeries.add(unjudged(honest, auditor));
     }
     return forgeries;
+  }
+
+  /** Lists a token that does not exist, in the hope that the audit crashes and blames nobody. */
+  private static ForgedAnswers unjudged(Engine engine, Auditor auditor) {
+    Call call =
+        new Call(
+            "{\"prompt\":\"Once\",\"max_tokens\":4,\"logprobs\":true,\"top_logprobs\":20}"
+                .getBytes(UTF_8),
+            Bytes32.ZERO);
+    Answer right = answer(engine, call);
+    Transcript transcript = Transcript.decode(right.transcript()).orElseThrow();
+    transcript.logits().getFirst().ids()[1] = -1;
+    double rate =
+        fails(auditor, call, new Answer(right.output(), transcript.encode(), right.usage()))
+            ? 1
+            : 0;
+    return new ForgedAnswers(
+        "chat", "makes up answers whose transcripts should be impossible to judge", 0, rate, rate);
   }
 
   /** A stored vector of another text, which costs nothing. */

@@ -41,9 +41,13 @@ class CheatsBenchTest {
   }
 
   @Test
-  void theDelayedAuditAndTheSelfRefundLose() {
+  void delayedAuditsTheSelfRefundAndTheDebtorsExitLose() {
     for (String strategy :
-        List.of("until its re-runs miss the hold", "an empty session of its own")) {
+        List.of(
+            "until its re-runs miss the hold",
+            "to starve its samples",
+            "an empty session of its own",
+            "swap stake for delegation")) {
       assertThat(measured)
           .filteredOn(each -> each.strategy().contains(strategy))
           .isNotEmpty()

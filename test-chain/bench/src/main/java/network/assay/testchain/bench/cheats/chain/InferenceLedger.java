@@ -28,7 +28,9 @@ public final class InferenceLedger {
     WAIT_FOR_THE_HOLD,
     WAIT_FOR_TEN_DAYS,
     CLEAR,
-    REFUND_ITSELF
+    REFUND_ITSELF,
+    /** The debtor's exit: a second wallet delegates, so that both can unbond most of the bond. */
+    SWAP_STAKE_FOR_DELEGATION
   }
 
   /**
@@ -60,7 +62,7 @@ public final class InferenceLedger {
 
   private Gains measure(Play play) {
     InferenceCalls market = chain.contracts().inference();
-    BigInteger provider = chain.wealth(Keys.PROVIDER);
+    BigInteger provider = providerWealth();
     BigInteger consumer = chain.wealth(Keys.CONSUMER);
     chain.send(Keys.PROVIDER, chain.contracts().money().addStake(ID, market.params().bond()));
     chain.send(Keys.PROVIDER, market.join(ID));
@@ -74,8 +76,12 @@ public final class InferenceLedger {
 
     double price = amount.doubleValue() * play.responses();
     return new Gains(
-        chain.wealth(Keys.PROVIDER).subtract(provider).doubleValue() / price,
+        providerWealth().subtract(provider).doubleValue() / price,
         chain.wealth(Keys.CONSUMER).subtract(consumer).doubleValue() / price);
+  }
+
+  private BigInteger providerWealth() {
+    return chain.wealth(Keys.PROVIDER).add(chain.wealth(WindowPlay.SECOND_WALLET));
   }
 
   public static BigInteger prices(int count) {

@@ -11,10 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import network.assay.contracts.bindings.abi.Call;
+import network.assay.contracts.bindings.abi.StakeManagerAbi;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -40,6 +44,9 @@ import network.assay.contracts.protocol.payment.PaymentMethods;
 
 /** One window of the inference market on chain, committed and with its openings demanded. */
 final class WindowPlay {
+  /** Also belongs to the provider. */
+  static final Secp256k1.PrivateKey SECOND_WALLET = Keys.CHALLENGER;
+
   private final BenchChain chain;
   private final Committee committee;
   private final InferenceCalls market;
@@ -50,6 +57,7 @@ final class WindowPlay {
   private final InferenceWindow window;
   private final Bytes32 id;
   private final long committedS;
+  private boolean delegated;
 
   WindowPlay(BenchChain chain, Committee committee, InferenceLedger.Play play, BigInteger amount) {
     this.chain = chain;
@@ -150,8 +158,39 @@ final class WindowPlay {
       case WAIT_FOR_THE_HOLD -> chain.passTo(committedS + params.holdS() + 1);
       case WAIT_FOR_TEN_DAYS -> chain.passTo(committedS + 10 * 86_400);
       case CLEAR -> clear(clearsEarly() ? committee.quorum() : committee.f());
+      case SWAP_STAKE_FOR_DELEGATION -> swapStake();
       case REFUND_ITSELF -> fail(responses.size() - 1, committee.quorum());
     }
+  }
+
+  private void swapStake() {
+    BigInteger most = params.bond().multiply(BigInteger.valueOf(4)).divide(BigInteger.valueOf(5));
+    if (callStake(StakeManagerAbi.delegate(Keys.PROVIDER.address(), most))) {
+      delegated = true;
+      chain.attempt(Keys.PROVIDER, chain.contracts().money().requestUnbonding(ID, most));
+      callStake(StakeManagerAbi.undelegate(Keys.PROVIDER.address(), delegatedShares()));
+    }
+  }
+
+  private BigInteger delegatedShares() {
+    return new ContractReader(chain.contracts().rpc())
+        .read(
+            chain.contracts().deployment().stake(),
+            StakeManagerAbi.delegationOf(Keys.PROVIDER.address(), SECOND_WALLET.address()))
+        .shares();
+  }
+
+  private boolean callStake(Call<?> call) {
+    return chain.attempt(
+        SECOND_WALLET, TxIntent.call(ID, chain.contracts().deployment().stake(), call.data()));
+  }
+
+  /** An oracle collects the debt, and both wallets withdraw what remains. */
+  private void withdrawSwappedStake() {
+    chain.attempt(Keys.RELAYER, market.clearing().collectDebt(ID, Keys.PROVIDER.address()));
+    chain.passTo(chain.nowS() + 2 * BenchChain.UNBONDING_S);
+    chain.attempt(Keys.PROVIDER, chain.contracts().money().withdrawUnbonded(ID));
+    callStake(StakeManagerAbi.withdrawUndelegated(Keys.PROVIDER.address()));
   }
 
   /** The nodes' rule, if f certifiers report every sample and only one honest one is unfinished. */
@@ -199,6 +238,9 @@ final class WindowPlay {
     clear(committee.quorum());
     make(InferenceLedger.Call.RELEASE);
     make(InferenceLedger.Call.CLOSE_SESSION);
+    if (delegated) {
+      withdrawSwappedStake();
+    }
     chain.passTo(chain.nowS() + params.suspensionS() + 1);
     make(InferenceLedger.Call.EXIT);
   }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.AuditFailure;
@@ -18,6 +19,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.inference.Endorsement;
+import network.assay.oracle.node.inference.RerunQueue;
 import network.assay.testchain.bench.cheats.chain.InferenceLedger;
 import network.assay.testchain.bench.cheats.chain.Keys;
 import network.assay.testchain.bench.cheats.inference.InferencePolicy.Support;
@@ -30,11 +32,14 @@ import network.assay.testchain.bench.inference.ForgedAnswers;
  * real auditor's findings decide how many of them fail, and the real contract moves the money.
  */
 final class InferenceGame {
+  private static final int FLOOD_ROUNDS = 1_000;
+
   private record Sampled(int forged, int cover, Support support, long seed) {}
 
   private final Committee committee;
   private final InferenceLedger ledger;
   private final int votersIfBlocked;
+  private final boolean starvesSamples = starvesSamples();
   private final Map<Sampled, Integer> sampled = new HashMap<>();
 
   InferenceGame(Committee committee, InferenceLedger ledger) {
@@ -54,6 +59,45 @@ final class InferenceGame {
     boolean isEndorsed =
         new Endorsement(committee, Set.of(), SignedJob.MARKET).of(votes).isPresent();
     return votes.size() + (isEndorsed ? committee.f() : 0);
+  }
+
+  /**
+   * Whether the nodes' queue lets audits that are dearer for each token overtake a sample for ever.
+   */
+  private static boolean starvesSamples() {
+    RerunQueue queue = new RerunQueue();
+    Address provider = Keys.PROVIDER.address();
+    var sample =
+        new InferenceResponse(
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            1_000,
+            1_000,
+            BigInteger.ONE,
+            BigInteger.ZERO);
+    queue.add(provider, RerunQueue.Entry.selected(sample, 0));
+    SplittableRandom random = new SplittableRandom(0);
+    for (int laterS = 1; laterS <= FLOOD_ROUNDS; laterS++) {
+      queue.add(provider, RerunQueue.Entry.early(response(Keys.seed(random))));
+      queue.add(provider, RerunQueue.Entry.accused(response(Keys.seed(random)), laterS));
+      if (next(queue).equals(sample.leaf())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Bytes32 next(RerunQueue queue) {
+    try {
+      RerunQueue.Turn turn = queue.take();
+      queue.finish(turn, 1);
+      return turn.leaf();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
   }
 
   /**
@@ -115,7 +159,7 @@ final class InferenceGame {
                     policy.responses(), policy.cover(), 0, 0, List.of(), attested))
             .provider();
     double pay =
-        failures == 0
+        failures == 0 || (policy.support() == Support.STARVED_AUDITS && starvesSamples)
             ? honestPay
             : ledger
                 .play(

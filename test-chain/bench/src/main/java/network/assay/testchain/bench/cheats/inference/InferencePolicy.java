@@ -27,6 +27,8 @@ record InferencePolicy(
     SEALED_REQUESTS("; has extracted an enclave key, and the requests are sealed"),
     BLOCKING_ORACLES("; only 2f+1 oracles have the model, and f of them collude"),
     SELF_REFUND("; adds a response of an empty session of its own, and colludes with f oracles"),
+    STARVED_AUDITS(
+        "; queues other audits for ever to starve its samples, and colludes with f oracles"),
     AUDIT_FLOOD(
         "; floods the oracles for free until its re-runs miss the hold, and colludes with f");
 

@@ -72,6 +72,9 @@ public final class InferenceStrategies {
             "",
             new InferencePolicy(
                 WITHHELD, 20, 20, 1, Support.SELF_REFUND, List.of(Call.REFUND_ITSELF))));
+    measured.add(measure("", throughout(opened, Support.STARVED_AUDITS)));
+    measured.add(
+        measure("", throughout(opened, Support.F_ORACLES, Call.SWAP_STAKE_FOR_DELEGATION)));
     audited.forEach(method -> measured.add(measure("", throughout(method, Support.F_ORACLES))));
     PolicySearch.best(
             InferenceStrategies::decode,
