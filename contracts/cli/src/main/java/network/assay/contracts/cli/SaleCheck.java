@@ -21,6 +21,7 @@ import network.assay.contracts.service.network.SaleStatus;
 
 /** Says why a model is not on sale, and which role must act. */
 final class SaleCheck {
+  private static final String OUTDATED = "known fault (outdated nodes)";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int ANSWER_BYTES_MAX = 1 << 20;
 
@@ -42,6 +43,7 @@ final class SaleCheck {
     List<CheckResult> results = new ArrayList<>();
     results.add(
         ClockCheck.againstCoordinator(Instant.now().getEpochSecond(), status.clockS(), chainS));
+    outdatedNodes(status, committee).ifPresent(results::add);
     if (status.models().isEmpty()) {
       results.add(
           missing(
@@ -57,6 +59,22 @@ final class SaleCheck {
               .orElseGet(() -> new CheckResult.Accepted(check, "on sale")));
     }
     return results;
+  }
+
+  private static Optional<CheckResult> outdatedNodes(SaleStatus status, Committee committee) {
+    String advice =
+        " release 0.3.0 or older, whose inference faults are in docs/trust/THREATS.md. Update the oracles first, then coordinators, agents and proxies.";
+    if (status.outdated().isEmpty()) {
+      return Optional.of(new CheckResult.Noted(OUTDATED, "The coordinator runs" + advice));
+    }
+    List<Address> oracles =
+        committee.keys().stream()
+            .filter(key ->
+                status.outdated().get().contains(committee.pins().get(committee.indexOf(key))))
+            .toList();
+    return oracles.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new CheckResult.Noted(OUTDATED, "The oracles " + oracles + " run" + advice));
   }
 
   private static CheckResult missing(String check, boolean required, String cause) {

@@ -322,7 +322,8 @@ class DoctorTest {
                 ? List.of()
                 : List.of(
                     new SaleStatus.ModelStatus(
-                        Bytes32.ZERO, "tiny", pins.subList(0, loaded), offer)));
+                        Bytes32.ZERO, "tiny", pins.subList(0, loaded), offer)),
+            Optional.of(pins.subList(0, 1)));
     HttpServer coordinator =
         HttpServer.create(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -338,7 +339,7 @@ class DoctorTest {
               NetworkDescription.of(at, List.of(chain.url()), List.of(), Optional.of(url))
                   .toJson());
       assertThat(run("doctor", "--network=" + file, "--model=tiny"))
-          .contains(expected)
+          .contains(expected, "run release 0.3.0 or older")
           .endsWith(offer == SaleStatus.OfferState.ON_SALE ? "exit 0" : "exit 1");
     } finally {
       coordinator.stop(0);

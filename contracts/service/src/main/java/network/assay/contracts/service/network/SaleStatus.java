@@ -2,6 +2,7 @@ package network.assay.contracts.service.network;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
@@ -9,9 +10,14 @@ import network.assay.contracts.protocol.Bytes32;
  *
  * @param clockS the coordinator's own clock
  * @param answering the TLS pins of the oracles that it reaches
+ * @param outdated those of them that run release 0.3.0 or older; absent if the coordinator does too
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-public record SaleStatus(long clockS, List<Bytes32> answering, List<ModelStatus> models) {
+public record SaleStatus(
+    long clockS,
+    List<Bytes32> answering,
+    List<ModelStatus> models,
+    Optional<List<Bytes32>> outdated) {
   public static final String PATH = "/v1/inference/status";
 
   /** How far a model's best offer gets. Each state is closer to a sale than the one before. */

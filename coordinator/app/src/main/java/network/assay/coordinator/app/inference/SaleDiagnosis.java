@@ -48,7 +48,12 @@ public final class SaleDiagnosis {
                     model.manifest().name(),
                     auditors(loaded, model.id()),
                     inference.offers().bestState(model.id(), nowS)))
-            .toList());
+            .toList(),
+        Optional.of(
+            loaded.entrySet().stream()
+                .filter(oracle -> !oracle.getValue().getSamplesByBlock())
+                .map(Map.Entry::getKey)
+                .toList()));
   }
 
   private static List<Bytes32> auditors(Map<Bytes32, AuditedModels> loaded, Bytes32 model) {

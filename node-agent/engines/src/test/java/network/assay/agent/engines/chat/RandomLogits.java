@@ -13,6 +13,7 @@ import network.assay.oracle.models.llama.Rerun;
  * allows one, a few or most of the tokens.
  */
 final class RandomLogits implements Judge.Model {
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Row(float[] logits, float[] masked, TopLogits all, TopLogits allowed) {}
 
   private final List<Row> rows = new ArrayList<>();

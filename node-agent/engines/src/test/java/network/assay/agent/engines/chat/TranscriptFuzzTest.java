@@ -64,6 +64,7 @@ class TranscriptFuzzTest {
           "'tool_choice':'required','tools':[{'type':'function','function':{'name':'f'}}]");
 
   /** The codec parses each of these arrays only once. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Request(byte[] body, int version) {}
 
   private final List<Request> requests = new ArrayList<>();

@@ -19,13 +19,9 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.inference.AuditFailure;
-import network.assay.oracle.inference.manifest.LocalModel;
-import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.testchain.devnet.Devnet;
-import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testing.TestScale;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -39,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("deep")
 class AdversarySearchTest {
+  private static final long NOTICE_S = 21;
   private static final Duration SALES = Duration.ofSeconds(TestScale.scaled(120, 30));
 
   /** Several times what the deadlines and the stall can add up to. */
@@ -61,7 +58,7 @@ class AdversarySearchTest {
       long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     Plan plan = Plan.of(seed, SALES);
-    try (HostileNetwork started = new HostileNetwork(folder, model(progress), plan, progress)) {
+    try (HostileNetwork started = new HostileNetwork(folder, plan, NOTICE_S, progress)) {
       network = started;
       devnet = started.devnet;
       market = devnet.contracts().inference();
@@ -77,15 +74,6 @@ class AdversarySearchTest {
     assertThat(violations).as("%s", plan).isEmpty();
     assertThat(network.salesOf(HostileNetwork.HONEST)).isNotEmpty();
     assertThat(cheatsSales(plan)).anyMatch(sale -> !sale.correct());
-  }
-
-  /** Only its tokenizer is used. */
-  private static LocalModel model(Progress progress) {
-    try {
-      return HubModels.prepare(HubModels.CHAT, progress);
-    } catch (ModelException e) {
-      return Assumptions.abort("The model hub or llama.cpp is not available: " + e.getMessage());
-    }
   }
 
   private void play(Plan plan) throws Exception {

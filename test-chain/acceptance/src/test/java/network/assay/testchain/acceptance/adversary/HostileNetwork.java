@@ -19,6 +19,7 @@ import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.service.Tls;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.chat.ChatCodec;
@@ -26,10 +27,12 @@ import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.verify.Finding;
 import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TestChain;
 import network.assay.testchain.devnet.TokenSales;
+import org.junit.jupiter.api.Assumptions;
 
 /** Real oracles, agents and a coordinator on the real contracts, with a stand-in model. */
 final class HostileNetwork implements AutoCloseable {
@@ -53,8 +56,8 @@ final class HostileNetwork implements AutoCloseable {
   private final Random lies;
   private volatile Instant stalledUntil = Instant.EPOCH;
 
-  HostileNetwork(Path folder, LocalModel model, Plan plan, Progress progress) {
-    this.model = model;
+  HostileNetwork(Path folder, Plan plan, long noticeS, Progress progress) {
+    this.model = model(progress);
     this.lies = new Random(plan.seed());
     List<ProviderSetup> providers =
         new ArrayList<>(
@@ -68,16 +71,26 @@ final class HostileNetwork implements AutoCloseable {
             folder,
             providers,
             progress,
-            deployment -> deployment.withInference(shortDeadlines(deployment.inference())));
+            deployment ->
+                deployment.withInference(shortDeadlines(deployment.inference(), noticeS)));
   }
 
-  private static InferenceParams shortDeadlines(InferenceParams usual) {
+  /** Only its tokenizer is used. */
+  private static LocalModel model(Progress progress) {
+    try {
+      return HubModels.prepare(HubModels.CHAT, progress);
+    } catch (ModelException e) {
+      return Assumptions.abort("The model hub or llama.cpp is not available: " + e.getMessage());
+    }
+  }
+
+  private static InferenceParams shortDeadlines(InferenceParams usual, long noticeS) {
     return new InferenceParams(
         BOND,
         9,
         30,
         20,
-        21,
+        noticeS,
         usual.sessionMaxS(),
         usual.suspensionS(),
         usual.feeBps(),
