@@ -94,7 +94,7 @@ class InferenceUpgradeTest {
     }
   }
 
-  /** The coordinator switches while a session is open and a window is held. */
+  /** The coordinator switches while a window is held. */
   private void finishOnTheOldMarket(Path newBook) throws Exception {
     InferenceCalls market = devnet.contracts().inference();
     try (Service _ = startAgent()) {
@@ -102,7 +102,11 @@ class InferenceUpgradeTest {
       InferenceResponse bill = buy();
       agent("leave");
       devnet.stopRoles();
-      assertThat(market.session(bill.session()).phase()).isEqualTo(InferenceState.Phase.OPEN);
+      assertThat(market.account(devnet.providerAddress(SELLER)).windowsHeld()).isPositive();
+      // The market of 0.3.0 settles a session as soon as its proxy closes it.
+      assertThat(market.session(bill.session()).phase())
+          .isEqualTo(
+              market.params().clears() ? InferenceState.Phase.CLOSED : InferenceState.Phase.OPEN);
       Files.write(devnet.layout().deployment(), Files.readAllBytes(newBook));
       devnet.readAddressBook();
       devnet.startServices(true);
