@@ -2,13 +2,16 @@ package network.assay.oracle.node.inference;
 
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowReports;
 
-/** The OracleAudits service of the peer port. Only the first market can be one that clears. */
+/** The OracleAudits service of the peer port. */
 final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final List<MarketAudits> markets;
 
@@ -24,11 +27,25 @@ final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void report(WindowReports query, StreamObserver<WindowReports> reply) {
-    AuditService.respond(reply, () -> markets.getFirst().clearanceVoter.report(query));
+    AuditService.respond(reply, () -> voterOf(query).report(query));
   }
 
   @Override
   public void clear(WindowReports request, StreamObserver<SignedStruct> reply) {
-    AuditService.respond(reply, () -> markets.getFirst().clearanceVoter.sign(request));
+    AuditService.respond(reply, () -> voterOf(request).sign(request));
+  }
+
+  /** After an upgrade, the replaced market may still have windows to clear. */
+  private ClearanceVoter voterOf(WindowReports message) {
+    Optional<Bytes32> first = Messages.hashes(message.getWindowsList()).stream().findFirst();
+    return markets.stream()
+        .skip(1)
+        .filter(market ->
+            first
+                .filter(id -> market.context.view().window(id).phase() != InferenceState.Phase.NONE)
+                .isPresent())
+        .findFirst()
+        .orElse(markets.getFirst())
+        .clearanceVoter;
   }
 }

@@ -1,7 +1,7 @@
 package network.assay.oracle.node.keeper;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -17,16 +17,20 @@ final class InferenceFeeDuty implements Duty {
   private static final long EPOCHS_MAX = 8;
 
   private final AssayContracts contracts;
-  private final Supplier<Optional<InferenceParams>> params;
+
+  /** The markets that pay oracles. After an upgrade there can be two. */
+  private final Supplier<List<Paying>> markets;
+
+  private record Paying(InferenceCalls market, InferenceParams params) {}
 
   InferenceFeeDuty(AssayContracts contracts) {
     this.contracts = contracts;
-    this.params =
+    this.markets =
         SingletonSupplier.of(() ->
             contracts.inferenceMarkets().stream()
-                .findFirst()
-                .map(InferenceCalls::params)
-                .filter(InferenceParams::clears))
+                .map(market -> new Paying(market, market.params()))
+                .filter(each -> each.params().clears())
+                .toList())
             ::obtain;
   }
 
@@ -42,25 +46,31 @@ final class InferenceFeeDuty implements Duty {
 
   @Override
   public Duty.Plan plan(String subject, long nowS) {
-    if (params.get().isEmpty()) {
+    List<Paying> paying = markets.get();
+    if (paying.isEmpty()) {
       return Duty.Plan.DONE;
     }
-    ClearingCalls market = contracts.inference().clearing();
     long current = contracts.committee().currentEpoch();
-    List<Duty.Call> calls =
-        LongStream.rangeClosed(Math.max(1, current - EPOCHS_MAX), current)
-            .boxed()
-            .flatMap(epoch ->
-                Stream.of(market.oracleFees(epoch))
-                    .filter(fees -> fees.signum() > 0)
-                    .map(fees ->
-                        Duty.Call.collecting(
-                            "pay-epoch-" + epoch, id -> market.payOracles(id, epoch), fees)))
-            .toList();
+    List<Duty.Call> calls = new ArrayList<>();
+    for (Paying each : paying) {
+      String name = each.equals(paying.getFirst()) ? "pay-epoch-" : "pay-previous-epoch-";
+      calls.addAll(payments(each.market().clearing(), name, current));
+    }
     // The network's fee arrives with the oracles', so an idle market needs no further read.
     Stream<Duty.Call> routing =
         calls.isEmpty() ? Stream.empty() : FeeDuty.routing(contracts).stream();
     return new Duty.Plan(
-        Stream.concat(routing, calls.stream()).toList(), nowS + params.get().orElseThrow().voteS());
+        Stream.concat(routing, calls.stream()).toList(), nowS + paying.getFirst().params().voteS());
+  }
+
+  private static List<Duty.Call> payments(ClearingCalls market, String name, long current) {
+    return LongStream.rangeClosed(Math.max(1, current - EPOCHS_MAX), current)
+        .boxed()
+        .flatMap(epoch ->
+            Stream.of(market.oracleFees(epoch))
+                .filter(fees -> fees.signum() > 0)
+                .map(fees ->
+                    Duty.Call.collecting(name + epoch, id -> market.payOracles(id, epoch), fees)))
+        .toList();
   }
 }

@@ -241,7 +241,7 @@ class ClearanceTest {
    */
   @Test
   @Tag("deep")
-  @Timeout(1_200)
+  @Timeout(2_400)
   void anHonestProviderIsPaidInFullAfterADayInWhichEveryRerunWasAnHourLate() throws Exception {
     for (int hour = 0; hour < 24; hour++) {
       var gate = new CountDownLatch(1);

@@ -118,6 +118,9 @@ class InferenceUpgradeTest {
                   .money()
                   .ledger(market.domain().verifyingContract())
                   .equals(unpaidOracleFees(market)));
+      await(
+          "the oracles' fees",
+          () -> unpaidOracleFees(market).longValueExact() < devnet.oracleCount());
       assertThat(wallet()).isEqualTo(wallet.subtract(bill.total()));
       assertThat(credit()).isEqualTo(netPay(bill, market.params()));
     }
