@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * previous value. Only the first reading waits for the endpoint, and can fail. Thread-safe.
  */
 public final class LastKnown<T> implements Supplier<T> {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Supplier<T> read;
   private volatile @Nullable T last;
@@ -50,7 +50,7 @@ public final class LastKnown<T> implements Supplier<T> {
       startedNs = System.nanoTime();
       reading = CompletableFuture.supplyAsync(this::readNow, Thread::startVirtualThread);
     }
-    long leftNs = startedNs + PATIENCE.toNanos() - System.nanoTime();
+    long leftNs = startedNs + TIMEOUT.toNanos() - System.nanoTime();
     return reading.copy().completeOnTimeout(known, leftNs, TimeUnit.NANOSECONDS);
   }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import network.assay.agent.engines.EditedModels;
 import network.assay.agent.engines.Engines;
 import network.assay.agent.engines.llama.LlamaBackend;
 import network.assay.contracts.protocol.Bytes32;
@@ -80,20 +81,9 @@ class StalledEngineTest {
   }
 
   private static LocalModel withHashes(LocalModel model) throws IOException {
-    Manifest plain = model.manifest();
-    var files =
-        Map.of(Manifest.WEIGHTS, FileHashes.describe("weights.gguf", model.path(Manifest.WEIGHTS)));
-    return new LocalModel(
-        new Manifest(
-            plain.name(),
-            plain.kind(),
-            plain.precision(),
-            plain.contextTokens(),
-            plain.source(),
-            files,
-            plain.settings(),
-            plain.bands(),
-            plain.calibration()),
-        model.paths());
+    return EditedModels.withFiles(
+        model,
+        Map.of(
+            Manifest.WEIGHTS, FileHashes.describe("weights.gguf", model.path(Manifest.WEIGHTS))));
   }
 }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import network.assay.agent.engines.EditedModels;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -75,11 +76,13 @@ class TranscriptFuzzTest {
   @BeforeEach
   void start(@TempDir Path folder) throws IOException {
     assumeTrue(LlamaInstallation.find().isPresent(), "llama.cpp is not installed");
-    LocalModel bytes = ByteModel.write(folder, "F32", 0);
-    Manifest own = withSettings(bytes.manifest(), Map.of("reasoning", "<think> </think>"));
-    Manifest reference = withSettings(own, Map.of(Manifest.REFERENCE, "F32"));
+    LocalModel bytes =
+        EditedModels.withSetting(
+            ByteModel.write(folder, "F32", 0), "reasoning", "<think> </think>");
+    Manifest own = bytes.manifest();
+    Manifest reference = EditedModels.withSetting(bytes, Manifest.REFERENCE, "F32").manifest();
     assertThat(reference.hasReference()).isTrue();
-    codec = new ChatCodec(new LocalModel(own, bytes.paths()));
+    codec = new ChatCodec(bytes);
     model = new RandomLogits(codec.vocabulary().size(), 0);
     Judge.Model rounded = new RandomLogits(codec.vocabulary().size(), 0.05f);
     audits.add(new ChatAudit(own, false, codec, model, rounded));
@@ -92,19 +95,6 @@ class TranscriptFuzzTest {
           .forEach(version ->
               requests.add(new Request(body.replace('\'', '"').getBytes(UTF_8), version)));
     }
-  }
-
-  private static Manifest withSettings(Manifest plain, Map<String, String> settings) {
-    return new Manifest(
-        plain.name(),
-        plain.kind(),
-        plain.precision(),
-        plain.contextTokens(),
-        plain.source(),
-        plain.files(),
-        settings,
-        plain.bands(),
-        plain.calibration());
   }
 
   @Test

@@ -12,12 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import network.assay.agent.engines.EditedModels;
 import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -26,7 +25,6 @@ import network.assay.oracle.audit.chat.ChatAuditor;
 import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.manifest.LocalModel;
-import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
@@ -251,22 +249,8 @@ abstract class VllmCases {
   @Test
   void aServerThatIgnoresGrammarsInATraceDoesNotQualify() {
     ignoreGrammars();
-    Manifest plain = model.manifest();
-    Map<String, String> settings = new HashMap<>(plain.settings());
-    settings.put("reasoning", "<think> </think>");
-    Manifest thinking =
-        new Manifest(
-            plain.name(),
-            plain.kind(),
-            plain.precision(),
-            plain.contextTokens(),
-            plain.source(),
-            plain.files(),
-            settings,
-            plain.bands(),
-            plain.calibration());
-    assertThatThrownBy(
-            () -> Engines.open(new LocalModel(thinking, model.paths()), options(Recording.KEY)))
+    LocalModel thinking = EditedModels.withSetting(model, "reasoning", "<think> </think>");
+    assertThatThrownBy(() -> Engines.open(thinking, options(Recording.KEY)))
         .hasMessageContaining("--reasoning-parser");
   }
 

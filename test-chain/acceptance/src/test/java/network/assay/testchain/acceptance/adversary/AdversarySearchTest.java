@@ -39,7 +39,7 @@ class AdversarySearchTest {
   private static final Duration SALES = Duration.ofSeconds(TestScale.scaled(120, 30));
 
   /** Several times what the deadlines and the stall can add up to. */
-  private static final Duration PATIENCE = Duration.ofSeconds(TestScale.scaled(400, 100));
+  private static final Duration TIMEOUT = Duration.ofSeconds(TestScale.scaled(400, 100));
 
   private final List<String> violations = new ArrayList<>();
   private HostileNetwork network;
@@ -83,7 +83,7 @@ class AdversarySearchTest {
     BigInteger providerBefore = funds(provider);
     try (Episode episode = new Episode(network, plan)) {
       episode.trade(SALES);
-      Instant deadline = Instant.now().plus(PATIENCE);
+      Instant deadline = Instant.now().plus(TIMEOUT);
       require(
           deadline,
           "The audits of a cheat are starved.",
@@ -127,7 +127,7 @@ class AdversarySearchTest {
     List<String> leaving = episode.cheatsThat(Plan.Move.WITHDRAW_STAKE);
     leaving.forEach(episode::withdrawStake);
     require(
-        Instant.now().plus(PATIENCE.dividedBy(3)),
+        Instant.now().plus(TIMEOUT.dividedBy(3)),
         "A debtor withdraws the stake that secures its debt.",
         () -> leaving.stream().map(devnet::providerAddress).allMatch(this::isDebtSecured));
   }
