@@ -14,7 +14,7 @@ contract InferenceDebtTest is InferenceWorld {
         puppet = makeAddr("the provider's second wallet");
     }
 
-    function test_poc_aDebtorThatLeavesThroughItsOwnDelegator() public {
+    function test_aDebtorCannotLeaveThroughItsOwnDelegator() public {
         _keepOnlyTheBond();
         uint96 debt = _forgeTwice();
         _unbondBehindAPuppet();
@@ -67,7 +67,7 @@ contract InferenceDebtTest is InferenceWorld {
         clearing.collectDebt(provider.addr);
     }
 
-    function test_poc_aProviderThatNamesItselfAfterTheSale() public {
+    function test_aProviderCannotNameItselfAfterTheSale() public {
         vm.prank(provider.addr);
         clearing.nameCoordinator(device.addr, matcher.addr);
         Batch memory sold = _batch(_openFor(consumer, BUDGET), 10, BUDGET / 10, 0);
