@@ -39,7 +39,8 @@ public final class LastKnown<T> implements Supplier<T> {
     }
   }
 
-  private T readNow() {
+  /** Waits for a fresh value, and fails if there is none. */
+  public T readNow() {
     T value = read.get();
     last = value;
     return value;

@@ -39,7 +39,7 @@ public final class ModelDirectory implements AutoCloseable {
   /** When each model may be loaded next; the maximum while it is loading or loaded. */
   private final Map<Bytes32, Long> loadAfterMs = new HashMap<>();
 
-  private final LastKnown<List<ListedModel>> latest = new LastKnown<>(this::reread);
+  private final LastKnown<List<ListedModel>> latest = new LastKnown<>(this::read);
   private volatile @Nullable Listing listing;
 
   /** A model whose requests and responses can be checked. */
@@ -69,6 +69,10 @@ public final class ModelDirectory implements AutoCloseable {
   }
 
   List<ListedModel> reread() {
+    return latest.readNow();
+  }
+
+  private List<ListedModel> read() {
     List<ListedModel> models = chain.models();
     listing = new Listing(models, clockMs.getAsLong());
     return models;
