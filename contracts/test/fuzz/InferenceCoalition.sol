@@ -267,6 +267,9 @@ abstract contract InferenceCoalition is InferenceOracles {
         inference.exit();
         vm.prank(_rival.addr);
         inference.exit();
+        // The delegator has credit, with which a random call may have funded a reserve.
+        vm.prank(stranger.addr);
+        inference.exit();
         assertEq(vault.ledgerOf(address(inference)), _released() ? 0 : clearing.oracleFeesOf(1), "funds stay locked");
         assertEq(_fundsOf(_rival.addr), int96(STAKE + BUDGET / 100 * (_released() ? 99 : 92)), "the honest pay");
     }
