@@ -92,7 +92,7 @@ abstract contract Coalition is World {
         }
     }
 
-    function _members() private view returns (address[5] memory) {
+    function _members() internal view returns (address[5] memory) {
         return [provider.addr, device.addr, stranger.addr, matcher.addr, oracles[0].addr];
     }
 

@@ -267,9 +267,11 @@ abstract contract InferenceCoalition is InferenceOracles {
         inference.exit();
         vm.prank(_rival.addr);
         inference.exit();
-        // The delegator has credit, with which a random call may have funded a reserve.
-        vm.prank(stranger.addr);
-        inference.exit();
+        // Any member with credit may have funded a reserve in a random call.
+        for (uint256 i = 0; i < _members().length; ++i) {
+            vm.prank(_members()[i]);
+            inference.exit();
+        }
         assertEq(vault.ledgerOf(address(inference)), _released() ? 0 : clearing.oracleFeesOf(1), "funds stay locked");
         assertEq(_fundsOf(_rival.addr), int96(STAKE + BUDGET / 100 * (_released() ? 99 : 92)), "the honest pay");
     }
