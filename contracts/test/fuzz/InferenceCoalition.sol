@@ -262,6 +262,9 @@ abstract contract InferenceCoalition is InferenceOracles {
         for (uint256 i = 0; i < _sessions.length; ++i) {
             try inference.close(_idOf(_sessions[i])) {} catch {}
         }
+        for (uint256 i = 0; i < opened.length; ++i) {
+            try inference.close(opened[i]) {} catch {}
+        }
         try clearing.payOracles(1) {} catch {}
         vm.prank(provider.addr);
         inference.exit();

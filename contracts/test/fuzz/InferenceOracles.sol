@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 pragma solidity 0.8.39;
 
-import {IInferenceMarket, InferenceResponse} from "../../src/interfaces/IInferenceMarket.sol";
+import {IInferenceMarket, InferenceResponse, InferenceSession} from "../../src/interfaces/IInferenceMarket.sol";
 import {InferenceWorld} from "../InferenceWorld.sol";
 import {OracleRules} from "../OracleRules.sol";
 import {Vm} from "../Vm.sol";
@@ -26,6 +26,8 @@ abstract contract InferenceOracles is InferenceWorld, Coalition {
     uint256 internal forged;
     mapping(bytes32 session => bool) internal isVictim;
     bytes32[] internal windowIds;
+    /// @dev Includes sessions that an altered call opened, which no move knows.
+    bytes32[] internal opened;
     Account[3] private _keys;
     mapping(bytes32 window => bytes) private _batches;
     mapping(bytes32 window => uint96) private _lastPay;
@@ -57,6 +59,9 @@ abstract contract InferenceOracles is InferenceWorld, Coalition {
         if (commits) vm.recordLogs();
         accepted = super._send(sender, target, data);
         if (accepted && commits) _observeCommit(vm.getRecordedLogs());
+        if (accepted && target == address(inference) && bytes4(data) == inference.open.selector) {
+            opened.push(_idOf(this.sessionOf(data)));
+        }
         if (accepted && target == address(inference)) _observeWindows();
     }
 
@@ -142,5 +147,9 @@ abstract contract InferenceOracles is InferenceWorld, Coalition {
 
     function _dueKind(bytes32 request) private view returns (uint8) {
         return _audits[request].kind != 0 && inference.failureOf(request) == 0 ? _audits[request].kind : 0;
+    }
+
+    function sessionOf(bytes calldata openCall) external pure returns (InferenceSession memory) {
+        return abi.decode(openCall[4:], (InferenceSession));
     }
 }
