@@ -14,7 +14,7 @@ import network.assay.coordinator.client.inference.ProxyServer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Stores a file, a batch and two responses in the proxy, and records what it answers for them. */
+/** Stores a file, a batch and two responses in the proxy, and records its answers about them. */
 final class ProxyRecords {
   private final HttpClient http = HttpClient.newHttpClient();
   private final Recorder recorder;
