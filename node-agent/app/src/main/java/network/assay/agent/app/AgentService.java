@@ -109,8 +109,8 @@ final class AgentService implements AgentControl, AutoCloseable {
         new AgentLoop(
             ports, AgentLoop.Rhythm.standard(), l -> book(config, ports, signer, bucketS, l));
     List<OfferPublisher> offers = new ArrayList<>();
-    List<Bytes32> ready = ports.capabilities().ready();
-    if (!ready.isEmpty()) {
+    Supplier<List<Bytes32>> ready = () -> ports.capabilities().ready();
+    if (!ready.get().isEmpty()) {
       offers.add(
           publisher(config, config.offer(), ports, signer, ready, withdrawn)
               .withAttestedContainers(ports.capabilities().attestedContainers()));
@@ -119,7 +119,7 @@ final class AgentService implements AgentControl, AutoCloseable {
         .offer()
         .bySecond()
         .map(terms ->
-            publisher(config, terms, ports, signer, containerCapabilities(ports), withdrawn))
+            publisher(config, terms, ports, signer, () -> containerCapabilities(ports), withdrawn))
         .map(publisher -> publisher.withHeadroom(headroom(config, ports, loop)))
         .ifPresent(offers::add);
     loop.start(offers.toArray(OfferPublisher[]::new));
@@ -152,7 +152,7 @@ final class AgentService implements AgentControl, AutoCloseable {
       OfferTerms terms,
       Ports ports,
       DeviceSigner signer,
-      List<Bytes32> ready,
+      Supplier<List<Bytes32>> ready,
       BooleanSupplier withdrawn) {
     return new OfferPublisher(
             terms,

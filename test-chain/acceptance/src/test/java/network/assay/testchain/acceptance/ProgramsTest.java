@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
@@ -26,12 +27,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.execute.Coordinator;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Programs;
 import network.assay.contracts.client.assay.ProgramFees;
+import network.assay.contracts.client.governance.ModelDrafts;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContentRoot;
@@ -48,6 +51,7 @@ import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.coordinator.client.ConsumerClient;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.ResultService;
 import network.assay.coordinator.client.program.ProgramMarket;
@@ -109,13 +113,15 @@ class ProgramsTest {
         .add("-c")
         .add(PADDED)
         .add("sh");
+    Bytes32 id = ProgramFiles.read(named(manifest, "hashes")).id();
     network =
         ProgramNetwork.prepare(
             folder,
             List.of(
                 ProgramNetwork.provider(folder, "cheap", 400_000, ProgramsTest::faulty),
                 ProgramNetwork.provider(folder, "honest", 500_000, ports -> ports)),
-            List.of(Files.writeString(folder.resolve("hashes.json"), manifest.toString())));
+            List.of(
+                named(manifest, id.hex()), named(manifest, "hashes"), named(manifest, "flawed")));
     devnet = network.devnet();
     Files.write(folder.resolve("my data"), new byte[300_000]);
     for (int i = 0; i < devnet.oracleCount(); i++) {
@@ -133,6 +139,10 @@ class ProgramsTest {
                           : judge.assess(evidence)));
     }
     devnet.startRoles(false);
+  }
+
+  private static Path named(ObjectNode manifest, String name) throws IOException {
+    return Files.writeString(folder.resolve(name + ".json"), manifest.put("name", name).toString());
   }
 
   private static Ports faulty(Ports honest) {
@@ -493,6 +503,55 @@ class ProgramsTest {
     assertThat(devnet.contracts().committee().committee(1).keys())
         .filteredOn(unsigned::isPaid)
         .hasSize(3);
+  }
+
+  @Test
+  void aProgramThatIsNamedAsAnothersIdCannotCaptureIt() {
+    ProgramManifest real = ProgramMarket.find(devnet.contracts(), "hashes");
+    assertThat(ProgramMarket.find(devnet.contracts(), real.id().hex())).isEqualTo(real);
+  }
+
+  @Test
+  @NeedsAnvil("It impersonates the governor.")
+  void runningNodesTakeNoJobOfARevokedProgram() throws Exception {
+    ProgramManifest flawed = ProgramMarket.find(devnet.contracts(), "flawed");
+    var config = OracleConfig.read(devnet.layout().oracleConfig(0), Map.of());
+    Reruns oracle = new Reruns(config.programs().orElseThrow(), own, devnet.contracts());
+    // A released client does not read the revocation, and orders like this.
+    JobRequest request =
+        JobRequest.ofContainer(
+            flawed.order(flawed.job(0, 1)), new TreeMap<>(), BigInteger.valueOf(500_000));
+    Address registrar =
+        LongStream.range(0, devnet.contracts().catalog().count())
+            .mapToObj(devnet.contracts().catalog()::entry)
+            .filter(entry -> entry.id().equals(flawed.id()))
+            .findFirst()
+            .orElseThrow()
+            .registrar();
+    try (ConsumerClient client = devnet.consumerClient()) {
+      assertThat(client.price(request)).isPositive();
+      assertThat(oracle.ready()).contains(flawed.id());
+
+      new ReleasedNetwork(devnet)
+          .govern(
+              new ModelDrafts(devnet.contracts())
+                  .revoke(flawed.id().hex(), Optional.of(registrar)));
+
+      Steps.polling("the providers to withdraw the program")
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> client.price(request))
+                  .isInstanceOf(ConsumerException.class));
+      Steps.until("the oracle to refuse it", () -> !oracle.ready().contains(flawed.id()));
+    }
+    ProgramManifest sound = ProgramMarket.find(devnet.contracts(), "hashes");
+    assertThat(oracle.ready()).contains(sound.id());
+    try (ConsumerClient client = devnet.consumerClient()) {
+      assertThat(
+              client.price(
+                  JobRequest.ofContainer(
+                      sound.order(sound.job(0, 1)), new TreeMap<>(), BigInteger.valueOf(500_000))))
+          .isPositive();
+    }
   }
 
   private static void assertRefundedAsUnpaid(JobRequest request) throws Exception {

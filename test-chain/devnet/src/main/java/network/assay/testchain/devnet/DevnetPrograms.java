@@ -101,7 +101,7 @@ public record DevnetPrograms(List<Path> manifests, UnitRunner runner, ProgramWor
       }
     }
     var programs = ProgramFiles.byId(manifests);
-    programs.values().forEach(devnet::list);
+    manifests.stream().map(ProgramFiles::read).forEach(devnet::list);
     Path state = layout.folder().resolve("containers-worker");
     var runner = new UnitRunner("auto", state, List.of(images()), List.of());
     return new DevnetPrograms(

@@ -41,7 +41,7 @@ public final class OfferPublisher {
   private final Coordinator coordinator;
   private final Chain chain;
   private final Clock clock;
-  private final List<Bytes32> models;
+  private final Supplier<List<Bytes32>> models;
   private final Supplier<NodeHardware> hardware;
   private final BooleanSupplier draining;
   private volatile @Nullable Signed<Offer> standing;
@@ -57,6 +57,7 @@ public final class OfferPublisher {
   /**
    * A desk without an offer.
    *
+   * @param models asked before each round, because the governor may revoke a program
    * @param hardware asked each time that an offer is told: a card may fall off the bus
    * @param draining asked before each round; while it says so, the offer is withdrawn
    */
@@ -66,7 +67,7 @@ public final class OfferPublisher {
       Coordinator coordinator,
       Chain chain,
       Clock clock,
-      List<Bytes32> models,
+      Supplier<List<Bytes32>> models,
       Supplier<NodeHardware> hardware,
       BooleanSupplier draining) {
     this.terms = terms;
@@ -74,7 +75,7 @@ public final class OfferPublisher {
     this.coordinator = coordinator;
     this.chain = chain;
     this.clock = clock;
-    this.models = List.copyOf(models);
+    this.models = models;
     this.hardware = hardware;
     this.draining = draining;
   }
@@ -99,8 +100,8 @@ public final class OfferPublisher {
 
   private List<Bytes32> ready() {
     return tee.containers().filter(quoting -> quoting.obstacle().isEmpty()).isPresent()
-        ? Stream.concat(models.stream(), attestedContainers.stream()).toList()
-        : models;
+        ? Stream.concat(models.get().stream(), attestedContainers.stream()).toList()
+        : models.get();
   }
 
   private int grades() {

@@ -97,7 +97,7 @@ final class Agents {
                 ports.coordinator(),
                 ports.chain(),
                 ports.clock(),
-                runtime.models(),
+                runtime::models,
                 () -> NodeHardware.UNKNOWN,
                 () -> false));
       } catch (PortException e) {

@@ -172,7 +172,7 @@ class ApprovedTeeTest {
             net,
             net,
             new SystemClock(),
-            List.of(),
+            List::of,
             () -> NodeHardware.UNKNOWN,
             () -> false)
         .withTee(tee);

@@ -42,7 +42,7 @@ class DrainedOfferTest {
         net,
         net,
         new SystemClock(),
-        List.of(),
+        List::of,
         () -> NodeHardware.UNKNOWN,
         draining::get);
   }

@@ -41,7 +41,7 @@ class SessionHeadroomTest {
                 net,
                 net,
                 new SystemClock(),
-                List.of(),
+                List::of,
                 () -> NodeHardware.UNKNOWN,
                 () -> false)
             .withHeadroom(new SessionHeadroom(net, net.deviceKey.address(), running::get));
