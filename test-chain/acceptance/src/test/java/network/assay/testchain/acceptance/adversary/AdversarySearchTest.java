@@ -19,6 +19,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testing.TestScale;
@@ -36,7 +37,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("deep")
 class AdversarySearchTest {
   private static final long NOTICE_S = 21;
-  private static final Duration SALES = Duration.ofSeconds(TestScale.scaled(120, 30));
+
+  /** At full scale, long enough for more late windows than a certifier allows a provider. */
+  private static final Duration SALES = Duration.ofSeconds(TestScale.scaled(720, 30));
 
   /** Several times what the deadlines and the stall can add up to. */
   private static final Duration TIMEOUT = Duration.ofSeconds(TestScale.scaled(400, 100));
@@ -48,12 +51,12 @@ class AdversarySearchTest {
 
   static LongStream seeds() {
     long first = Long.getLong("assay.seed", 1);
-    return LongStream.range(first, first + TestScale.scaled(4, 1));
+    return LongStream.range(first, first + TestScale.scaled(2, 1));
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Timeout(1_800)
+  @Timeout(2_400)
   void noCheatGainsAndNoHonestPartyLoses(
       long seed, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
@@ -150,17 +153,16 @@ class AdversarySearchTest {
     return plan.cheats().stream().flatMap(cheat -> network.salesOf(cheat.name()).stream()).toList();
   }
 
-  private static BigInteger price(Stream<StandInEngine.Sale> sales) {
+  private static BigInteger price(TokenPrices prices, Stream<StandInEngine.Sale> sales) {
     return sales
-        .map(sale ->
-            HostileNetwork.PRICES.amount(sale.usage().inputTokens(), sale.usage().outputTokens()))
+        .map(sale -> prices.amount(sale.usage().inputTokens(), sale.usage().outputTokens()))
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   /** A failure refunds the price, but not the fee for the audit that found it. */
   private BigInteger auditedCost(List<StandInEngine.Sale> sales) {
-    return price(sales.stream().filter(StandInEngine.Sale::correct))
-        .add(market.params().auditFee(price(sales.stream())));
+    return price(HostileNetwork.PRICES, sales.stream().filter(StandInEngine.Sale::correct))
+        .add(market.params().auditFee(price(HostileNetwork.PRICES, sales.stream())));
   }
 
   private BigInteger netPay(List<StandInEngine.Sale> sales) {
@@ -169,7 +171,7 @@ class AdversarySearchTest {
         params.feeBps()
             + params.feesOrDefaults().oracleBps()
             + params.feesOrDefaults().coordinatorBps();
-    return price(sales.stream())
+    return price(HostileNetwork.HONEST_PRICES, sales.stream())
         .multiply(BigInteger.valueOf(10_000 - feesBps))
         .divide(BigInteger.valueOf(10_000));
   }

@@ -41,6 +41,12 @@ final class HostileNetwork implements AutoCloseable {
   /** A response costs most of a dollar, so that a few failures make a debt of the bond's size. */
   static final TokenPrices PRICES = new TokenPrices(10_000_000_000L, 10_000_000_000L);
 
+  /**
+   * Low, so that the adversary can afford to make the honest provider fill a window every few
+   * seconds.
+   */
+  static final TokenPrices HONEST_PRICES = new TokenPrices(100_000_000, 100_000_000);
+
   static final BigInteger BOND = BigInteger.valueOf(1_000_000);
 
   private static final int FAULTY_ORACLE = 3;
@@ -111,7 +117,12 @@ final class HostileNetwork implements AutoCloseable {
     return ProviderSetup.honest(name, "cpu/" + name, BigInteger.valueOf(800_000), 1)
         .selling(
             new TokenSales(
-                "*", PRICES, new EngineOptions(4, 1), 1, 0, (local, _) -> engine.apply(local)));
+                "*",
+                name.equals(HONEST) ? HONEST_PRICES : PRICES,
+                new EngineOptions(4, 1),
+                1,
+                0,
+                (local, _) -> engine.apply(local)));
   }
 
   void start() throws IOException {

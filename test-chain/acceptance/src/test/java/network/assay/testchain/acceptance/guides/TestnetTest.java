@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -112,6 +113,10 @@ class TestnetTest {
       together(() -> assertThat(step(10, consumer)).contains("Paris"), () -> step(11, device));
       eventually(consumer, "./assay verify .assay/proxy/receipts/*.json", "AUDITED: it passed");
       eventually(device, "./assay device explain --hours 24", "1 batches");
+      assertThat(
+              team.set("HEALTH", URI.create(join).resolve("/v1/health"))
+                  .run("curl --silent --cacert ../coordinator/tls.crt $HEALTH"))
+          .containsPattern("\"probes\"[^}]*\"on\"");
       withdraw(contracts.money());
       assertThat(page.notRun()).isEmpty();
     }
