@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs llama.cpp into Assay's cache unless this machine has it. With the argument `official`, it tries the
+# Installs the pinned llama.cpp into Assay's cache unless this machine has it. With the argument `official`, it tries the
 # project's own build for this machine's GPU first. Otherwise, and as the fallback, it takes conda-forge's.
 # Exits with 0 even if it cannot install: the commands that need llama.cpp report what they leave out.
 set -u
@@ -66,8 +66,38 @@ unpack() { download "$tag" "$1" && tar -xzf "$prefix/download" --strip-component
 
 uses_gpu() { "$prefix/bin/llama-server" --list-devices 2>>"$log" | grep -q '([1-9][0-9]* MiB, '; }
 
+# Succeeds unless this is Linux with a glibc older than 2.$1.
+has_glibc() {
+  glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null) || return 0
+  [ "$(echo "$glibc" | cut -d. -f2)" -ge "$1" ] && return
+  say "the official $gpu build needs glibc 2.$1, but this machine has $glibc"
+  return 1
+}
+
+# The CUDA build comes from Ubuntu 24.04, and the others from 22.04. NVIDIA's driver also has Vulkan.
+choose_official() {
+  if [ "$gpu" = cuda ] && ! has_glibc 38; then gpu=vulkan; fi
+  has_glibc 35
+}
+
+# Runs the installation $1 unless it failed within the last day, so that a service does not download it every minute.
+unless_failed() {
+  failed=$link-$1.failed
+  if [ -n "$(find "$failed" -mmin -1440 2>/dev/null)" ]; then
+    say "the $1 build failed within the last day ($(cat "$failed")). Delete $failed to try again."
+    return 1
+  fi
+  "install_$1" && return
+  tail -n 1 "$log" >"$failed"
+  say "the $1 build cannot be used on this machine. $(cat "$failed")"
+  return 1
+}
+
+is_pinned() { llama-server --version 2>&1 | grep -Eq "^version: ($BUILD|${RELEASE#v})( |\$)"; }
+
 # A release has no programs of its own. It names the nightly build of the same commit.
 install_official() {
+  choose_official || return
   say "installing llama.cpp $RELEASE ($gpu) into $link (log: $log)"
   mkdir -p "$prefix/bin" && download "$RELEASE" nightly-tag.txt && tag=$(tr -cd 'a-z0-9' <"$prefix/download") &&
     unpack "llama-$tag-bin-$(platform).tar.gz" &&
@@ -75,15 +105,14 @@ install_official() {
     rm "$prefix/download" && "$prefix/bin/llama-server" --version >>"$log" 2>&1 && { [ "$gpu" = cpu ] || uses_gpu; }
 }
 
+install_conda() { install_variant "$variant" || { [ "$variant" = cuda ] && install_variant cpu; }; }
+
 install_any() {
-  if [ "$official" = yes ]; then
-    install_official && return
-    say "the official build cannot be used on this machine"
-  fi
-  [ -n "$installer" ] && { install_variant "$variant" || { [ "$variant" = cuda ] && install_variant cpu; }; }
+  { [ "$official" = yes ] && unless_failed official; } || { [ -n "$installer" ] && unless_failed conda; }
 }
 
-if [ -n "${ASSAY_LLAMA_HOME:-}" ] || [ -e "$link" ] || command -v llama-server >/dev/null; then exit 0; fi
+if [ -n "${ASSAY_LLAMA_HOME:-}" ] || [ -e "$link" ] || is_pinned; then exit 0; fi
+other=$(command -v llama-server)
 
 gpu=${ASSAY_LLAMA_BACKEND:-$(find_gpu)} variant=cpu official=no
 if [ "$gpu" = cuda ]; then variant=cuda; fi
@@ -91,20 +120,28 @@ if [ "${1:-}" = official ] && [ -n "$releases" ]; then official=yes; fi
 manual="micromamba create -p '$link' -c conda-forge 'llama.cpp=$BUILD=$variant*'"
 
 if ! installer=$(command -v micromamba || command -v mamba || command -v conda) && [ "$official" = no ]; then
+  [ -z "$other" ] || exit 0
   say "llama.cpp, which runs chat models, is not installed. Install micromamba and run: $manual"
   say "To use another installation of llama.cpp, set ASSAY_LLAMA_HOME to its folder."
   exit 0
 fi
 
 if [ "${ASSAY_NO_INSTALL:-}" = 1 ]; then
+  [ -z "$other" ] || exit 0
   say "llama.cpp, which runs chat models, is not installed. To install it, run: $manual"
   exit 0
 fi
 
-mkdir -p "$cache" && : >"$log" || exit 0
+mkdir -p "$cache" && : >>"$log" || exit 0
 remove_interrupted_installs
 trap 'rm -rf "$prefix"; exit 130' INT TERM HUP
 if install_any; then
+  if [ "$gpu" != cpu ] && [ -n "$other" ] && ! uses_gpu; then
+    # The build on the PATH may be the only one that can use this GPU.
+    echo "it cannot use the GPU" >"$failed"
+    rm -rf "$prefix"
+    exit 0
+  fi
   [ "$gpu" = cpu ] || uses_gpu ||
     say "WARNING: this llama.cpp cannot use the GPU ($gpu), so chats run on the CPU. Set ASSAY_LLAMA_HOME to a build that can."
   trap - INT TERM HUP

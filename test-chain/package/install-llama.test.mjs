@@ -33,11 +33,15 @@ function releaseFiles(folder, works) {
   return files;
 }
 
-async function install(t, { system = "Linux x86_64", gpu = [], works = true, digest = (sum) => `sha256:${sum}` }) {
+async function install(t, machine) {
+  const { system = "Linux x86_64", gpu = [], works = true, digest = (sum) => `sha256:${sum}` } = machine;
+  const { glibc = "2.39", conda = true, onPath, runs = 1 } = machine;
+  const downloads = [];
   const folder = fs.mkdtempSync(join(tmpdir(), "assay-llama-"));
   t.after(() => fs.rmSync(folder, { recursive: true }));
   const files = releaseFiles(folder, works);
   const server = createServer((request, response) => {
+    downloads.push(request.url);
     const assets = [...files].map(([name, bytes]) => ({
       name,
       uploader: { id: 1 },
@@ -56,17 +60,23 @@ async function install(t, { system = "Linux x86_64", gpu = [], works = true, dig
     script(join(bin, tool), tool === gpu[0] ? `echo '${gpu[1]}'` : "exit 1");
   }
   script(join(folder, "conda/bin/llama-server"), "echo conda-forge");
-  script(join(bin, "micromamba"), `cp -R '${folder}/conda' "$4"`);
-  const { stderr } = await promisify(execFile)(join(ROOT, "oracle/inference/install-llama.sh"), ["official"], {
-    env: {
-      PATH: `${bin}:/usr/bin:/bin`,
-      XDG_CACHE_HOME: folder,
-      ASSAY_LLAMA_RELEASES: `http://127.0.0.1:${server.address().port}`,
-    },
-  });
+  script(join(bin, "micromamba"), conda ? `cp -R '${folder}/conda' "$4"` : "exit 1");
+  script(join(bin, "getconf"), `echo glibc ${glibc}`);
+  if (onPath) script(join(bin, "llama-server"), `echo 'version: ${onPath} (abc)' >&2`);
+  const env = {
+    PATH: `${bin}:/usr/bin:/bin`,
+    XDG_CACHE_HOME: folder,
+    ASSAY_LLAMA_RELEASES: `http://127.0.0.1:${server.address().port}`,
+  };
+  let stderr;
+  for (let run = 0; run < runs; run++) {
+    ({ stderr } = await promisify(execFile)(join(ROOT, "oracle/inference/install-llama.sh"), ["official"], { env }));
+  }
+  const archives = downloads.filter((url) => url.endsWith(".tar.gz"));
   const installed = join(folder, "assay/llama.cpp/bin");
+  if (!fs.existsSync(installed)) return { stderr, archives };
   const [build] = execFileSync(join(installed, "llama-server"), { encoding: "utf8" }).split(/\s/);
-  return { build, stderr, hasCudart: fs.existsSync(join(installed, "libcudart.so")) };
+  return { build, stderr, archives, hasCudart: fs.existsSync(join(installed, "libcudart.so")) };
 }
 
 for (const [build, machine] of Object.entries({
@@ -96,4 +106,22 @@ test("a fallback from the GPU to the CPU is reported", async (t) => {
   const result = await install(t, { gpu: GPUS.rocm, works: false });
   assert.equal(result.build, "conda-forge");
   assert.match(result.stderr, /WARNING: this llama.cpp cannot use the GPU \(rocm\)/);
+});
+
+test("an old glibc gets the Vulkan build, and never downloads the one for CUDA", async (t) => {
+  const result = await install(t, { gpu: GPUS.cuda, glibc: "2.36" });
+  assert.deepEqual(result.archives, ["/llama-b1-bin-ubuntu-vulkan-x64.tar.gz"]);
+  assert.match(result.stderr, /needs glibc 2.38, but this machine has glibc 2.36/);
+  assert.deepEqual((await install(t, { glibc: "2.31" })).archives, []);
+});
+
+test("a build that failed is not downloaded again", async (t) => {
+  const result = await install(t, { gpu: GPUS.rocm, works: false, conda: false, runs: 2 });
+  assert.equal(result.archives.length, 1);
+  assert.match(result.stderr, /the official build failed within the last day/);
+});
+
+test("another version on the PATH does not replace the pinned one", async (t) => {
+  assert.equal((await install(t, { onPath: "1.1.0" })).build, "ubuntu-x64");
+  assert.deepEqual((await install(t, { onPath: "1.0.0" })).archives, []);
 });

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
@@ -22,7 +23,12 @@ public record LlamaInstallation(Path server, Path quantize, Path library) {
   /** The oldest supported build, which is conda-forge's. */
   public static final int BUILD = 9222;
 
-  /** Searches {@code ASSAY_LLAMA_HOME}, then the PATH, then {@code ~/.cache/assay/llama.cpp}. */
+  private static final AtomicBoolean INSTALLER_RAN = new AtomicBoolean();
+
+  /**
+   * Searches {@code ASSAY_LLAMA_HOME}, then the pinned build in {@code ~/.cache/assay/llama.cpp},
+   * then the PATH.
+   */
   public static Optional<LlamaInstallation> find() {
     return find(System.getenv());
   }
@@ -34,11 +40,11 @@ public record LlamaInstallation(Path server, Path quantize, Path library) {
         home.isPresent()
             ? Stream.of(Path.of(home.get(), "bin"), Path.of(home.get()))
             : Stream.concat(
+                Stream.of(defaultHome(environment).resolve("bin")),
                 Pattern.compile(File.pathSeparator)
                     .splitAsStream(environment.getOrDefault("PATH", ""))
                     .filter(folder -> !folder.isEmpty())
-                    .map(Path::of),
-                Stream.of(defaultHome(environment).resolve("bin")));
+                    .map(Path::of));
     return folders.flatMap(folder -> inFolder(folder).stream()).findFirst();
   }
 
@@ -66,8 +72,9 @@ public record LlamaInstallation(Path server, Path quantize, Path library) {
 
   /** Like {@link #find()}, but installs llama.cpp where it may, or fails with instructions. */
   public static LlamaInstallation require() {
-    return find()
-        .or(LlamaInstallation::install)
+    // A build on the PATH changes with each upgrade of the system, so the installer gets one chance
+    // to replace it.
+    return (INSTALLER_RAN.getAndSet(true) ? find().or(LlamaInstallation::install) : install())
         .orElseThrow(() ->
             new ModelException(
                 ("llama.cpp (llama-server, llama-quantize and libllama) was not found%s. Install it with"

@@ -27,17 +27,17 @@ class LlamaInstallationTest {
   }
 
   @Test
-  void prefersTheVariableThenThePathThenTheCache() throws IOException {
+  void prefersTheVariableThenThePinnedBuildThenThePath() throws IOException {
     Map<String, String> environment = new HashMap<>(Map.of("XDG_CACHE_HOME", folder.toString()));
     assertThat(LlamaInstallation.find(environment)).isEmpty();
-
-    Path cached = install("assay/llama.cpp");
-    assertThat(LlamaInstallation.find(environment).orElseThrow().server()).startsWith(cached);
 
     Path linked = install("linked");
     Files.createSymbolicLink(folder.resolve("llama-server"), linked.resolve("bin/llama-server"));
     environment.put("PATH", folder.toString());
     assertThat(LlamaInstallation.find(environment).orElseThrow().library()).startsWith(linked);
+
+    Path cached = install("assay/llama.cpp");
+    assertThat(LlamaInstallation.find(environment).orElseThrow().server()).startsWith(cached);
 
     environment.put("ASSAY_LLAMA_HOME", folder.resolve("chosen").toString());
     assertThat(LlamaInstallation.find(environment)).isEmpty();
