@@ -57,6 +57,7 @@ function addPrograms(libexec) {
   copy(join(foundry, anvil, "bin", "anvil"), join(libexec, "anvil"));
   copy(join(HERE, "commands.sh"), join(libexec, "commands.sh"));
   copy(join(ROOT, "oracle", "inference", "install-llama.sh"), join(libexec, "install-llama.sh"));
+  copy(join(ROOT, "node-agent", "engines", "vllm-cpu.sh"), join(libexec, "vllm-cpu.sh"));
   const micromamba = which("micromamba");
   if (micromamba) copy(micromamba, join(libexec, "micromamba"));
   else say("micromamba is not installed, so the package needs one on its machine to install llama.cpp.");

@@ -124,6 +124,12 @@ final class SaleCheck {
           .formatted(silent);
     }
     List<Address> lacking = others(committee, model.auditors());
+    if (model.checkpoint().orElse(false)) {
+      return lacking.size() > spare
+          ? "only %d of the %d required oracles audit this checkpoint. The oracle operators of %s must attach their own vLLM in inference.vllm; assay oracle status says what it lacks"
+              .formatted(committee.n() - lacking.size(), committee.quorum(), lacking)
+          : "no device offers this checkpoint. A provider must start vLLM with --enable-scale-out, and run assay agent init --model --vllm; assay agent status says what a running agent waits for";
+    }
     if (lacking.size() > spare) {
       return "only %d of the %d required oracles have loaded it. The oracle operators of %s must check assay oracle status and inference.models"
           .formatted(committee.n() - lacking.size(), committee.quorum(), lacking);

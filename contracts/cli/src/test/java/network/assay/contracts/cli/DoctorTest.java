@@ -305,6 +305,8 @@ class DoctorTest {
         "2, 2, NONE, does not reach the oracles",
         "4, 2, NONE, only 2 of the 3 required oracles",
         "3, 3, NONE, A provider must",
+        "4, 2, NONE, must attach their own vLLM",
+        "4, 4, NONE, must start vLLM",
         "4, 4, NO_TOKENIZER, coordinator's operator must",
         "4, 4, PAUSED, agent qualify",
         "4, 4, ON_SALE, tiny: on sale"
@@ -322,7 +324,11 @@ class DoctorTest {
                 ? List.of()
                 : List.of(
                     new SaleStatus.ModelStatus(
-                        Bytes32.ZERO, "tiny", pins.subList(0, loaded), offer)),
+                        Bytes32.ZERO,
+                        "tiny",
+                        pins.subList(0, loaded),
+                        offer,
+                        Optional.of(expected.contains("vLLM")))),
             Optional.of(pins.subList(0, 1)));
     HttpServer coordinator =
         HttpServer.create(

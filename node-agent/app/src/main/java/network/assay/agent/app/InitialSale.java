@@ -15,6 +15,7 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.models.checkpoint.ServeCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -95,7 +96,13 @@ final class InitialSale {
                 new ConfigProblem(
                     "The network lists no model %s. Choose one from assay models ls."
                         .formatted(name)));
-    return vllm != null && model.manifest().kind().equals("chat")
+    if (model.manifest().isCheckpoint() && vllm == null) {
+      throw new ConfigProblem(
+          "%s is a checkpoint, which needs --vllm URL. Start the server with: %s"
+              .formatted(name, ServeCommand.forProvider(model.manifest())));
+    }
+    return vllm != null
+            && (model.manifest().kind().equals("chat") || model.manifest().isCheckpoint())
         ? new TreeMap<>(Map.of("name", name, "vllm", Map.of("url", vllm)))
         : name;
   }

@@ -1,5 +1,6 @@
 package network.assay.agent.app;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,10 +13,13 @@ import network.assay.agent.engines.chat.Qualification;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.chat.ChatWorkload;
+import network.assay.oracle.models.listing.CheckpointListing;
+import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
 import picocli.CommandLine.Command;
@@ -89,6 +93,12 @@ final class QualifyCommand implements Callable<Integer> {
       description = "CPU threads. Default: the engine's choice.")
   private int threads;
 
+  @Option(
+      names = "--calibration",
+      paramLabel = "FILE",
+      description = "Test a checkpoint against this report of 'models calibrate'. Needs --vllm.")
+  private Optional<Path> calibration = Optional.empty();
+
   @Option(names = "--json", description = "Print the report as JSON.")
   private boolean json;
 
@@ -122,7 +132,8 @@ final class QualifyCommand implements Callable<Integer> {
           4,
           Math.max(0, threads),
           new ChatServing(
-              vllm.map(url -> new ChatServing.Vllm(url, Optional.empty(), vllmModel)),
+              vllm.map(
+                  url -> new ChatServing.Vllm(url, Optional.empty(), vllmModel, Optional.empty())),
               Optional.empty(),
               gpus,
               context,
@@ -134,9 +145,16 @@ final class QualifyCommand implements Callable<Integer> {
   }
 
   private Qualification qualify(EngineOptions options, Consumer<String> progress) {
-    LocalModel model =
-        new ModelImport(ModelStore.standard()).run(source, Optional.empty(), progress);
-    if (!model.manifest().kind().equals(ChatWorkload.KIND)) {
+    ModelStore store = ModelStore.standard();
+    Manifest manifest =
+        calibration
+            .map(file ->
+                store.checkpoints().adopt(source, CheckpointListing.Report.read(file), progress))
+            .orElseGet(() ->
+                new ModelImport(store)
+                    .runOrCalibrate(source, Optional.empty(), ListingOptions.defaults(), progress));
+    LocalModel model = store.load(manifest, progress);
+    if (!manifest.kind().equals(ChatWorkload.KIND) && !manifest.isCheckpoint()) {
       throw new ModelException(
           "Only chat models need qualification, and this one is for "
               + model.manifest().kind()
@@ -144,7 +162,7 @@ final class QualifyCommand implements Callable<Integer> {
     }
     progress.accept("Starting the engine and identifying its sampler");
     try (ChatEngine engine = Engines.chat(model, options)) {
-      progress.accept("Generating answers and auditing them");
+      progress.accept("Generating answers and checking them");
       return Qualification.run(model, engine, threads, Qualification.LONG);
     }
   }

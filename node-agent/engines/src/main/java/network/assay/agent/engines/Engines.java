@@ -1,25 +1,37 @@
 package network.assay.agent.engines;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
+import network.assay.agent.engines.chat.ChatBackend;
 import network.assay.agent.engines.chat.ChatEngine;
 import network.assay.agent.engines.chat.Qualification;
 import network.assay.agent.engines.chat.QualifiedEngine;
 import network.assay.agent.engines.llama.LlamaBackend;
 import network.assay.agent.engines.onnx.EmbeddingEngine;
+import network.assay.agent.engines.vllm.CheckpointBackend;
 import network.assay.agent.engines.vllm.VllmBackend;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelFile;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.chat.ChatWorkload;
+import network.assay.oracle.models.checkpoint.RenderingCodec;
+import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens the engine for a model. A new chat engine is one {@link ChatBackend}, chosen here. */
 public final class Engines {
+  private static final Logger LOG = LoggerFactory.getLogger(Engines.class);
+  private static final Duration RENDER_TIMEOUT = Duration.ofMinutes(1);
+
   private Engines() {}
 
   /** An engine to sell from. A chat engine is ready only while its qualification holds. */
@@ -55,7 +67,7 @@ public final class Engines {
 
   /** An engine whose answers nobody has audited yet. */
   public static Engine open(LocalModel model, EngineOptions options) {
-    return Workloads.of(model.manifest()) instanceof ChatWorkload
+    return model.manifest().isCheckpoint() || Workloads.of(model.manifest()) instanceof ChatWorkload
         ? chat(model, options)
         : EmbeddingsWorkload.open(
             model,
@@ -63,7 +75,30 @@ public final class Engines {
             (codec, encoder) -> new EmbeddingEngine(codec, encoder, options.slots()));
   }
 
+  private static ChatEngine checkpoint(LocalModel model, EngineOptions options) {
+    Manifest manifest = model.manifest();
+    String start = "Start it with: " + ServeCommand.forProvider(manifest);
+    ChatServing.Vllm server =
+        options
+            .chat()
+            .vllm()
+            .orElseThrow(() ->
+                new ModelException(
+                    "A checkpoint needs a vLLM server. Give its URL as vllm.url, or to agent init as --vllm. "
+                        + start));
+    RenderingCodec rendering =
+        new RenderingCodec(model, server.renderer(), RENDER_TIMEOUT, LOG::info);
+    try {
+      return new ChatEngine(rendering, codec -> new CheckpointBackend(manifest, codec, options));
+    } catch (ModelException e) {
+      throw new ModelException(e.getMessage() + " " + start, e);
+    }
+  }
+
   public static ChatEngine chat(LocalModel model, EngineOptions options) {
+    if (model.manifest().isCheckpoint()) {
+      return checkpoint(model, options);
+    }
     return new ChatEngine(
         model,
         codec ->

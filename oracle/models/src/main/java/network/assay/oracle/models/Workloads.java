@@ -5,11 +5,17 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.chat.ChatWorkload;
+import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
 
 /** The kinds of model, in the order in which an import tries them. */
 public final class Workloads {
-  private static final List<Workload> ALL = List.of(new EmbeddingsWorkload(), new ChatWorkload());
+  private static final List<Workload> ALL =
+      List.of(
+          new EmbeddingsWorkload(),
+          new ChatWorkload(),
+          new CheckpointWorkload(false),
+          new CheckpointWorkload(true));
 
   private Workloads() {}
 

@@ -1,5 +1,7 @@
 package network.assay.oracle.tools;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -8,6 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
@@ -15,6 +19,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -26,7 +31,10 @@ import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /** What {@code assay verify} finds in an inference receipt, and how it says so. */
 final class InferenceVerdict {
+  private static final Pattern RULES_OUT = Pattern.compile("\"rulesOut\":\"([\\w ,-]{1,200})\"");
+
   private final InferenceReceipt receipt;
+  private Optional<String> rulesOut = Optional.empty();
   private final List<Check> checks = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
 
@@ -38,17 +46,33 @@ final class InferenceVerdict {
   }
 
   /** What the chain says about a receipt's session and request. */
-  record ChainFacts(boolean sessionOpened, List<Address> oracles, boolean failed) {
+  record ChainFacts(
+      boolean sessionOpened, List<Address> oracles, boolean failed, Optional<String> rulesOut) {
     static ChainFacts read(AssayContracts contracts, InferenceReceipt receipt) {
       InferenceState.Session session =
           contracts.inference().session(receipt.request().message().session());
       if (session.phase() == InferenceState.Phase.NONE) {
-        return new ChainFacts(false, List.of(), false);
+        return new ChainFacts(false, List.of(), false, Optional.empty());
       }
       return new ChainFacts(
           true,
           contracts.committee().committee(session.epoch()).keys(),
-          contracts.inference().failure(receipt.id()) != 0);
+          contracts.inference().failure(receipt.id()) != 0,
+          rulesOut(contracts, receipt.session().model()));
+    }
+
+    /**
+     * What a checkpoint's manifest says about its band. Anyone can write one, so only plain text is
+     * shown.
+     */
+    private static Optional<String> rulesOut(AssayContracts contracts, Bytes32 model) {
+      return LongStream.range(0, contracts.catalog().count())
+          .mapToObj(contracts.catalog()::entry)
+          .filter(entry -> entry.id().equals(model))
+          .findFirst()
+          .flatMap(
+              entry -> RULES_OUT.matcher(new String(entry.manifest(), UTF_8)).results().findFirst())
+          .map(found -> found.group(1));
     }
   }
 
@@ -112,6 +136,7 @@ final class InferenceVerdict {
             "An audit result is signed by a key outside the session's committee.")) {
       return;
     }
+    rulesOut = facts.rulesOut();
     audit = facts.failed() ? Optional.of(AuditState.FAILED) : signedOutcome();
     if (facts.failed()) {
       checks.add(new Check("audit", false, "The committee found this response wrong or withheld."));
@@ -180,6 +205,7 @@ final class InferenceVerdict {
     out.put("audited", audit.isPresent());
     out.put("audit", auditSentence());
     audit.ifPresent(state -> out.put("auditResult", state.jsonName()));
+    rulesOut.ifPresent(text -> out.put("rulesOut", text));
     out.put("checks", checks);
     return out;
   }
@@ -197,6 +223,8 @@ final class InferenceVerdict {
         response.outputTokens(),
         Units.inDollars(receipt.cost()).toPlainString());
     out.println(auditSentence());
+    rulesOut.ifPresent(text ->
+        out.println("By its lister's calibration, an audit of this model rules out " + text + "."));
     out.println(
         failedCheck()
             .map(name -> "REJECTED: " + name)

@@ -117,7 +117,7 @@ class InferenceVerdictTest {
 
   private static Map<String, Object> onChain(
       InferenceReceipt receipt, boolean opened, boolean failed) {
-    var facts = new ChainFacts(opened, List.of(ORACLE.address()), failed);
+    var facts = new ChainFacts(opened, List.of(ORACLE.address()), failed, Optional.empty());
     return InferenceVerdict.of(receipt, Optional.of(book(MARKET)), Optional.of(_ -> facts))
         .toJson();
   }

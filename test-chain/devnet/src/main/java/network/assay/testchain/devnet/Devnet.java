@@ -47,6 +47,7 @@ import network.assay.coordinator.app.CoordinatorConfig;
 import network.assay.coordinator.app.CoordinatorNode;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -628,7 +629,10 @@ public final class Devnet implements AutoCloseable {
 
   /** Registers a model as {@code assay models add} does. The roles then load it by themselves. */
   public void list(Manifest model) {
-    var _ = new ModelRegistration(contracts, sender).register(model, _ -> {});
+    ListedModel listed = new ModelRegistration(contracts, sender).register(model, _ -> {});
+    if (model.isCheckpoint()) {
+      new ModelListing(contracts, sender).adopt(listed.id());
+    }
   }
 
   void list(ProgramManifest program) {

@@ -20,6 +20,7 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.models.listing.EngineSetup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -94,6 +95,12 @@ final class DevnetCommands implements Runnable {
               description =
                   "Also sell fine-tuning and rendering. The first run builds their images. Needs root, podman or bubblewrap, and Blender.")
           boolean programs,
+      @Option(
+              names = "--model",
+              paramLabel = "NAME",
+              description =
+                  "Also sell this hub model. One that needs vLLM is served on the CPU unless vllm is on the PATH; the first run then installs 12 GB and calibrates it.")
+          Optional<String> model,
       @Option(names = "--json", description = "Print the result as JSON.") boolean json)
       throws IOException, InterruptedException {
     Path folder = where.path();
@@ -128,6 +135,11 @@ final class DevnetCommands implements Runnable {
     }
     if (simulatedTee) {
       more.add("--simulated-tee");
+    }
+    if (model.isPresent()) {
+      // A first calibration can take longer than a network may take to start.
+      var _ = HubModels.manifest(model.get(), new Progress(spec.commandLine().getErr()));
+      more.addAll(List.of("--model", model.get()));
     }
     Process process = spawn(folder, more);
     DevnetState state = awaitReady(folder, process);
@@ -215,7 +227,8 @@ final class DevnetCommands implements Runnable {
       @Option(names = "--chain", defaultValue = "anvil") String chain,
       @Option(names = "--images") @Nullable Path images,
       @Option(names = "--simulated-tee") boolean simulatedTee,
-      @Option(names = "--program") @Nullable List<Path> programs)
+      @Option(names = "--program") @Nullable List<Path> programs,
+      @Option(names = "--model") Optional<String> model)
       throws Exception {
     Path folder = where.path();
     DevnetLogging.to(new DevnetLayout(folder).log());
@@ -239,7 +252,15 @@ final class DevnetCommands implements Runnable {
             .map(name -> HubModels.ifAvailable(name, progress))
             .toList();
     TestChain.Kind kind = TestChain.Kind.parse(chain);
-    try (Devnet devnet =
+    Optional<Manifest> chosen = model.map(name -> HubModels.manifest(name, progress));
+    try (DevnetCheckpoint checkpoint =
+            chosen
+                .filter(Manifest::isCheckpoint)
+                .map(manifest ->
+                    DevnetCheckpoint.start(
+                        manifest, EngineSetup.PUBLISHED, folder.resolve("vllm"), progress))
+                .orElse(null);
+        Devnet devnet =
             Devnet.prepare(
                 kind,
                 folder,
@@ -250,14 +271,21 @@ final class DevnetCommands implements Runnable {
                     : MarketParams.development().liableFor(DevnetPrograms.LIABILITY_WINDOW_S),
                 ShortCalendar.MINUTES::applyTo);
         var _ = programs == null ? null : DevnetPrograms.start(devnet, programs)) {
+      if (checkpoint != null) {
+        checkpoint.attachToOracles(devnet);
+        checkpoint.attachToProvider(devnet, "one");
+      }
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());
       progress.say("Sent the consumer ETH, for commands that send their own transactions.");
       List<Manifest> models =
-          imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest).toList();
+          Stream.concat(
+                  imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest),
+                  chosen.stream())
+              .toList();
       models.forEach(devnet::list);
       try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
-        models.forEach(model -> devnet.awaitTokenOffer(client, "one", model.name()));
+        models.forEach(each -> devnet.awaitTokenOffer(client, "one", each.name()));
       }
       DevnetState.of(devnet).write(folder);
       progress.say("ready");

@@ -3,6 +3,7 @@ package network.assay.testchain.devnet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.oracle.models.store.ModelImport;
@@ -31,6 +32,20 @@ public final class HubModels {
     }
     return new ModelImport(ModelStore.standard())
         .run(hubId, Optional.empty(), line -> progress.say("Model: " + line));
+  }
+
+  /** The same for a model of the user's choice, which may be a checkpoint. */
+  public static Manifest manifest(String source, Progress progress) {
+    try {
+      return new ModelImport(ModelStore.standard())
+          .runOrCalibrate(
+              source,
+              Optional.empty(),
+              DevnetCheckpoint.options(),
+              line -> progress.say("Model: " + line));
+    } catch (ModelException e) {
+      throw new DevnetException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Prepares a model in the background. If that is impossible, says why and yields none. */

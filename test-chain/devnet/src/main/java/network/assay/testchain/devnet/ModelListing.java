@@ -10,8 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ContractCall;
 import network.assay.contracts.client.assay.GovernanceCalls;
 import network.assay.contracts.client.assay.ModelCalls;
+import network.assay.contracts.client.governance.ModelDrafts;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.send.TxOutcome;
@@ -75,6 +77,24 @@ final class ModelListing {
     proposals.forEach(each -> tasks.add(() -> Waiting.within(LIMIT, () -> tryToCarryOut(each))));
     if (Parallel.all(tasks).contains(false)) {
       throw new DevnetException("no model was listed within " + LIMIT.toSeconds() + " s");
+    }
+  }
+
+  /** Lists a published model under the governor, which gives a checkpoint its name. */
+  void adopt(Bytes32 model) {
+    GovernanceCalls governance = contracts.governance();
+    for (ContractCall call : new ModelDrafts(contracts).list(List.of(model.hex())).calls()) {
+      Bytes32 salt = Keccak.hashUtf8(call.data());
+      Proposal proposal =
+          new Proposal(TxIntent.call("adopt " + salt, call.target(), call.data()), salt);
+      var _ =
+          sent(
+              governance.propose(
+                  "propose " + salt, proposal.call(), salt, governance.timelockDelayS()));
+      if (!Waiting.within(LIMIT, () -> tryToCarryOut(proposal))) {
+        throw new DevnetException(
+            "The governor did not list the model within " + LIMIT.toSeconds() + " s.");
+      }
     }
   }
 

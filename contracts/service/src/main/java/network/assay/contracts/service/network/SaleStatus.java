@@ -35,7 +35,14 @@ public record SaleStatus(
    * A listed model.
    *
    * @param auditors the TLS pins of the oracles that have loaded it
+   * @param checkpoint whether every auditor and provider needs its own vLLM; absent before release
+   *     0.4.0
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
-  public record ModelStatus(Bytes32 id, String name, List<Bytes32> auditors, OfferState offer) {}
+  public record ModelStatus(
+      Bytes32 id,
+      String name,
+      List<Bytes32> auditors,
+      OfferState offer,
+      Optional<Boolean> checkpoint) {}
 }

@@ -62,7 +62,10 @@ final class AuditLimits {
       ModelDirectory.Loaded model, DeviceOffer offer, RequestRelay.Submission submission) {
     int limit = contextTokens(model.listed().id());
     InferenceRequest request = submission.request().message();
-    if (request.sealed() || offer.contextTokens(model.listed().manifest()) <= limit) {
+    // Every agent that sells a checkpoint keeps the limit itself.
+    if (request.sealed()
+        || !model.codec().countsExactly()
+        || offer.contextTokens(model.listed().manifest()) <= limit) {
       return;
     }
     Usage most =

@@ -47,7 +47,13 @@ record Candidates(
           offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
           usage.inputTokens() + " tokens");
     }
-    return new Candidates(chain.terms(), book.router(), ask, usage, offers)
+    int context = offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElseThrow();
+    Usage most =
+        offers.getFirst().model().codec().countsExactly()
+            ? usage
+            : new Usage(
+                Math.min(context, usage.inputTokens()), Math.min(context, usage.outputTokens()));
+    return new Candidates(chain.terms(), book.router(), ask, most, offers)
         .where(each -> fits(each, usage));
   }
 
@@ -78,9 +84,13 @@ record Candidates(
     return usages;
   }
 
-  /** A device that states no context serves whatever the codec accepts. */
+  /**
+   * A device that states no context serves whatever the codec accepts. Only a device can count a
+   * checkpoint's prompt.
+   */
   private static boolean fits(OfferBook.Available each, Usage usage) {
     return each.offer().service().contextTokens() == 0
+        || !each.model().codec().countsExactly()
         || usage.inputTokens() < each.contextTokens();
   }
 

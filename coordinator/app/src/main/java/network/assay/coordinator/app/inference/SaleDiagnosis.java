@@ -47,7 +47,8 @@ public final class SaleDiagnosis {
                     model.id(),
                     model.manifest().name(),
                     auditors(loaded, model.id()),
-                    inference.offers().bestState(model.id(), nowS)))
+                    inference.offers().bestState(model.id(), nowS),
+                    Optional.of(model.manifest().isCheckpoint())))
             .toList(),
         Optional.of(
             loaded.entrySet().stream()

@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.PublicAddresses;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.TestDatabase;
 import network.assay.coordinator.app.flow.TestParties;
@@ -218,7 +219,7 @@ class WebhookTest {
       })
   void noAddressOfOursIsATarget(String address) throws UnknownHostException {
     InetAddress got = InetAddress.getByName(address);
-    assertThat(WebhookTarget.isPublic(got)).isFalse();
+    assertThat(PublicAddresses.isPublic(got)).isFalse();
     assertThatThrownBy(
             () -> WebhookTarget.check("https://innocent.example/", false, host -> List.of(got)))
         .isInstanceOf(RefusedException.class)

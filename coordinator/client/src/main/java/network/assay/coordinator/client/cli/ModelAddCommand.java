@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli;
 
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.models.listing.CheckpointListing;
 import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
@@ -69,8 +72,28 @@ final class ModelAddCommand implements Callable<Integer> {
           "A name without a slash. Default: the hub id, or the name of the file or folder.")
   private @Nullable String name;
 
+  @Option(
+      names = "--checkpoint",
+      description =
+          "List a chat model unconverted, for vLLM, with its own tools, reasoning and images. Default: only if it cannot be converted.")
+  private boolean asCheckpoint;
+
+  @Option(
+      names = "--calibration",
+      paramLabel = "FILE",
+      description =
+          "List a checkpoint with this report of 'models calibrate'. Needs neither its weights nor Python.")
+  private Optional<Path> calibration = Optional.empty();
+
+  @Mixin private CheckpointOptions checkpoint = new CheckpointOptions();
+
   @Override
   public Integer call() {
+    if (quant != null && (asCheckpoint || calibration.isPresent() || checkpoint.isGiven())) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "A checkpoint is not converted, so it takes no --quant. List the publisher's quantised repository instead.");
+    }
     String chosen = ModelImport.name(source, Optional.ofNullable(name));
     Deployment at = options.addressBook();
     if (at.find(CatalogCalls.CONTRACT).isEmpty()) {
@@ -92,10 +115,7 @@ final class ModelAddCommand implements Callable<Integer> {
       requireGas(rpc, registration);
       registration.requireDeposit();
     }
-    Manifest manifest =
-        new ModelImport(ModelStore.standard())
-            .run(source, Optional.ofNullable(quant), Optional.of(chosen), progress)
-            .manifest();
+    Manifest manifest = manifest(chosen, progress);
     boolean added = catalog.find(ManifestJson.id(manifest).hex()).isEmpty();
     if (added) {
       requireGas(rpc, registration);
@@ -105,8 +125,31 @@ final class ModelAddCommand implements Callable<Integer> {
         added
             ? registration.register(manifest, progress)
             : catalog.find(ManifestJson.id(manifest).hex()).orElseThrow();
-    report(model, added, catalog.find(chosen).orElse(model));
+    report(model, added, catalog.find(chosen));
     return 0;
+  }
+
+  private Manifest manifest(String chosen, Consumer<String> progress) {
+    ModelStore store = ModelStore.standard();
+    if (calibration.isPresent()) {
+      return store
+          .checkpoints()
+          .adopt(source, CheckpointListing.Report.read(calibration.get()), progress)
+          .named(chosen);
+    }
+    if (asCheckpoint || checkpoint.isGiven()) {
+      return store
+          .checkpoints()
+          .calibrate(source, checkpoint.listing(), progress)
+          .manifest()
+          .named(chosen);
+    }
+    return quant == null
+        ? new ModelImport(store)
+            .runOrCalibrate(source, Optional.of(chosen), checkpoint.listing(), progress)
+        : new ModelImport(store)
+            .run(source, Optional.of(quant), Optional.of(chosen), progress)
+            .manifest();
   }
 
   /**
@@ -135,9 +178,9 @@ final class ModelAddCommand implements Callable<Integer> {
     }
   }
 
-  private void report(ListedModel model, boolean added, ListedModel ownerOfName) {
+  private void report(ListedModel model, boolean added, Optional<ListedModel> ownerOfName) {
     Manifest manifest = model.manifest();
-    boolean ownsName = ownerOfName.id().equals(model.id());
+    boolean ownsName = ownerOfName.filter(owner -> owner.id().equals(model.id())).isPresent();
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("model", model.id().hex());
     out.put("name", manifest.name());
@@ -156,8 +199,11 @@ final class ModelAddCommand implements Callable<Integer> {
                 manifest.contextTokens(),
                 model.id().hex());
     String note =
-        "%nThe name refers to another model, %s. Use this one by its id."
-            .formatted(ownerOfName.id().hex());
+        ownerOfName
+            .map(owner ->
+                "%nThe name refers to another model, %s. Use this one by its id."
+                    .formatted(owner.id().hex()))
+            .orElse("\nUse it by its id. A checkpoint gets its name when the governor lists it.");
     ConsumerCommand.print(spec, options.json(), out, ownsName ? text : text + note);
   }
 }

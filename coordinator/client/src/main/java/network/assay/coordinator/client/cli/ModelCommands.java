@@ -36,6 +36,8 @@ import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.models.checkpoint.ServeCommand;
+import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.verify.work.Band;
@@ -52,7 +54,7 @@ import picocli.CommandLine.Spec;
     name = "models",
     mixinStandardHelpOptions = true,
     description = "Add, list and download the models that are registered on chain.",
-    subcommands = ModelAddCommand.class)
+    subcommands = {ModelAddCommand.class, ModelCalibrateCommand.class, ModelRenderCommand.class})
 final class ModelCommands implements Runnable {
   private static final String OWNS_NAME = "ownsName";
   private static final List<String> COLUMNS =
@@ -74,7 +76,8 @@ final class ModelCommands implements Runnable {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "Choose a command: models add, ls, prepare, pull or register.");
+        spec.commandLine(),
+        "Choose a command: models add, calibrate, ls, prepare, pull, register or render.");
   }
 
   @Command(
@@ -117,6 +120,8 @@ final class ModelCommands implements Runnable {
     Manifest.Source source = manifest.source();
     out.put("name", manifest.name());
     out.put("kind", manifest.kind());
+    Optional.ofNullable(manifest.calibration().get(Manifest.RULES_OUT))
+        .ifPresent(text -> out.put(Manifest.RULES_OUT, text));
     out.put("contextTokens", manifest.contextTokens());
     out.put(
         "source",
@@ -201,23 +206,10 @@ final class ModelCommands implements Runnable {
               description =
                   "Local copy of the model's source or converted files. Default: download from the hub.")
           Optional<Path> from) {
-    Deployment at = options.addressBook();
-    ListedModel model;
-    try (RpcEndpoints endpoints =
-        RpcEndpoints.open(RpcConfig.of(endpoint.rpc(options), at.chainId()))) {
-      model =
-          new ModelCatalog(new AssayContracts(endpoints, at))
-              .find(name)
-              .orElseThrow(() ->
-                  new ConsumerException(
-                      "UNKNOWN_MODEL",
-                      "No listed manifest has the name or id "
-                          + name
-                          + ". See ./assay models ls."));
-    }
+    ListedModel model = listed(options, endpoint, name);
     ModelStore store = ModelStore.standard();
     LocalModel local =
-        from.isPresent()
+        from.isPresent() && !model.manifest().isCheckpoint()
             ? store.loadFrom(model.manifest(), from.get(), progress(spec))
             : store.load(model.manifest(), progress(spec));
     Map<String, String> files = new TreeMap<>();
@@ -227,7 +219,10 @@ final class ModelCommands implements Runnable {
         options.json(),
         new TreeMap<>(
             Map.of("model", model.id().hex(), "name", model.manifest().name(), "files", files)),
-        model.manifest().name() + " is ready: " + local.path(Manifest.WEIGHTS));
+        model.manifest().isCheckpoint()
+            ? "vLLM downloads a checkpoint's weights itself: "
+                + ServeCommand.forProvider(model.manifest())
+            : model.manifest().name() + " is ready: " + local.path(Manifest.WEIGHTS));
     return 0;
   }
 
@@ -243,8 +238,7 @@ final class ModelCommands implements Runnable {
       @Option(names = "--json", description = "Print the result as JSON.") boolean json) {
     Manifest manifest =
         new ModelImport(ModelStore.standard())
-            .run(source, Optional.empty(), Optional.empty(), progress(spec))
-            .manifest();
+            .runOrCalibrate(source, Optional.empty(), ListingOptions.defaults(), progress(spec));
     ModelCalls.Terms terms = ModelRegistration.terms(manifest);
     String text = new String(ManifestJson.write(manifest), StandardCharsets.UTF_8);
     spec.commandLine()
@@ -253,6 +247,19 @@ final class ModelCommands implements Runnable {
             json
                 ? Json.write(Map.of("name", manifest.name(), "terms", terms, "manifest", text))
                 : manifest.name() + " can be listed as " + terms.id());
+  }
+
+  static ListedModel listed(ClientOptions options, RpcOptions endpoint, String name) {
+    Deployment at = options.addressBook();
+    try (RpcEndpoints endpoints =
+        RpcEndpoints.open(RpcConfig.of(endpoint.rpc(options), at.chainId()))) {
+      return new ModelCatalog(new AssayContracts(endpoints, at))
+          .find(name)
+          .orElseThrow(() ->
+              new ConsumerException(
+                  "UNKNOWN_MODEL",
+                  "No listed manifest has the name or id " + name + ". See ./assay models ls."));
+    }
   }
 
   /** Progress goes to standard error, so that standard output stays valid JSON. */

@@ -136,6 +136,11 @@ final class ProxyCommand implements Callable<Integer> {
   private Optional<Integer> keepDays = Optional.empty();
 
   @Option(
+      names = "--private-images",
+      description = "Also fetch image URLs that lead to this machine or its private network.")
+  private boolean privateImages;
+
+  @Option(
       names = "--queue",
       paramLabel = "N",
       description = "Requests that may wait while every device is full. Default: ${DEFAULT-VALUE}.")
@@ -239,6 +244,7 @@ final class ProxyCommand implements Callable<Integer> {
                             spec.commandLine(), "--tier must be full or reduced.")))
             .warnings(spec.commandLine().getErr()::println);
     settings
+        .privateImages(privateImages)
         .queue(within("--queue", queue, 0, 1_000_000))
         .serverLimits(
             within("--max-requests", requestsMax, 1, 1_000_000),

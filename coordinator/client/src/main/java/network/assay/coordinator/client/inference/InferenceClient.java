@@ -132,7 +132,12 @@ public final class InferenceClient implements AutoCloseable {
 
   /** The tokens that the model would read for a request. Counting costs nothing. */
   public long inputTokens(ApiRequest request) {
-    return new Purchase(parts, request, caller(_ -> {})).inputTokens();
+    try {
+      return new Purchase(parts, request, caller(_ -> {})).inputTokens();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Errors.stopping();
+    }
   }
 
   private Purchase.Caller caller(Consumer<ObjectNode> listener) {
@@ -241,6 +246,7 @@ public final class InferenceClient implements AutoCloseable {
     BigInteger budget = BigInteger.valueOf(1_000_000);
     long priceMax = Long.MAX_VALUE;
     InferenceTier tier = InferenceTier.FULL;
+    boolean privateImages;
     int waitingMax = 1_024;
     int requestsMax = 4_096;
     int bufferedBytesMax = 64_000_000;
@@ -281,6 +287,15 @@ public final class InferenceClient implements AutoCloseable {
      */
     public Builder tier(InferenceTier lowest) {
       tier = lowest;
+      return this;
+    }
+
+    /**
+     * Whether an image's URL may lead to this machine or its private network. By default it may
+     * not.
+     */
+    public Builder privateImages(boolean allowed) {
+      privateImages = allowed;
       return this;
     }
 

@@ -53,7 +53,7 @@ final class ProxyCall implements ApiCall {
   @Override
   public Fields request() {
     if (request == null) {
-      request = new Fields(Purchase.parse(body), "");
+      request = new Fields(PreparedRequest.parse(body), "");
     }
     return request;
   }

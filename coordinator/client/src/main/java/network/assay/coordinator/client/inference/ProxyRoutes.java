@@ -53,6 +53,10 @@ final class ProxyRoutes {
     return "/v1/" + rawPath.replaceFirst("^/*(v1/+){0,2}", "").replaceAll("(?i)%2F", "/");
   }
 
+  static boolean takesImages(String path) {
+    return path.equals(ProxyCall.CHAT) || path.equals(RESPONSES) || path.startsWith("/v1/messages");
+  }
+
   Route find(String method, String path) {
     Route post = method.equals("POST") ? posts.get(path) : null;
     if (post != null) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.coordinator.client.inference.internal.RequestImages;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.coordinator.client.text.JsonLines;
@@ -128,13 +129,15 @@ public final class ProxyServer implements AutoCloseable {
     private @Nullable RequestRefused refusal;
     private final String path;
     private final Map<String, String> fields = new HashMap<>();
-    private int bytesMax = Payload.BODY_BYTES_MAX;
+    private int bytesMax;
     private boolean admitted;
 
     Upload(HttpServerRequest request) {
       this.request = request;
       this.path = ProxyRoutes.normalise(String.valueOf(request.path()));
       this.reply = new Reply(request.response());
+      this.bytesMax =
+          ProxyRoutes.takesImages(path) ? RequestImages.BODY_BYTES_MAX : Payload.BODY_BYTES_MAX;
     }
 
     void read() {

@@ -16,7 +16,6 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceRules;
-import network.assay.contracts.protocol.inference.Payload;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -24,7 +23,6 @@ import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.inference.workload.Workload;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -95,47 +93,27 @@ final class Purchase {
   private boolean mayRetry;
   private boolean eventSent;
 
-  Purchase(Context client, ApiRequest request, Caller caller) {
+  Purchase(Context client, ApiRequest given, Caller caller) throws InterruptedException {
     this.client = client;
-
     this.caller = caller;
-    JsonNode tree = parse(request.body());
-    this.shape = RequestShape.of(tree, request.body().length);
+    JsonNode tree = PreparedRequest.parse(given.body());
     this.model = tree.path("model").stringValue();
-    this.workload =
-        client.settings().workloads.stream()
-            .filter(each -> each.route().equals(request.route()))
-            .findFirst()
-            .orElseThrow(() -> RequestRefused.invalid("", "No workload serves this route."));
-    this.request =
-        new ApiRequest(
-            request.route(),
-            bounded(workload.clean(request.body(), caller.ignored)),
-            request.audit(),
-            request.device());
+    PreparedRequest prepared = prepare(given, tree);
+    this.request = prepared.request();
+    this.workload = prepared.workload();
+    this.shape = prepared.shape();
   }
 
-  private static byte[] bounded(byte[] body) {
-    if (body.length > Payload.BODY_BYTES_MAX) {
-      throw new RequestRefused(
-          413, "TOO_LARGE", "", "The request exceeds " + Payload.BODY_BYTES_MAX + " bytes.");
-    }
-    return body;
-  }
-
-  /** Parses a request that names a model. */
-  static JsonNode parse(byte[] body) {
-    try {
-      JsonNode tree = MarketApi.JSON.readTree(bounded(body));
-      JsonNode model = tree.path("model");
-      if (!model.isString()
-          || model.stringValue().isBlank()
-          || model.stringValue().length() > 256) {
-        throw RequestRefused.invalid("model", "The field \"model\" must name a model.");
+  private PreparedRequest prepare(ApiRequest given, JsonNode tree) throws InterruptedException {
+    for (int failures = 1; ; failures++) {
+      try {
+        return PreparedRequest.of(client, given, tree, caller.ignored);
+      } catch (RequestRefused refused) {
+        if (!refused.code().equals(Errors.COORDINATOR_UNREACHABLE) || failures == FAILURES_MAX) {
+          throw refused;
+        }
+        Thread.sleep(RETRY_PAUSE_MS << (failures - 1));
       }
-      return tree;
-    } catch (JacksonException e) {
-      throw RequestRefused.invalid("", "The request is not valid JSON: " + e.getOriginalMessage());
     }
   }
 

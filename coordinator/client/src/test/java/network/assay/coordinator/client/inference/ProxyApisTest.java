@@ -15,10 +15,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.chat.request.CheckpointRequest;
 import network.assay.oracle.inference.chat.request.Message;
 import network.assay.oracle.inference.chat.request.ToolCall;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.models.Workloads;
+import network.assay.oracle.models.checkpoint.CalibrationPrompts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -270,5 +273,63 @@ class ProxyApisTest {
         }
       }
     }
+  }
+
+  private JsonNode signedForCheckpoint(String path, String fields) throws Exception {
+    market.devices.forEach(device -> device.kind = Manifest.VISION_CHECKPOINT);
+    assertThat(post(path, fields).statusCode()).isEqualTo(200);
+    String payload = market.payloads.getLast();
+    return CheckpointRequest.parse(
+            payload.substring(payload.indexOf("{\"model\"")).getBytes(UTF_8),
+            true,
+            MarketApi.JSON.createObjectNode())
+        .conversation();
+  }
+
+  @Test
+  void everyApiGivesACheckpointTheSameImagesReasoningCallsAndEffort() throws Exception {
+    String image = CalibrationPrompts.picture(1);
+    String source =
+        "{'type':'image','source':{'type':'base64','media_type':'image/png','data':'"
+            + image.substring(image.indexOf(',') + 1)
+            + "'}}";
+    String chatPart = "{'type':'image_url','image_url':{'url':'" + image + "'}}";
+    String item = "{'type':'input_image','image_url':'" + image + "'}";
+
+    JsonNode chat =
+        signedForCheckpoint(
+            "/v1/chat/completions",
+            "'reasoning_effort':'low','messages':[{'role':'user','content':[{'type':'text','text':'See'},"
+                + chatPart
+                + "]},"
+                + "{'role':'assistant','reasoning_content':'Hm.','content':'Ok','tool_calls':[{'id':'c1','function':{'name':'f','arguments':'{}'}}]},"
+                + "{'role':'tool','tool_call_id':'c1','content':["
+                + chatPart
+                + "]}]");
+    JsonNode responses =
+        signedForCheckpoint(
+            "/v1/responses",
+            "'reasoning':{'effort':'low'},'input':[{'role':'user','content':[{'type':'input_text','text':'See'},"
+                + item
+                + "]},"
+                + "{'type':'reasoning','summary':[{'type':'summary_text','text':'Hm.'}]},{'role':'assistant','content':'Ok'},"
+                + "{'type':'function_call','call_id':'c1','name':'f','arguments':'{}'},{'type':'function_call_output','call_id':'c1','output':["
+                + item
+                + "]}]");
+    JsonNode messages =
+        signedForCheckpoint(
+            "/v1/messages",
+            "'max_tokens':9,'thinking':{'type':'adaptive'},'output_config':{'effort':'low'},'messages':[{'role':'user','content':[{'type':'text','text':'See'},"
+                + source
+                + "]},"
+                + "{'role':'assistant','content':[{'type':'thinking','thinking':'Hm.'},{'type':'text','text':'Ok'},{'type':'tool_use','id':'c1','name':'f','input':{}}]},"
+                + "{'role':'user','content':[{'type':'tool_result','tool_use_id':'c1','content':["
+                + source
+                + "]}]}]");
+
+    assertThat(chat.at("/messages/1/reasoning").asString()).isEqualTo("Hm.");
+    assertThat(List.of(responses, messages))
+        .allSatisfy(other -> assertThat(other.path("messages")).isEqualTo(chat.path("messages")))
+        .allMatch(other -> other.path("reasoning_effort").asString().equals("low"));
   }
 }

@@ -88,7 +88,11 @@ final class HostedModels implements AutoCloseable {
         config.models().stream()
             .sorted(Comparator.comparing(each -> each.name().equals(ALL)))
             .toList()) {
-      List<ListedModel> matches = source.select(entry.name());
+      // A checkpoint needs its own vLLM server, so it must be named.
+      List<ListedModel> matches =
+          source.select(entry.name()).stream()
+              .filter(listing -> !(entry.name().equals(ALL) && listing.manifest().isCheckpoint()))
+              .toList();
       matches.forEach(listing ->
           found.putIfAbsent(listing.id(), new Wanted(listing, entry.prices(), entry.chat())));
       if (matches.isEmpty()) {

@@ -16,6 +16,8 @@ import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.models.chat.ChatCodec;
+import network.assay.oracle.models.chat.PromptCodec;
+import network.assay.oracle.models.checkpoint.RenderingCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +28,7 @@ public final class ChatEngine implements Engine {
 
   private final Watchdog watchdog;
   private final AtomicBoolean asking = new AtomicBoolean();
-  private final ChatCodec codec;
+  private final PromptCodec codec;
   private final ChatBackend backend;
   private final Semaphore slots;
   private volatile EngineProfile profile;
@@ -37,8 +39,18 @@ public final class ChatEngine implements Engine {
   }
 
   ChatEngine(LocalModel model, Function<ChatCodec, ChatBackend> start, LongSupplier clockNs) {
-    watchdog = new Watchdog(clockNs);
-    codec = new ChatCodec(model);
+    this(new ChatCodec(model), start, clockNs);
+  }
+
+  /** The same for a checkpoint. The engine closes the codec. */
+  public ChatEngine(RenderingCodec codec, Function<RenderingCodec, ChatBackend> start) {
+    this(codec, start, System::nanoTime);
+  }
+
+  private <C extends PromptCodec> ChatEngine(
+      C codec, Function<C, ChatBackend> start, LongSupplier clockNs) {
+    this.watchdog = new Watchdog(clockNs);
+    this.codec = codec;
     ChatBackend started = null;
     try {
       started = start.apply(codec);

@@ -16,11 +16,13 @@ import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.models.chat.AnswerText;
-import network.assay.oracle.models.chat.ChatCodec;
+import network.assay.oracle.models.chat.PromptCodec;
 
 /** One answer while it is generated. */
 public final class Draft {
-  private final ChatCodec codec;
+  private final PromptCodec codec;
+  private final Call call;
+  private final PromptCodec.Delivery delivery;
   private final Prompt prompt;
   private final Sampling sampling;
   private final Bytes32 cacheKey;
@@ -34,7 +36,7 @@ public final class Draft {
   private int cachedTokens = -1;
 
   Draft(
-      ChatCodec codec,
+      PromptCodec codec,
       Call call,
       EngineProfile profile,
       Consumer<String> deltas,
@@ -42,6 +44,8 @@ public final class Draft {
       Runnable onProgress) {
     this.onProgress = onProgress;
     this.codec = codec;
+    this.call = call;
+    this.delivery = codec.delivery(call);
     this.prompt = codec.prompt(call);
     this.sampling = Sampling.of(prompt, call.nonce(), profile.sampler());
     this.tokensMax =
@@ -51,6 +55,10 @@ public final class Draft {
     this.deltas = deltas;
     this.cancelled = cancelled;
     this.text = new AnswerText(codec, prompt);
+  }
+
+  public Call call() {
+    return call;
   }
 
   public Sampling sampling() {
@@ -126,10 +134,14 @@ public final class Draft {
         sampling.options().logprobs().isPresent()
             ? Transcript.decode(encoded).orElseThrow()
             : transcript;
-    return new Answer(whole.output(rounded, cachedTokens).encode(), encoded, transcript.usage());
+    return new Answer(
+        delivery.finish(whole.output(rounded, cachedTokens), transcript).encode(),
+        encoded,
+        transcript.usage());
   }
 
-  private void send(String delta) {
+  private void send(String piece) {
+    String delta = piece.isEmpty() ? "" : delivery.delta(piece, tokens);
     if (!delta.isEmpty()) {
       deltas.accept(delta);
     }

@@ -7,6 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import network.assay.agent.engines.vllm.CheckpointBackend;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -14,10 +16,13 @@ import network.assay.oracle.audit.chat.Bands;
 import network.assay.oracle.audit.chat.ChatAuditor;
 import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.EngineProfile;
+import network.assay.oracle.models.checkpoint.CalibrationPrompts;
+import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.llama.RerunOptions;
 import network.assay.oracle.verify.Finding;
 
@@ -51,8 +56,7 @@ public record Qualification(
   /** The length of the answers for a report. */
   public static final int LONG = 96;
 
-  /** Leaves room for texts that are less stable than these. */
-  public static final double SHARE_MAX = 0.7;
+  public static final double SHARE_MAX = Bands.SHARE_MAX;
 
   private static final List<List<String>> REQUESTS =
       List.of(
@@ -65,12 +69,22 @@ public record Qualification(
               "List three rivers with their lengths.",
               "\"temperature\":0,\"response_format\":{\"type\":\"json_object\"}"));
 
-  /** Generates answers, and then audits them on the CPU. */
+  /**
+   * Generates answers, and then audits them on the CPU. A checkpoint is compared with its
+   * manifest's logits instead.
+   */
   public static Qualification run(
       LocalModel model, ChatEngine engine, int threads, int answerTokens) {
     EngineProfile profile = engine.profile().orElseThrow();
+    Stream<Call> picture =
+        model.manifest().kind().equals(Manifest.VISION_CHECKPOINT)
+            ? Stream.of(CalibrationPrompts.aboutPicture(1, answerTokens))
+            : Stream.of();
     List<Call> calls =
-        REQUESTS.stream().map(request -> call(request, answerTokens, profile.tier())).toList();
+        Stream.concat(
+                REQUESTS.stream().map(request -> call(request, answerTokens, profile.tier())),
+                picture)
+            .toList();
     long startNs = System.nanoTime();
     List<Answer> answers =
         calls.stream()
@@ -82,17 +96,10 @@ public record Qualification(
         1e9
             * answers.stream().mapToDouble(answer -> (double) answer.usage().outputTokens()).sum()
             / (double) (System.nanoTime() - startNs);
-    List<Judge.Result> results;
-    try (ChatAuditor auditor =
-        new ChatAuditor(
-            model,
-            RerunOptions.cpu(
-                threads > 0 ? threads : Runtime.getRuntime().availableProcessors() / 2))) {
-      results =
-          IntStream.range(0, calls.size())
-              .mapToObj(i -> auditor.measure(calls.get(i), answers.get(i)))
-              .toList();
-    }
+    List<Judge.Result> results =
+        engine.backend() instanceof CheckpointBackend checkpoint
+            ? checkExactly(engine, calls, answers, checkpoint.referenceDistance())
+            : audit(model, calls, answers, threads);
     double distance = results.stream().mapToDouble(Judge.Result::distance).average().orElseThrow();
     double band = Bands.of(model.manifest(), profile.tier()).distance();
     return new Qualification(
@@ -109,7 +116,9 @@ public record Qualification(
         distance / band,
         results.stream().mapToDouble(Judge.Result::score).max().orElseThrow(),
         speed,
-        cause(results, distance / band));
+        distance > SHARE_MAX * band
+            ? Optional.of(tooFar(model.manifest(), profile, distance / band))
+            : cause(results));
   }
 
   private static Call call(List<String> request, int tokens, InferenceTier tier) {
@@ -122,16 +131,54 @@ public record Qualification(
         new InferenceRules(InferenceRules.VERSION, tier));
   }
 
-  private static Optional<String> cause(List<Judge.Result> results, double shareOfBand) {
-    if (shareOfBand > SHARE_MAX) {
-      return Optional.of(
-          String.format(
-              Locale.ROOT,
-              "Its logits are at %.0f %% of the band, and at most %.0f %% qualify. Serve the listed model"
-                  + " and revision with 16-bit or Q8_0 weights, and a 16-bit cache.",
-              100 * shareOfBand,
-              100 * SHARE_MAX));
+  private static List<Judge.Result> audit(
+      LocalModel model, List<Call> calls, List<Answer> answers, int threads) {
+    try (ChatAuditor auditor =
+        new ChatAuditor(
+            model,
+            RerunOptions.cpu(
+                threads > 0 ? threads : Runtime.getRuntime().availableProcessors() / 2))) {
+      return IntStream.range(0, calls.size())
+          .mapToObj(i -> auditor.measure(calls.get(i), answers.get(i)))
+          .toList();
     }
+  }
+
+  private static List<Judge.Result> checkExactly(
+      ChatEngine engine, List<Call> calls, List<Answer> answers, double distance) {
+    return IntStream.range(0, calls.size())
+        .mapToObj(i ->
+            new Judge.Result(
+                engine.codec().check(calls.get(i), answers.get(i)), distance, 0, false))
+        .toList();
+  }
+
+  /**
+   * The reduced tier has twice the band, so whether it would qualify follows from this measurement.
+   */
+  static String tooFar(Manifest manifest, EngineProfile profile, double shareOfBand) {
+    String advice =
+        manifest.isCheckpoint()
+            ? "Serve the listed revision without further quantisation: "
+                + ServeCommand.forProvider(manifest)
+            : "Serve the listed model and revision with a 16-bit cache. With llama.cpp, set \"quant\" to \"%s\", the published weights; a mixture of experts may need that."
+                .formatted(manifest.precision());
+    boolean reducedFits = profile.tier() == InferenceTier.FULL && shareOfBand / 2 <= SHARE_MAX;
+    return String.format(
+        Locale.ROOT,
+        "Its logits are at %.0f %% of the band, and at most %.0f %% qualify. %s%s",
+        100 * shareOfBand,
+        100 * SHARE_MAX,
+        advice,
+        reducedFits
+            ? String.format(
+                Locale.ROOT,
+                " Or set \"tier\" to \"reduced\", where this engine is at %.0f %%.",
+                50 * shareOfBand)
+            : "");
+  }
+
+  private static Optional<String> cause(List<Judge.Result> results) {
     for (Judge.Result result : results) {
       if (result.finding() instanceof Finding.Inconclusive open) {
         throw new ModelException("The reference could not be run. " + open.missing());

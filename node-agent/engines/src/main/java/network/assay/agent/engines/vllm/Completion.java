@@ -6,35 +6,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.oracle.audit.chat.GumbelReplay;
-import network.assay.oracle.inference.chat.Penalties;
 import network.assay.oracle.inference.chat.Sampling;
-import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.models.vllm.Generation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One request to vLLM's {@code /v1/completions}, in token ids. */
-record Completion(int[] prompt, int maxTokens, Sampling sampling, Bytes32 cacheKey) {
+/** The requests and events of vLLM's {@code /v1/completions}, in token ids. */
+final class Completion {
+  static final String ROUTE = "/v1/completions";
   private static final String ID_PREFIX = "token_id:";
 
-  /**
-   * A generated token. The list has the most likely tokens and this one, which a tie can put last.
-   */
-  record Token(int id, TopLogits top) {
-    double margin(GumbelReplay replay, int position) {
-      return replay.margin(position, top, id, top.logits()[top.rankOf(id)]);
-    }
-  }
+  private Completion() {}
 
-  /**
-   * Names every sampling parameter, because the server takes defaults from the model's
-   * generation_config.json.
-   */
-  ObjectNode request(String model) {
+  static ObjectNode request(Generation generation, String model) {
+    Sampling sampling = generation.sampling();
+    Bytes32 cacheKey = generation.cacheKey();
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("model", model);
-    Arrays.stream(prompt).forEach(request.putArray("prompt")::add);
+    Arrays.stream(generation.prompt().tokens()).forEach(request.putArray("prompt")::add);
     if (!sampling.grammar().isEmpty()) {
       // xgrammar has no wildcard.
       request
@@ -44,32 +34,16 @@ record Completion(int[] prompt, int maxTokens, Sampling sampling, Bytes32 cacheK
     if (!cacheKey.isZero()) {
       request.put("cache_salt", cacheKey.hex());
     }
-    Penalties penalties = sampling.penalties();
-    penalties
-        .bias()
-        .forEach(
-            (id, amount) -> request.withObjectProperty("logit_bias").put(id.toString(), amount));
+    generation.addBias(request);
     request.putObject("stream_options").put("include_usage", true);
-    return request
-        .put("max_tokens", maxTokens)
-        .put("seed", Integer.toUnsignedLong(sampling.callSeed(0)))
-        .put("temperature", sampling.temperature())
-        .put("top_k", sampling.options().topK())
-        .put("top_p", sampling.topP())
-        .put("min_p", sampling.options().minP())
-        .put("repetition_penalty", penalties.repetition())
-        .put("frequency_penalty", penalties.frequency())
-        .put("presence_penalty", penalties.presence())
-        .put("watermarking", false)
-        .put("logprobs", Sampling.TOP_K)
-        .put("return_tokens_as_token_ids", true);
+    return generation.addSampling(request).put("return_tokens_as_token_ids", true);
   }
 
   /** The tokens of one event. A busy server sends several at once. */
-  static List<Token> tokens(JsonNode event) {
+  static List<Generation.Token> tokens(JsonNode event) {
     JsonNode choice = event.at("/choices/0");
     JsonNode names = choice.at("/logprobs/tokens");
-    List<Token> tokens = new ArrayList<>();
+    List<Generation.Token> tokens = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       Map<Integer, Float> logits = new TreeMap<>();
       for (var entry : choice.at("/logprobs/top_logprobs/" + i).properties()) {
@@ -78,10 +52,7 @@ record Completion(int[] prompt, int maxTokens, Sampling sampling, Bytes32 cacheK
           logits.put(id(entry.getKey()), (float) entry.getValue().asDouble());
         }
       }
-      tokens.add(new Token(id(names.path(i).asString()), TopLogits.sorted(logits)));
-      if (!logits.containsKey(tokens.getLast().id())) {
-        throw new ModelException("vLLM sent a token without its log probability.");
-      }
+      tokens.add(Generation.Token.of(id(names.path(i).asString()), logits));
     }
     return tokens;
   }

@@ -105,6 +105,7 @@ abstract class VllmCases {
             new ChatServing.Vllm(
                 server.url(),
                 Optional.of(Files.writeString(folder.resolve("key"), key)),
+                Optional.empty(),
                 Optional.empty())));
   }
 

@@ -19,6 +19,12 @@ import network.assay.oracle.models.gguf.GgufConversion;
  *     one token, so one outlier does not fail an answer.
  */
 public record Bands(double distance, double margin, boolean routed) {
+  /**
+   * The share of the band that an engine may use on fixed texts. It leaves room for less stable
+   * ones.
+   */
+  public static final double SHARE_MAX = 0.7;
+
   private static final double ROUTED_DISTANCE_STEP_MAX = 1;
   private static final double ROUTED_MARGIN_STEP_MAX = 2.5;
   private static final double UNIT_TOLERANCE = 0.05;
@@ -56,6 +62,9 @@ public record Bands(double distance, double margin, boolean routed) {
   /** The bands of a tier. A manifest without reference weights states its own. */
   public static Bands of(Manifest manifest, InferenceTier tier) {
     double stated = manifest.band(Manifest.DISTANCE);
+    if (manifest.isCheckpoint()) {
+      return new Bands(stated, stated);
+    }
     return manifest.hasReference()
         ? new Bands(BandUnit.band(stated, tier), BandUnit.band(stated, tier))
         : new Bands(stated, manifest.band(BandUnit.MARGIN));

@@ -111,7 +111,11 @@ public final class ChatAuditor implements Auditor {
     } catch (RequestRefused unreadable) {
       return 1;
     }
-    int tag = ByteBuffer.wrap(Keccak.hashUtf8(read.toString()).toArray()).getInt();
+    return tagOf(read.toString());
+  }
+
+  static long tagOf(String read) {
+    int tag = ByteBuffer.wrap(Keccak.hashUtf8(read).toArray()).getInt();
     return Math.max(1, Integer.toUnsignedLong(tag));
   }
 

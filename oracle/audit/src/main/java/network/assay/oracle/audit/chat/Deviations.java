@@ -77,7 +77,7 @@ public record Deviations(double[] distances, double[] margins, double[] uncertai
     return rest;
   }
 
-  private static double uncertainty(TopLogits top, double temperature) {
+  static double uncertainty(TopLogits top, double temperature) {
     double weights = 0;
     for (float logit : top.logits()) {
       weights += Math.exp((logit - top.logits()[0]) / temperature);

@@ -42,4 +42,21 @@ public final class GumbelReplay {
     }
     return margin;
   }
+
+  /**
+   * A lower bound on the margin, from a list that holds the token but lacks some of its rivals.
+   * Whatever the cuts were, they kept every token above the one that was picked.
+   */
+  double marginAmong(int position, TopLogits known, int token) {
+    int own = known.rankOf(token);
+    double margin = 0;
+    for (int rank = 0; rank < own; rank++) {
+      double lead = known.logits()[rank] - known.logits()[own];
+      double luck = noise.at(position, token) - noise.at(position, known.ids()[rank]);
+      boolean isLastKept = rank == sampling.options().topK() - 1;
+      margin =
+          Math.max(margin, isLastKept ? lead : lead - sampling.temperature() * Math.max(0, luck));
+    }
+    return margin;
+  }
 }

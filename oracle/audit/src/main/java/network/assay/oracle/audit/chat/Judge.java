@@ -47,6 +47,10 @@ public final class Judge {
       return distance.fails() || margin.fails();
     }
 
+    double ratio() {
+      return Math.max(distance.ratio(), margin.ratio());
+    }
+
     int failedAt() {
       return distance.fails() && (!margin.fails() || distance.failedAt() <= margin.failedAt())
           ? distance.failedAt()
@@ -83,6 +87,16 @@ public final class Judge {
    */
   public Result decide(Model reference, Model eightBit) {
     return run(reference, eightBit, this::weigh);
+  }
+
+  /** Decides on deviations that no second run corrects. */
+  static Result ofOneRun(Bands bands, Deviations deviations) {
+    Scores scores = new Scores(bands.scoreDistances(deviations), bands.scoreMargins(deviations));
+    return new Result(
+        scores.fails() ? rejected(scores) : accepted(deviations.margins().length, scores),
+        LogitDistance.mean(Arrays.stream(deviations.distances())),
+        scores.ratio(),
+        false);
   }
 
   private Result run(
@@ -153,12 +167,16 @@ public final class Judge {
 
   private Scores score(Deviations deviations) {
     Scores scores = new Scores(bands.scoreDistances(deviations), bands.scoreMargins(deviations));
-    lastScore = Math.max(scores.distance().ratio(), scores.margin().ratio());
+    lastScore = scores.ratio();
     return scores;
   }
 
   private Finding accepted(Scores scores) {
-    return Finding.accepted(answer.length + " tokens were re-run: " + scores.text() + ".");
+    return accepted(answer.length, scores);
+  }
+
+  private static Finding accepted(int tokens, Scores scores) {
+    return Finding.accepted(tokens + " tokens were re-run: " + scores.text() + ".");
   }
 
   private static Finding rejected(Scores scores) {

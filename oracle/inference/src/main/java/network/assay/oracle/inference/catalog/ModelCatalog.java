@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Names are not unique. A name means the governor's entry if there is one, and otherwise the
  * oldest listed entry, so a later registrar cannot take over a name. An entry that degrades a hub
- * model comes last.
+ * model comes last. A checkpoint's name means only the governor's entry.
  */
 public final class ModelCatalog {
   /** Selects the models that the governor lists. No model can have this name. */
@@ -80,7 +80,10 @@ public final class ModelCatalog {
       if (entry.isEmpty()) {
         entries.clear(); // A reorganisation removed it, so the next call reads the catalog again.
       } else if (!entry.get().revoked()) {
-        listed.add(model);
+        listed.add(
+            model.mayOwnName() || !model.registrar().equals(governor())
+                ? model
+                : new ListedModel(model.id(), model.registrar(), model.manifest(), true));
       }
     }
     if (listed.size() > 1) {
@@ -166,7 +169,8 @@ public final class ModelCatalog {
   public static Optional<ListedModel> resolve(List<ListedModel> listed, String nameOrId) {
     return listed.stream()
         .filter(model ->
-            model.id().hex().equalsIgnoreCase(nameOrId) || model.manifest().name().equals(nameOrId))
+            model.id().hex().equalsIgnoreCase(nameOrId)
+                || (model.mayOwnName() && model.manifest().name().equals(nameOrId)))
         .findFirst();
   }
 }

@@ -1,10 +1,10 @@
 package network.assay.oracle.inference.chat;
 
-import java.util.ArrayList;
 import java.util.List;
 import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.chat.request.OutputRules;
 import network.assay.oracle.inference.chat.request.ToolCall;
+import network.assay.oracle.inference.workload.Call;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -12,7 +12,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Splits an answer into its reasoning trace, text and tool calls while it arrives. It never passes
  * on markup.
  */
-final class AnswerParser {
+final class AnswerParser extends AnswerParts {
   private static final String TAG_ON_NEW_LINE = "\n" + ToolCall.OPEN;
 
   private enum State {
@@ -26,24 +26,7 @@ final class AnswerParser {
     AFTER_CALL
   }
 
-  /** Text that grows, and is read in pieces. */
-  static final class Growing {
-    private final StringBuilder text = new StringBuilder();
-    private int taken;
-
-    /** What was added since the last call. */
-    String take() {
-      String piece = text.substring(taken);
-      taken = text.length();
-      return piece;
-    }
-  }
-
-  record Call(String name, boolean isCustom, Growing arguments) {}
-
-  final Growing trace = new Growing();
-  final Growing text = new Growing();
-  final List<Call> calls = new ArrayList<>();
+  private final StringBuilder received = new StringBuilder();
 
   private final OutputRules rules;
 
@@ -60,23 +43,40 @@ final class AnswerParser {
     state = request.thinks() ? State.START : State.TEXT;
   }
 
-  void add(String piece) {
+  @Override
+  void receive(String piece) {
+    received.append(piece);
+    add(piece);
+  }
+
+  @Override
+  void finish(ChatOutput answer) {
+    if (!answer.text().startsWith(received.toString())) {
+      throw streamDiffers();
+    }
+    add(answer.text().substring(received.length()));
+    end(answer.finish() == ChatOutput.Finish.STOP);
+  }
+
+  private void add(String piece) {
     for (int at = 0; at < piece.length(); at++) {
       add(piece.charAt(at));
     }
   }
 
   /** Ends the answer. If it was cut off, the start of a tag is dropped. */
-  void end(boolean complete) {
+  private void end(boolean complete) {
     if ((state == State.TEXT || state == State.START) && (complete || held.indexOf("<") < 0)) {
       text.text.append(held);
     }
   }
 
+  @Override
   boolean endsInsideCall() {
     return state == State.NAME || state == State.ARGUMENTS || state == State.INPUT;
   }
 
+  @Override
   int completeCalls() {
     return calls.size() - (state == State.ARGUMENTS || state == State.INPUT ? 1 : 0);
   }
@@ -133,7 +133,7 @@ final class AnswerParser {
     if (end > ToolCall.BEFORE_NAME.length() && held.indexOf(ToolCall.AFTER_NAME, end) == end) {
       String name = held.substring(ToolCall.BEFORE_NAME.length(), end);
       calls.add(new Call(name, rules.customTools().contains(name), new Growing()));
-      enter(calls.getLast().isCustom ? State.INPUT : State.ARGUMENTS);
+      enter(calls.getLast().isCustom() ? State.INPUT : State.ARGUMENTS);
     }
   }
 
@@ -142,7 +142,7 @@ final class AnswerParser {
       enter(State.AFTER_CALL);
       return;
     }
-    calls.getLast().arguments.text.append(next);
+    calls.getLast().arguments().text.append(next);
     held.setLength(0);
     depth += inString ? 0 : next == '{' ? 1 : next == '}' ? -1 : 0;
     inString ^= next == '"' && !escaped;
@@ -159,7 +159,7 @@ final class AnswerParser {
     } else if (held.charAt(0) != '\\' || held.length() == (held.indexOf("u") == 1 ? 6 : 2)) {
       calls
           .getLast()
-          .arguments
+          .arguments()
           .text
           .append(held.length() == 1 ? String.valueOf(next) : unescaped());
       held.setLength(0);

@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import network.assay.oracle.inference.chat.request.ChatRequest;
-import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.chat.request.CheckpointRequest;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;
 import org.jspecify.annotations.Nullable;
@@ -21,15 +22,25 @@ public final class ChatFormat implements ResponseFormat {
 
   private final ChatRequest request;
   private final Header header;
-  private final StringBuilder received = new StringBuilder();
-  private final AnswerParser parser;
+  private final Supplier<AnswerParts> parsers;
+  private final AnswerParts parser;
   private int callsStarted;
   private boolean roleSent;
 
   public ChatFormat(ChatRequest request, Header header) {
+    this(request, header, () -> new AnswerParser(request));
+  }
+
+  /** For a checkpoint, whose output holds the parsed message. */
+  public ChatFormat(CheckpointRequest request, Header header) {
+    this(request.chat(), header, () -> new CheckpointParts(request));
+  }
+
+  private ChatFormat(ChatRequest request, Header header, Supplier<AnswerParts> parsers) {
     this.request = request;
     this.header = header;
-    this.parser = new AnswerParser(request);
+    this.parsers = parsers;
+    this.parser = parsers.get();
   }
 
   @Override
@@ -39,19 +50,14 @@ public final class ChatFormat implements ResponseFormat {
 
   @Override
   public Optional<ObjectNode> delta(String text) {
-    received.append(text);
-    parser.add(text);
+    parser.receive(text);
     return nextChunk(false);
   }
 
   @Override
   public List<ObjectNode> finish(byte[] output, Usage usage) {
     ChatOutput answer = ChatOutput.decode(output);
-    if (!answer.text().startsWith(received.toString())) {
-      throw new ModelException("The provider streamed a text that differs from its signed output.");
-    }
-    parser.add(answer.text().substring(received.length()));
-    parser.end(answer.finish() == ChatOutput.Finish.STOP);
+    parser.finish(answer);
     List<ObjectNode> events = new ArrayList<>();
     nextChunk(!roleSent).ifPresent(events::add);
     events.add(envelope("chat.completion.chunk"));
@@ -73,9 +79,8 @@ public final class ChatFormat implements ResponseFormat {
   @Override
   public ObjectNode whole(byte[] output, Usage usage) {
     ChatOutput answer = ChatOutput.decode(output);
-    AnswerParser parts = new AnswerParser(request);
-    parts.add(answer.text());
-    parts.end(answer.finish() == ChatOutput.Finish.STOP);
+    AnswerParts parts = parsers.get();
+    parts.finish(answer);
     ObjectNode message =
         assistant().put("content", parts.completeCalls() > 0 ? null : "").setAll(texts(parts));
     for (int index = 0; index < parts.completeCalls(); index++) {
@@ -108,7 +113,7 @@ public final class ChatFormat implements ResponseFormat {
     return Optional.of(chunk);
   }
 
-  private static ObjectNode texts(AnswerParser parts) {
+  private static ObjectNode texts(AnswerParts parts) {
     ObjectNode fields =
         NODES
             .objectNode()
@@ -118,7 +123,7 @@ public final class ChatFormat implements ResponseFormat {
   }
 
   /** Writes what is new of a call, and returns whether there was anything. */
-  private boolean putCall(ObjectNode target, AnswerParser.Call call, int index, boolean starts) {
+  private boolean putCall(ObjectNode target, AnswerParts.Call call, int index, boolean starts) {
     String type = call.isCustom() ? "custom" : "function";
     if (starts) {
       String id = header.id().substring(Math.max(0, header.id().length() - CALL_ID_CHARS));
@@ -161,7 +166,7 @@ public final class ChatFormat implements ResponseFormat {
         .put("finish_reason", finishReason);
   }
 
-  private ObjectNode lastChoice(ObjectNode envelope, ChatOutput answer, AnswerParser parts) {
+  private ObjectNode lastChoice(ObjectNode envelope, ChatOutput answer, AnswerParts parts) {
     boolean cut = answer.finish() != ChatOutput.Finish.STOP || parts.endsInsideCall();
     ObjectNode choice =
         choice(envelope, cut ? "length" : parts.calls.isEmpty() ? "stop" : "tool_calls");

@@ -3,6 +3,7 @@ package network.assay.oracle.inference.chat;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import network.assay.oracle.inference.manifest.ModelException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param cachedTokens of the prompt, as the engine reports them; they change no price, and nobody
  *     can check them
  * @param logprobs for each token: that token, then the most likely ones
+ * @param message what a checkpoint's parsers make of the text; empty if all of it is content
  */
 public record ChatOutput(
     String text,
@@ -27,7 +29,8 @@ public record ChatOutput(
     String stop,
     int cachedTokens,
     int traceTokens,
-    List<List<Logprob>> logprobs) {
+    List<List<Logprob>> logprobs,
+    Optional<ParsedAnswer> message) {
   public static final String TRACE_START = "<think>";
   public static final String TRACE_END = "</think>";
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -52,6 +55,22 @@ public record ChatOutput(
     this(text, finish, "", 0, 0, List.of());
   }
 
+  public ChatOutput(
+      String text,
+      Finish finish,
+      String stop,
+      int cachedTokens,
+      int traceTokens,
+      List<List<Logprob>> logprobs) {
+    this(text, finish, stop, cachedTokens, traceTokens, logprobs, Optional.empty());
+  }
+
+  /** This output with its parsed message, whose reasoning has so many tokens. */
+  public ChatOutput parsedAs(ParsedAnswer parsed, int reasoningTokens) {
+    return new ChatOutput(
+        text, finish, stop, cachedTokens, reasoningTokens, logprobs, Optional.of(parsed));
+  }
+
   public byte[] encode() {
     ObjectNode fields =
         JSON.createObjectNode()
@@ -70,6 +89,7 @@ public record ChatOutput(
       ArrayNode row = fields.withArrayProperty("logprobs").addArray();
       position.forEach(token -> row.addArray().add(token.bytes).add(token.steps));
     }
+    message.ifPresent(parsed -> parsed.write(fields.putObject("message")));
     return JSON.writeValueAsBytes(fields);
   }
 
@@ -82,7 +102,8 @@ public record ChatOutput(
           fields.path("stop").asString(""),
           fields.path("cached").asInt(0),
           fields.path("trace").asInt(0),
-          fields.path("logprobs").valueStream().map(ChatOutput::row).toList());
+          fields.path("logprobs").valueStream().map(ChatOutput::row).toList(),
+          fields.optional("message").map(ParsedAnswer::read));
     } catch (JacksonException | IllegalArgumentException malformed) {
       throw new ModelException("The provider's output is not a chat answer.", malformed);
     }

@@ -37,6 +37,15 @@ public record Manifest(
   /** The setting that marks a chat model's weights as the unquantised reference for any engine. */
   public static final String REFERENCE = "reference";
 
+  /** The entry of a checkpoint's calibration that says which cheaper models its band rules out. */
+  public static final String RULES_OUT = "rulesOut";
+
+  /** The kind of a chat model that is listed as its publisher's checkpoint. */
+  public static final String CHECKPOINT = "checkpoint";
+
+  /** The same for a model that also reads images. */
+  public static final String VISION_CHECKPOINT = "vision-checkpoint";
+
   /**
    * The files that were converted.
    *
@@ -76,6 +85,10 @@ public record Manifest(
   /** If true, the band {@link #DISTANCE} is that of 4-bit weights, and each tier takes a share. */
   public boolean hasReference() {
     return settings.containsKey(REFERENCE);
+  }
+
+  public boolean isCheckpoint() {
+    return kind.equals(CHECKPOINT) || kind.equals(VISION_CHECKPOINT);
   }
 
   public ModelFile file(String role) {

@@ -10,6 +10,7 @@ import tools.jackson.databind.JsonNode;
  */
 public record RequestShape(long inputTokens, long outputTokens, int conversation) {
   private static final int BYTES_PER_TOKEN = 4;
+  private static final int USUAL_IMAGE_TOKENS = 1_200;
   private static final int USUAL_OUTPUT_TOKENS = 256;
 
   /** The shape of a request that cannot be read. */
@@ -33,8 +34,17 @@ public record RequestShape(long inputTokens, long outputTokens, int conversation
                 request
                     .path("max_completion_tokens")
                     .asLong(request.has("input") ? 0 : USUAL_OUTPUT_TOKENS));
+    long imageBytes =
+        request.path("messages").findValues("image_url").stream()
+            .mapToLong(image ->
+                Math.max(
+                    0,
+                    image.path("url").asString("").length() - USUAL_IMAGE_TOKENS * BYTES_PER_TOKEN))
+            .sum();
     return new RequestShape(
-        bytes / BYTES_PER_TOKEN, Math.clamp(limit, 0, USUAL_OUTPUT_TOKENS), conversation);
+        Math.max(0, bytes - imageBytes) / BYTES_PER_TOKEN,
+        Math.clamp(limit, 0, USUAL_OUTPUT_TOKENS),
+        conversation);
   }
 
   /** The expected cost. It only ranks offers, and is never zero. */

@@ -3,6 +3,7 @@ package network.assay.oracle.inference.workload;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.Manifest;
 
@@ -30,10 +31,19 @@ public record ChatServing(
    * A running vLLM server.
    *
    * @param model the name under which it serves the model, if it serves several
+   * @param renderer for a checkpoint, the URL of {@code assay models render}; by default the node
+   *     runs its own
    */
-  public record Vllm(String url, Optional<Path> apiKeyFile, Optional<String> model) {
+  public record Vllm(
+      String url, Optional<Path> apiKeyFile, Optional<String> model, Optional<String> renderer) {
+    /** A server without an API key that serves one model. */
+    public static Vllm at(String url) {
+      return new Vllm(url, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
     public Vllm {
-      if (!url.matches("https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?")) {
+      if (!Stream.concat(Stream.of(url), renderer.stream())
+          .allMatch(each -> each.matches("https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?"))) {
         throw new IllegalArgumentException(
             "The URL of vLLM must look like http://127.0.0.1:8000, without a password or a query.");
       }

@@ -14,6 +14,14 @@ public interface RequestCodec extends AutoCloseable {
    */
   Usage usageMax(byte[] requestBody);
 
+  /**
+   * False if the codec has no renderer, so that {@link #usageMax} is only an upper bound on the
+   * prompt.
+   */
+  default boolean countsExactly() {
+    return true;
+  }
+
   /** The same under the rules that the call names, instead of the current ones. */
   default Usage usageMax(Call call) {
     return usageMax(call.body());

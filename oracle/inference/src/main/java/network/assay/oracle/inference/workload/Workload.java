@@ -16,6 +16,16 @@ public interface Workload {
   /** For the registrar, and for every node that rebuilds the files from their source. */
   Importer importer();
 
+  /** False if a model of this kind is listed as it was published, and so has no importer. */
+  default boolean converts() {
+    return true;
+  }
+
+  /** Whether requests may hold images, which a consumer then fetches and scales down. */
+  default boolean readsImages() {
+    return false;
+  }
+
   /** For the coordinator and the consumer. Needs only the tokenizer file. */
   RequestCodec openCodec(LocalModel model);
 

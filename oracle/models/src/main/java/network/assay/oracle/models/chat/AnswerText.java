@@ -22,7 +22,7 @@ public final class AnswerText {
   /** A stream loses the tokens of a character that the token limit cuts in two. */
   private static final int LOST_TOKENS_MAX = 7;
 
-  private final ChatCodec codec;
+  private final AnswerTokens codec;
   private final Prompt prompt;
   private final int maxTokens;
   private final StringBuilder text = new StringBuilder();
@@ -39,7 +39,7 @@ public final class AnswerText {
   /** Stop strings count only after the reasoning trace. */
   private int answerStart;
 
-  public AnswerText(ChatCodec codec, Prompt prompt) {
+  public AnswerText(AnswerTokens codec, Prompt prompt) {
     this.codec = codec;
     this.prompt = prompt;
     this.maxTokens = prompt.maxTokens();

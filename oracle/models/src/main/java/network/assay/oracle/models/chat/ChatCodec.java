@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.inference.chat.ChatOutput;
@@ -21,14 +20,13 @@ import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.ParsedRequests;
-import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.models.llama.Rerun;
 import network.assay.oracle.verify.Finding;
 
 /** Parses chat requests and runs the exact checks. */
-public final class ChatCodec implements RequestCodec {
+public final class ChatCodec implements PromptCodec {
   /** The most tokens of an answer whose request states no limit. */
   static final int DEFAULT_MAX_TOKENS = 4096;
 
@@ -36,7 +34,7 @@ public final class ChatCodec implements RequestCodec {
   static final int ANSWER_TOKENS_MAX = 32_768;
 
   /** The same for an output with log probabilities. */
-  private static final int LOGPROB_TOKENS_MAX = 4096;
+  public static final int LOGPROB_TOKENS_MAX = 4096;
 
   public static final int CONTEXT_TOKENS_MAX = 1 << 20;
 
@@ -50,8 +48,6 @@ public final class ChatCodec implements RequestCodec {
 
   /** Bounds the tokenizer's work for a request that nobody has paid for yet. */
   private static final long CHARS_PER_TOKEN_MAX = 32;
-
-  private static final String MALFORMED = "MALFORMED_TRANSCRIPT";
 
   private final ChatTokenizer tokenizer;
   private final int contextTokens;
@@ -91,16 +87,10 @@ public final class ChatCodec implements RequestCodec {
 
   @Override
   public Finding check(Call call, Answer answer) {
-    boolean bounded = answer.transcript().length + answer.output().length <= Answer.BYTES_MAX;
-    Optional<Transcript> decoded =
-        bounded ? Transcript.decode(answer.transcript()) : Optional.empty();
-    if (decoded.isEmpty()) {
-      return Finding.rejected(MALFORMED, answer.transcript().length + " bytes", "a transcript");
-    }
-    Transcript transcript = decoded.get();
-    if (!transcript.usage().equals(answer.usage())) {
-      return Finding.rejected(WRONG_COUNTS, answer.usage(), transcript.usage());
-    }
+    return TranscriptCheck.decoding(answer, transcript -> check(call, transcript, answer.output()));
+  }
+
+  private Finding check(Call call, Transcript transcript, byte[] output) {
     Prompt prompt;
     try {
       prompt = promptOf(transcript, call);
@@ -111,41 +101,29 @@ public final class ChatCodec implements RequestCodec {
           && call.rules().version() < ChatRequest.EXTENDED) {
         return Finding.inconclusive("The request is too costly to re-run. " + refused.getMessage());
       }
-      return Finding.rejected("INVALID_REQUEST", "an answer", "a refusal: " + refused.getMessage());
+      return TranscriptCheck.invalidRequest(refused);
     } catch (ModelException failure) {
       return Finding.inconclusive("The tokenizer is not available. " + failure.getMessage());
     }
     try {
-      return check(prompt, call, transcript, answer.output());
+      return check(prompt, call, transcript, output);
     } catch (RuntimeException e) {
       // These checks do no I/O, and the device ran them before it signed.
-      return Finding.rejected(MALFORMED, e.toString(), "a transcript that can be checked");
+      return Finding.rejected(
+          TranscriptCheck.MALFORMED, e.toString(), "a transcript that can be checked");
     }
   }
 
   private Finding check(Prompt prompt, Call call, Transcript transcript, byte[] output) {
-    if (!Arrays.equals(transcript.prompt(), prompt.tokens())) {
-      int at = Arrays.mismatch(transcript.prompt(), prompt.tokens());
-      return Finding.rejected(
-          "WRONG_PROMPT", "a prompt that differs at token " + (at + 1), "the request's tokens");
-    }
-    int[] tokens = transcript.answer();
-    IntStream listed = transcript.logits().stream().flatMapToInt(top -> IntStream.of(top.ids()));
-    if (tokens.length == 0
-        || !IntStream.concat(IntStream.of(tokens), listed).allMatch(vocabulary()::contains)) {
-      return Finding.rejected(MALFORMED, "no tokens or unknown ones", "tokens of the vocabulary");
-    }
-    AnswerText text = new AnswerText(this, prompt);
-    Arrays.stream(tokens).forEach(text::add);
-    if (text.tokens() < tokens.length) {
-      return Finding.rejected(
-          "WRONG_ENDING", tokens.length + " tokens", "an end after " + text.tokens());
-    }
-    if (!Arrays.equals(output, text.output(transcript, cachedTokens(output)).encode())) {
-      return Finding.rejected(
-          "WRONG_OUTPUT", "another text or finish reason", "those of the transcript's tokens");
-    }
-    return checkLogitPositions(Sampling.of(prompt, call.nonce(), transcript.sampler()), transcript);
+    return TranscriptCheck.tokens(
+        this,
+        prompt,
+        transcript,
+        text ->
+            Arrays.equals(output, text.output(transcript, cachedTokens(output)).encode())
+                ? checkLogitPositions(
+                    Sampling.of(prompt, call.nonce(), transcript.sampler()), transcript)
+                : TranscriptCheck.wrongOutput());
   }
 
   private static int cachedTokens(byte[] output) {
@@ -172,7 +150,7 @@ public final class ChatCodec implements RequestCodec {
                   && !Vocabulary.endsInsideCharacter(callText.array(), callText.position()));
       if (expected != (transcript.logits().get(position).size() > 0)) {
         return Finding.rejected(
-            MALFORMED,
+            TranscriptCheck.MALFORMED,
             (expected ? "no logits" : "logits") + " at token " + (position + 1),
             "logits exactly where the engine reports them");
       }
@@ -180,7 +158,7 @@ public final class ChatCodec implements RequestCodec {
     return Finding.accepted("Prompt, text, finish reason and token counts match the transcript.");
   }
 
-  /** Parses a call, and applies the limits of its rules version. */
+  @Override
   public Prompt prompt(Call call) {
     int version = call.rules().version();
     return limited(
@@ -279,14 +257,17 @@ public final class ChatCodec implements RequestCodec {
         false);
   }
 
+  @Override
   public boolean endsAnswer(int token) {
     return endTokens.isEmpty() ? vocabulary().isControl(token) : endTokens.contains(token);
   }
 
+  @Override
   public Vocabulary vocabulary() {
     return tokenizer.vocabulary();
   }
 
+  @Override
   public boolean isReady() {
     return tokenizer.isReady();
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.gguf.GgufMetadata;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The bytes that each token stands for. llama-server returns only valid UTF-8, so it cannot say.
@@ -23,6 +25,7 @@ public final class Vocabulary {
   private static final int CONTROL = 3;
   private static final int USER_DEFINED = 4;
   private static final int BYTE = 6;
+  private static final String BYTE_TOKEN = "<0x\\p{XDigit}{2}>";
 
   /** llama.cpp treats these as control tokens even where a file does not mark them. */
   private static final Set<String> ENDS =
@@ -72,6 +75,38 @@ public final class Vocabulary {
     return vocabulary;
   }
 
+  /**
+   * The vocabulary of a Hugging Face {@code tokenizer.json}.
+   *
+   * @param size the model's, which may have unused ids beyond the tokenizer's
+   */
+  public static Vocabulary of(JsonNode tokenizer, int size) {
+    List<String> texts = new ArrayList<>(Collections.nCopies(size, ""));
+    List<Integer> types = new ArrayList<>(Collections.nCopies(size, NORMAL));
+    Map<Integer, String> known = new HashMap<>();
+    JsonNode vocabulary = tokenizer.at("/model/vocab");
+    vocabulary.forEachEntry((text, id) -> known.put(id.asInt(), text));
+    // A Unigram model lists its tokens in order, each with its score.
+    IntStream.range(0, vocabulary.isArray() ? vocabulary.size() : 0)
+        .forEach(id -> known.put(id, vocabulary.path(id).path(0).asString()));
+    Map<Integer, Integer> added = new HashMap<>();
+    for (JsonNode token : tokenizer.path("added_tokens")) {
+      known.put(token.path("id").asInt(), token.path("content").asString());
+      added.put(
+          token.path("id").asInt(),
+          token.path("special").asBoolean(false) ? CONTROL : USER_DEFINED);
+    }
+    boolean byteLevel = tokenizer.path("decoder").findValuesAsString("type").contains("ByteLevel");
+    known.forEach((id, text) -> {
+      if (id >= 0 && id < size) {
+        texts.set(id, text);
+        types.set(
+            id, !byteLevel && text.matches(BYTE_TOKEN) ? BYTE : added.getOrDefault(id, NORMAL));
+      }
+    });
+    return new Vocabulary(texts, types, byteLevel);
+  }
+
   public int size() {
     return pieces.length;
   }
@@ -88,7 +123,7 @@ public final class Vocabulary {
   /**
    * What a token adds to an answer. A control token shows its name, so that none is billed unseen.
    */
-  byte[] text(int id) {
+  public byte[] text(int id) {
     return controlTexts.getOrDefault(id, pieces[id]);
   }
 
@@ -119,7 +154,7 @@ public final class Vocabulary {
   }
 
   /** The tokens that only the chat template may produce, by their text. */
-  Map<String, Integer> controlTokens() {
+  public Map<String, Integer> controlTokens() {
     return controlTokens;
   }
 
@@ -139,7 +174,7 @@ public final class Vocabulary {
       case NORMAL -> byteLevel ? unshifted(text) : text.replace('▁', ' ').getBytes(UTF_8);
       case USER_DEFINED -> text.getBytes(UTF_8);
       case BYTE ->
-          text.matches("<0x\\p{XDigit}{2}>")
+          text.matches(BYTE_TOKEN)
               ? new byte[] {(byte) Integer.parseInt(text, 3, 5, 16)}
               : new byte[0];
       default -> new byte[0];

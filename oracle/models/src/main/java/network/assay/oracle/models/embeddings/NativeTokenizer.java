@@ -14,14 +14,14 @@ import network.assay.oracle.inference.manifest.ModelException;
  * <p>DJL's own entry points send telemetry and may download native code, so this class loads the
  * bundled library itself, and the rest of DJL is not on the class path.
  */
-final class NativeTokenizer implements AutoCloseable {
+public final class NativeTokenizer implements AutoCloseable {
   private static final TokenizersLibrary LIBRARY = TokenizersLibrary.LIB;
   private static boolean loaded;
 
   private final NativeGuard guard = new NativeGuard();
   private final long handle;
 
-  NativeTokenizer(Path tokenizerJson) {
+  public NativeTokenizer(Path tokenizerJson) {
     loadLibrary();
     try {
       handle = LIBRARY.createTokenizerFromString(Files.readString(tokenizerJson));
@@ -33,7 +33,7 @@ final class NativeTokenizer implements AutoCloseable {
     LIBRARY.disableTruncation(handle);
   }
 
-  int[] encode(String text, boolean addSpecialTokens) {
+  public int[] encode(String text, boolean addSpecialTokens) {
     return guard.use(() -> {
       long encoding = LIBRARY.encode(handle, text, addSpecialTokens);
       try {

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.ManifestRules;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelFile;
@@ -29,6 +30,7 @@ public final class Hub {
   private static final Pattern REVISION =
       Pattern.compile("\\w[\\w.+-]{0,127}(/\\w[\\w.+-]{0,127}){0,3}");
   private static final Pattern HASH = Pattern.compile("[0-9a-f]{40}|[0-9a-f]{64}");
+  private static final int SHA_256_DIGITS = 64;
   private static final int HISTORY_PAGES_MAX = 40;
   private static final int LISTING_BYTES_MAX = 16 << 20;
   private static final JsonMapper JSON = JsonMapper.shared();
@@ -186,9 +188,7 @@ public final class Hub {
       String urlPath = "/" + repository + "/resolve/" + commit + "/" + path;
       HttpURLConnection head = http.head(urlPath, subject);
       String hash = header(head, "X-Linked-ETag", "ETag", HASH);
-      long bytes =
-          Long.parseLong(
-              header(head, "X-Linked-Size", "Content-Length", Pattern.compile("\\d{1,15}")));
+      long bytes = size(head);
       if (bytes > bytesMax) {
         throw new ModelException(
             "%s has %d bytes, but at most %d are expected.".formatted(subject, bytes, bytesMax));
@@ -201,6 +201,32 @@ public final class Hub {
     } catch (IOException e) {
       throw failed(subject, e);
     }
+  }
+
+  /**
+   * A file's hash and size. The hub states those of large files, so only a small one is downloaded.
+   */
+  public ModelFile describe(
+      String repository, String commit, String path, Consumer<String> progress) {
+    ModelFile.checkPath(path);
+    try {
+      if (!Files.exists(snapshot(repository, commit).resolve(path))) {
+        HttpURLConnection head =
+            http.head("/" + repository + "/resolve/" + commit + "/" + path, path);
+        String hash = header(head, "X-Linked-ETag", "ETag", HASH);
+        if (hash.length() == SHA_256_DIGITS) {
+          return new ModelFile(path, hash, size(head));
+        }
+      }
+      return FileHashes.describe(path, file(repository, commit, path, Long.MAX_VALUE, progress));
+    } catch (IOException e) {
+      throw failed(repository + "/" + path, e);
+    }
+  }
+
+  private static long size(HttpURLConnection head) throws IOException {
+    return Long.parseLong(
+        header(head, "X-Linked-Size", "Content-Length", Pattern.compile("\\d{1,15}")));
   }
 
   private Path fetch(BlobDownload download, Path folder, String hash, Path link)

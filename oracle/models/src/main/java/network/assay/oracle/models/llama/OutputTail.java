@@ -12,19 +12,19 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /** Drains the log of a child process and keeps its last lines for error messages. */
-final class OutputTail {
+public final class OutputTail {
   private static final int LINES_KEPT = 4;
   private static final int LINE_CHARS_MAX = 300;
 
   private final Deque<String> lines = new ArrayDeque<>();
   private final Thread reader;
 
-  OutputTail(InputStream log, Consumer<String> observer) {
+  public OutputTail(InputStream log, Consumer<String> observer) {
     reader = Thread.ofPlatform().daemon().name("llama-log").start(() -> drain(log, observer));
   }
 
   /** The last lines of a process that has ended or is about to end. */
-  String lastLines() {
+  public String lastLines() {
     try {
       reader.join(Duration.ofSeconds(1));
     } catch (InterruptedException interrupted) {

@@ -7,6 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -36,10 +37,23 @@ public final class SafeTensors implements AutoCloseable {
 
   /** Opens one file, or all shards of a model. */
   public static SafeTensors open(List<Path> files) {
+    return open(files, FileChannel.MapMode.READ_ONLY, Set.of(StandardOpenOption.READ));
+  }
+
+  /** Opens a file whose {@link #raw} tensors can be changed in place. */
+  public static SafeTensors openForWriting(Path file) {
+    return open(
+        List.of(file),
+        FileChannel.MapMode.READ_WRITE,
+        Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE));
+  }
+
+  private static SafeTensors open(
+      List<Path> files, FileChannel.MapMode mode, Set<StandardOpenOption> options) {
     SafeTensors opened = new SafeTensors();
     for (Path file : files) {
-      try (FileChannel channel = FileChannel.open(file)) {
-        opened.index(channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), opened.arena));
+      try (FileChannel channel = FileChannel.open(file, options)) {
+        opened.index(channel.map(mode, 0, channel.size(), opened.arena));
       } catch (IOException | JacksonException | ArithmeticException | IndexOutOfBoundsException e) {
         opened.close();
         String cause = e instanceof IOException ? e.getMessage() : "it is truncated or damaged";

@@ -23,6 +23,7 @@ import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
+import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.verify.attest.Hashes;
 
 /**
@@ -79,6 +80,48 @@ public final class ModelImport {
                 return result;
               });
       return store.load(validated(manifest.named(chosen)), progress);
+    } catch (IOException e) {
+      throw folder.failed(e);
+    }
+  }
+
+  /**
+   * Like {@link #run}, but a chat model on the hub that cannot be converted is calibrated as a
+   * checkpoint.
+   */
+  public Manifest runOrCalibrate(
+      String source, Optional<String> name, ListingOptions options, Consumer<String> progress) {
+    if (!ModelSource.repository(source).isEmpty()
+        && !converts(source, progress)
+        && store.checkpoints().isChatModel(source, progress)) {
+      progress.accept(
+          "The model cannot be converted to GGUF, so it is used as its publisher's checkpoint.");
+      return store
+          .checkpoints()
+          .calibrate(source, options, progress)
+          .manifest()
+          .named(name(source, name));
+    }
+    return run(source, Optional.empty(), name, progress).manifest();
+  }
+
+  /**
+   * Whether an importer accepts the model's small files. A failed download throws, and so decides
+   * nothing.
+   */
+  private boolean converts(String source, Consumer<String> progress) {
+    try {
+      ModelSource opened = ModelSource.open(source, store.hub(), progress);
+      return folder.exclusively(
+          key(source, "check"),
+          scratch -> {
+            for (Workload workload : store.workloads()) {
+              if (opened.isAccepted(workload.importer(), scratch.resolve(workload.kind()))) {
+                return true;
+              }
+            }
+            return false;
+          });
     } catch (IOException e) {
       throw folder.failed(e);
     }

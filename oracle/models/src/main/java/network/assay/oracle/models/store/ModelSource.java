@@ -138,6 +138,23 @@ record ModelSource(
     return new Manifest.Source(repository, commit, files);
   }
 
+  /** Whether the importer would go on to download the weights. */
+  boolean isAccepted(Importer importer, Path folder) throws IOException {
+    try {
+      List<String> selected = select(importer, Optional.empty(), folder.resolve("select"));
+      if (!selected.isEmpty()) {
+        linkSmallFiles(selected, Files.createDirectories(folder.resolve("source")));
+        importer.check(folder.resolve("source"), selected, Optional.empty());
+      }
+      return !selected.isEmpty();
+    } catch (ModelException e) {
+      if (e.getCause() instanceof IOException) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   void linkSmallFiles(List<String> selected, Path folder) throws IOException {
     link(selected.stream().filter(SETTINGS_FILE.asMatchPredicate()).toList(), folder);
   }

@@ -22,6 +22,8 @@ import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.hub.Hub;
+import network.assay.oracle.models.listing.CheckpointListing;
+import network.assay.oracle.models.listing.PublishedFiles;
 
 /**
  * The model files on this machine, each stored under its SHA-256. Missing or damaged files are
@@ -59,6 +61,9 @@ public final class ModelStore {
 
   /** All files of a model, with every hash checked. May take minutes the first time. */
   public LocalModel load(Manifest manifest, Consumer<String> progress) {
+    if (manifest.isCheckpoint()) {
+      return loadSmallFiles(manifest, manifest.source().files(), progress);
+    }
     try {
       requirePublished(manifest);
     } catch (IOException e) {
@@ -71,6 +76,9 @@ public final class ModelStore {
   /** Only the tokenizer file. Whether the source yields the weights is left to the oracles. */
   public LocalModel loadTokenizer(Manifest manifest, Consumer<String> progress) {
     ModelFile file = manifest.file(Manifest.TOKENIZER);
+    if (manifest.isCheckpoint()) {
+      return loadSmallFiles(manifest, List.of(file), progress);
+    }
     try {
       if (folder.exclusively(
           file.sha256(),
@@ -119,6 +127,45 @@ public final class ModelStore {
                                       .formatted(copy, path, manifest.name()))));
           return rebuild(manifest, source, scratch, progress);
         });
+  }
+
+  /**
+   * A checkpoint's weights stay with its engine. Its other files are found by their paths in the
+   * repository.
+   */
+  private LocalModel loadSmallFiles(
+      Manifest manifest, List<ModelFile> files, Consumer<String> progress) {
+    Map<String, Path> paths = new HashMap<>();
+    try {
+      for (ModelFile file : files) {
+        if (!PublishedFiles.isSmall(file)) {
+          throw mismatch(
+              manifest, "Its source file " + file.path() + " is not one that a renderer reads.");
+        }
+        Path path =
+            hub.file(
+                manifest.source().repository(),
+                manifest.source().revision(),
+                file.path(),
+                file.bytes(),
+                progress);
+        if (!FileHashes.matches(path, file)) {
+          throw mismatch(manifest, "The source files have other hashes than the manifest states.");
+        }
+        paths.put(file.path(), path);
+        if (file.equals(manifest.file(Manifest.TOKENIZER))) {
+          paths.put(Manifest.TOKENIZER, path);
+        }
+      }
+    } catch (IOException e) {
+      throw folder.failed(e);
+    }
+    return new LocalModel(manifest, paths);
+  }
+
+  /** Lists checkpoints, and keeps their calibrations in this store. */
+  public CheckpointListing checkpoints() {
+    return new CheckpointListing(hub, folder.root().resolve("calibrations"));
   }
 
   private boolean downloadTokenizer(Manifest manifest, Path scratch, Consumer<String> progress)
@@ -281,7 +328,8 @@ public final class ModelStore {
     return hub;
   }
 
+  /** The workloads that convert a model. */
   List<Workload> workloads() {
-    return workloads;
+    return workloads.stream().filter(Workload::converts).toList();
   }
 }

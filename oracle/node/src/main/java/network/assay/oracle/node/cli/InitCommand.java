@@ -11,6 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
@@ -24,6 +28,11 @@ import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.node.bond.BondTarget;
 import network.assay.oracle.node.bond.Dollars;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +112,13 @@ public final class InitCommand implements Callable<Integer> {
       description = "With --network and --operator-key: top up the stake to this many dollars.")
   private @Nullable String stake;
 
+  @Option(
+      names = "--vllm",
+      paramLabel = "MODEL=URL",
+      description =
+          "With --network: audit this listed checkpoint with your vLLM server at URL. Can be repeated.")
+  private Map<String, String> vllm = new LinkedHashMap<>();
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -117,6 +133,9 @@ public final class InitCommand implements Callable<Integer> {
     if (stake != null && (network == null || operatorKey == null)) {
       throw new ParameterException(
           spec.commandLine(), "--stake needs --network and --operator-key.");
+    }
+    if (!vllm.isEmpty() && network == null) {
+      throw new ParameterException(spec.commandLine(), "--vllm needs --network.");
     }
     Optional<BondTarget> staked =
         Optional.ofNullable(stake).map(Dollars::parse).map(BondTarget.Stake::new);
@@ -163,6 +182,41 @@ public final class InitCommand implements Callable<Integer> {
         NetworkAddress.parse(location).load(), own, spec.commandLine().getErr()::println);
   }
 
+  /** Checks that each is a listed checkpoint, and prints how to start its server. */
+  private List<InitialConfig.Engine> engines(CheckedNetwork checked) {
+    if (vllm.isEmpty()) {
+      return List.of();
+    }
+    Deployment at = checked.description().deployment();
+    try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(checked.rpc(), at.chainId()))) {
+      ModelCatalog catalog = new ModelCatalog(new AssayContracts(chain, at));
+      return vllm.entrySet().stream()
+          .map(each -> engine(catalog, each.getKey(), each.getValue()))
+          .toList();
+    }
+  }
+
+  private InitialConfig.Engine engine(ModelCatalog catalog, String name, String url) {
+    Manifest manifest =
+        catalog
+            .find(name)
+            .map(ListedModel::manifest)
+            .filter(Manifest::isCheckpoint)
+            .orElseThrow(() ->
+                new ConfigProblem(
+                    "The network lists no checkpoint %s. Choose one from assay models ls."
+                        .formatted(name)));
+    try {
+      InitialConfig.Engine engine = new InitialConfig.Engine(name, ChatServing.Vllm.at(url).url());
+      spec.commandLine()
+          .getErr()
+          .println("Start the server at " + url + " with: " + ServeCommand.forOracle(manifest));
+      return engine;
+    } catch (IllegalArgumentException e) {
+      throw new ConfigProblem("--vllm: " + e.getMessage(), e);
+    }
+  }
+
   private Path configFile() {
     return folder.resolve("oracle.json");
   }
@@ -175,7 +229,7 @@ public final class InitCommand implements Callable<Integer> {
           "The committee has the TLS pin %s for %s, but tls.pem has %s. Restore the original tls.pem."
               .formatted(checked.committee().pins().get(seat), key, pin));
     }
-    checked.write(configFile(), config.forNetwork(checked));
+    checked.write(configFile(), config.forNetwork(checked, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
         + (stake == null ? "Stake with assay oracle bond stake, then run" : "Now run")
         + ": assay oracle up --config "

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.InferenceCalls;
@@ -25,6 +26,9 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
   private static final long STAGGER_MIN_S = 2;
   private static final long STAGGER_MAX_S = 3_600;
 
+  /** An entry of {@code inference.vllm}. */
+  record Engine(String name, String url) {}
+
   private record Entry(Address oracle, String address) {}
 
   /** A template without peers. */
@@ -33,7 +37,7 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
   }
 
   /** A configuration that needs no editing. */
-  String forNetwork(CheckedNetwork network) {
+  String forNetwork(CheckedNetwork network, List<Engine> engines) {
     List<Oracle> all = network.description().oracles();
     List<Oracle> others = all.stream().filter(oracle -> !oracle.key().equals(key)).toList();
     Optional<HostPort> published =
@@ -43,7 +47,13 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
     values.put("peers", entries(others, Oracle::peer));
     values.put("disputes", "{\"oracles\": " + entries(others, Oracle::ingress) + "}");
     if (network.description().deployment().find(InferenceCalls.CONTRACT).isPresent()) {
-      values.put("inference", Json.write(Map.of("models", List.of(ModelCatalog.OF_NETWORK))));
+      List<String> models = List.of(ModelCatalog.OF_NETWORK);
+      values.put(
+          "inference",
+          Json.write(
+              engines.isEmpty()
+                  ? Map.of("models", models)
+                  : new TreeMap<>(Map.of("models", models, "vllm", engines))));
     }
     long twoBlocksS = Math.round(2 * network.pace().intervalMs() / 1_000.0);
     values.put("staggerMs", "" + 1_000 * Math.clamp(twoBlocksS, STAGGER_MIN_S, STAGGER_MAX_S));

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.limit.ClientAddressResolver;
+import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.report.Timings;
 import network.assay.oracle.verify.opening.OpeningWindow;
 import org.hibernate.validator.constraints.Range;
@@ -256,11 +257,30 @@ public record OracleConfig(
       @Help(
               "llama.cpp's names or positions of the GPUs that get their own workers; by default a worker uses all")
           @DefaultValue
-          List<String> gpus) {
+          List<String> gpus,
+      @Help("this oracle's own vLLM server for each checkpoint that it audits") @DefaultValue
+          List<Vllm> vllm) {
     public Inference {
       require(memoryMb.orElse(1) > 0, "'memoryMb' must be positive.");
       require(
           !models.isEmpty(), "'models' is empty. Name a model, or \"*\" for every listed model.");
+    }
+  }
+
+  /** The vLLM server that audits one checkpoint. */
+  public record Vllm(
+      @Help("the checkpoint's name or id") String name,
+      @Help("the server's address") String url,
+      @Help("a file with its API key; by default `$VLLM_API_KEY`") Optional<Path> apiKeyFile,
+      @Help("the model's name there, if it serves several") Optional<String> model,
+      @Help("the URL of `assay models render`; by default the oracle runs its own renderer")
+          Optional<String> renderer) {
+    public Vllm {
+      var _ = new ChatServing.Vllm(url, apiKeyFile, model, renderer);
+    }
+
+    public ChatServing.Vllm server() {
+      return new ChatServing.Vllm(url, apiKeyFile, model, renderer);
     }
   }
 

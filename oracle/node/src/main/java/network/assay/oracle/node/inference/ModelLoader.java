@@ -12,14 +12,20 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.audit.chat.CheckpointAuditor;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.llama.RerunOptions;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.node.config.OracleConfig;
@@ -89,16 +95,41 @@ public final class ModelLoader implements Auditors, AutoCloseable {
       AssayContracts contracts, OracleConfig.Inference config, Opener auditors) {
     ModelCatalog catalog = ModelCatalog.watched(contracts);
     RerunWorkers pool = RerunWorkers.of(config);
+    List<String> wanted =
+        Stream.concat(config.models().stream(), config.vllm().stream().map(OracleConfig.Vllm::name))
+            .distinct()
+            .toList();
     ModelLoader loader =
         new ModelLoader(
-            config.models(),
-            () -> catalog.select(config.models()),
+            wanted,
+            () -> catalog.select(wanted).stream().filter(model -> isChosen(model, wanted)).toList(),
             (manifest, progress) -> {
               LocalModel model = ModelStore.standard().load(manifest, progress);
-              return pool.open(place -> auditors.open(model, place));
+              return manifest.isCheckpoint()
+                  ? new CheckpointAuditor(model, engineOf(manifest, config), progress)
+                  : pool.open(place -> auditors.open(model, place));
             });
     loader.workers = pool.count();
     return loader;
+  }
+
+  /** An operator opts in to each checkpoint, so {@code *} and {@code @network} select none. */
+  private static boolean isChosen(ListedModel model, List<String> wanted) {
+    return !model.manifest().isCheckpoint()
+        || wanted.stream().anyMatch(name -> ModelCatalog.resolve(List.of(model), name).isPresent());
+  }
+
+  private static ChatServing.Vllm engineOf(Manifest manifest, OracleConfig.Inference config) {
+    return config.vllm().stream()
+        .filter(each ->
+            each.name().equals(manifest.name())
+                || each.name().equalsIgnoreCase(ManifestJson.id(manifest).hex()))
+        .findFirst()
+        .map(OracleConfig.Vllm::server)
+        .orElseThrow(() ->
+            new ModelException(
+                "A checkpoint needs an entry in inference.vllm. Start its server with: "
+                    + ServeCommand.forOracle(manifest)));
   }
 
   @Override

@@ -45,7 +45,8 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       String tier,
       List<Seller> sellers,
       AuditRecords.Counts audits,
-      String request) {
+      String request,
+      String rulesOut) {
     public int devices() {
       return sellers.size();
     }
@@ -113,7 +114,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         inference.models().find(manifest.name()).filter(named -> named.id().equals(id)).isPresent()
             ? manifest.name()
             : id.hex();
-    boolean chats = manifest.kind().equals(ChatWorkload.KIND);
+    boolean chats = manifest.kind().equals(ChatWorkload.KIND) || manifest.isCheckpoint();
     InferenceTier tier = cheapest.rules().tier();
     String request =
         (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")
@@ -133,7 +134,8 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         tier == InferenceTier.NONE ? manifest.precision() : tier.label(),
         offers.stream().map(ModelShelf::seller).toList(),
         inference.auditRecords().of(id),
-        request);
+        request,
+        manifest.calibration().getOrDefault(Manifest.RULES_OUT, ""));
   }
 
   private static Seller seller(OfferBook.Available each) {

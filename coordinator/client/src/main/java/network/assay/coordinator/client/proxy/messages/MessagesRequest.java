@@ -43,6 +43,14 @@ final class MessagesRequest {
         add(turns, message.get("role").text(), block);
       }
     }
+    // In this API, a model thinks only on request, whatever the effort.
+    if (chat.has("thinking") && !request.get("thinking").get("type").is("disabled")) {
+      request
+          .node()
+          .at("/output_config/effort")
+          .stringValueOpt()
+          .ifPresent(effort -> chat.put("reasoning_effort", effort));
+    }
     request.node().optional("stop_sequences").ifPresent(stops -> chat.set("stop", stops));
     request.get("tools").items(ApiCall.ITEMS_MAX).forEach(tool -> addTool(call, chat, tool));
     if (chat.has("tools") && !request.get("tool_choice").isAbsent()) {
@@ -65,17 +73,16 @@ final class MessagesRequest {
     switch (block.node().path("type").asString("")) {
       case "tool_use" ->
           turns
-              .addCall("function")
+              .addCall("function", block.get("id"))
               .put("name", block.get("name").text())
               .put("arguments", block.get("input").node().toString());
-      case "tool_result" -> turns.addResult(block.get("content"));
-      case "thinking", "redacted_thinking", "server_tool_use", "web_search_tool_result" -> {}
+      case "tool_result" -> turns.addResult(block.get("tool_use_id"), block.get("content"));
+      case "thinking" -> turns.addReasoning(block.node().path("thinking").asString(""));
+      case "redacted_thinking", "server_tool_use", "web_search_tool_result" -> {}
       default ->
           turns.add(
               role,
-              block.get("source").get("type").is("text")
-                  ? block.get("source").get("data").text()
-                  : Turns.text(block));
+              block.get("source").get("type").is("text") ? block.get("source").get("data") : block);
     }
   }
 
@@ -89,10 +96,12 @@ final class MessagesRequest {
             .addObject()
             .put("type", "function")
             .putObject("function")
-            .put("name", tool.get("name").text())
-            .put("strict", tool.get("strict").flag(false));
+            .put("name", tool.get("name").text());
     tool.node().optional("description").ifPresent(text -> function.set("description", text));
     tool.node().optional("input_schema").ifPresent(schema -> function.set("parameters", schema));
+    if (tool.get("strict").flag(false)) {
+      function.put("strict", true);
+    }
   }
 
   private static void choose(ObjectNode chat, Fields choice) {

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Turns;
 import network.assay.oracle.inference.workload.Fields;
@@ -137,21 +138,31 @@ final class ResponsesRequest {
   private void add(Turns turns, Fields item) {
     String type = item.get("type").isAbsent() ? "message" : item.get("type").text();
     switch (type) {
-      case "message" -> turns.add(item.get("role").text(), Turns.text(item.get("content")));
+      case "message" -> turns.add(item.get("role").text(), item.get("content"));
       case "function_call" ->
           turns
-              .addCall("function")
+              .addCall("function", item.get("call_id"))
               .put("name", flatName(item))
               .put("arguments", item.get("arguments").text());
       case "custom_tool_call" ->
           turns
-              .addCall("custom")
+              .addCall("custom", item.get("call_id"))
               .put("name", flatName(item))
               .put("input", item.get("input").text());
-      case "function_call_output", "custom_tool_call_output" -> turns.addResult(item.get("output"));
-      case "reasoning" -> {}
+      case "function_call_output", "custom_tool_call_output" ->
+          turns.addResult(item.get("call_id"), item.get("output"));
+      case "reasoning" -> turns.addReasoning(reasoning(item.node()));
       default -> call.ignore("input[]." + type);
     }
+  }
+
+  /** A client returns the trace as it got it: as the item's content, or as its summary. */
+  private static String reasoning(JsonNode item) {
+    JsonNode parts = item.path("content").isEmpty() ? item.path("summary") : item.path("content");
+    return parts
+        .valueStream()
+        .map(part -> part.path("text").asString(""))
+        .collect(Collectors.joining("\n"));
   }
 
   private void addTools(ObjectNode chat, Fields tools, String namespace) {

@@ -111,8 +111,10 @@ public record ChatRequest(
 
   /** The same under the rules of a given version. */
   public static ChatRequest parse(byte[] body, int version) {
-    boolean extended = version >= EXTENDED;
-    Fields request = new Fields(read(body), "");
+    return parse(new Fields(read(body), ""), version >= EXTENDED);
+  }
+
+  static ChatRequest parse(Fields request, boolean extended) {
     refuseUnsupported(request, extended);
     OutputRules rules = OutputRules.parse(request, extended);
     Optional<String> rawPrompt =
@@ -142,6 +144,23 @@ public record ChatRequest(
         maxTokens(request),
         request.get("stream").flag(false),
         streamOptions.get("include_usage").flag(false));
+  }
+
+  /** This request with other rules for its answer. */
+  public ChatRequest with(OutputRules other) {
+    return new ChatRequest(
+        messages,
+        rawPrompt,
+        other,
+        temperature,
+        topP,
+        options,
+        thinks,
+        seed,
+        stop,
+        maxTokens,
+        stream,
+        includeUsage);
   }
 
   static ObjectNode read(byte[] body) {

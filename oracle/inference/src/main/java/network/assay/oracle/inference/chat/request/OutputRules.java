@@ -78,7 +78,7 @@ public record OutputRules(
         custom);
   }
 
-  private static Map<String, Fields> functions(Fields tools, boolean extended, Set<String> custom) {
+  static Map<String, Fields> functions(Fields tools, boolean extended, Set<String> custom) {
     Map<String, Fields> functions = new LinkedHashMap<>();
     int charsMax = extended ? NAME_CHARS_MAX : BASIC_NAME_CHARS_MAX;
     for (Fields tool : tools.items(extended ? TOOLS_MAX : BASIC_TOOLS_MAX)) {
@@ -124,7 +124,7 @@ public record OutputRules(
     return new Fields(function, tool.path());
   }
 
-  private static Map<String, Fields> chosen(Map<String, Fields> functions, Fields choice) {
+  static Map<String, Fields> chosen(Map<String, Fields> functions, Fields choice) {
     if (choice.isAbsent() || choice.is("auto")) {
       return functions;
     }

@@ -1,6 +1,7 @@
 package network.assay.oracle.inference.chat.request;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -16,13 +17,27 @@ import tools.jackson.databind.node.ObjectNode;
  * gives each feature one spelling.
  */
 public final class RequestCleaner {
+  /** Stands for a part of a tool's result that the model cannot read. */
+  public static final String LEFT_OUT = "[Left out: this model reads only text.]";
+
   private static final Set<String> FIELDS = ChatRequest.fields(true);
 
   private final ObjectNode request;
   private final Consumer<String> ignored;
 
-  private RequestCleaner(ObjectNode request, Consumer<String> ignored) {
+  private final Target target;
+  private Optional<Boolean> switched = Optional.empty();
+
+  /** The kind of model that will read the request. */
+  public enum Target {
+    GGUF,
+    CHECKPOINT,
+    VISION_CHECKPOINT
+  }
+
+  private RequestCleaner(ObjectNode request, Target target, Consumer<String> ignored) {
     this.request = request;
+    this.target = target;
     this.ignored = ignored;
   }
 
@@ -31,8 +46,13 @@ public final class RequestCleaner {
    * field.
    */
   public static byte[] clean(byte[] body, Consumer<String> ignored) {
+    return clean(body, Target.GGUF, ignored);
+  }
+
+  /** The same for a model of any kind. */
+  public static byte[] clean(byte[] body, Target target, Consumer<String> ignored) {
     ObjectNode original = ChatRequest.read(body);
-    RequestCleaner cleaner = new RequestCleaner(original.deepCopy(), ignored);
+    RequestCleaner cleaner = new RequestCleaner(original.deepCopy(), target, ignored);
     cleaner.run();
     return cleaner.request.equals(original)
         ? body
@@ -40,18 +60,20 @@ public final class RequestCleaner {
   }
 
   private void run() {
+    JsonNode templateArguments = request.path(CheckpointRequest.TEMPLATE_ARGUMENTS).deepCopy();
     reasoning();
     tools();
     Optional.ofNullable(request.remove("repeat_penalty"))
         .ifPresent(value -> request.putIfAbsent("repetition_penalty", value));
     if (request.path("top_k").isIntegralNumber()
         && request.path("top_k").asInt(0) >= SamplerOptions.TOP_K_MAX) {
-      request.remove("top_k");
+      capTopK();
     }
     if (request.remove("verbosity") != null) {
       ignored.accept("verbosity");
     }
     keepOnly(request, "", FIELDS);
+    keepTemplateArguments(templateArguments);
     keepOnly(request.path("stream_options"), "stream_options.", ChatRequest.STREAM_FIELDS);
     keepOnly(request.path("response_format"), "response_format.", Set.of("type", "json_schema"));
     keepOnly(
@@ -59,37 +81,101 @@ public final class RequestCleaner {
         "response_format.json_schema.",
         OutputRules.SCHEMA_FIELDS);
     for (JsonNode message : request.path("messages")) {
+      renameReasoning(message);
       keepOnly(message, "messages[].", Conversation.MESSAGE_FIELDS);
+      leaveOutToolImages(message);
       message.path("tool_calls").forEach(RequestCleaner::customAsFunction);
+    }
+  }
+
+  /** Without the field, a checkpoint would use its publisher's value. */
+  private void capTopK() {
+    if (target == Target.GGUF) {
+      request.remove("top_k");
+    } else if (request.path("top_k").asInt(0) > SamplerOptions.TOP_K_MAX) {
+      ignored.accept("top_k above " + SamplerOptions.TOP_K_MAX);
+      request.put("top_k", SamplerOptions.TOP_K_MAX);
     }
   }
 
   /** The switches of vLLM, Qwen, DeepSeek, Ollama and OpenRouter become OpenAI's. */
   private void reasoning() {
-    Stream.of(
-            "/chat_template_kwargs/enable_thinking",
-            "/chat_template_kwargs/thinking",
-            "/enable_thinking",
-            "/think",
-            "/thinking/type",
-            "/reasoning/enabled",
-            "/reasoning/effort",
-            "/reasoning/max_tokens")
-        .map(request::at)
-        .filter(value -> value.isValueNode() && !value.isNull())
-        .findFirst()
-        .ifPresent(value ->
-            request.put(
-                "reasoning_effort",
-                Set.of("false", "disabled", "none", "0").contains(value.asString())
-                    ? "none"
-                    : "medium"));
-    keepOnly(
-        request.path("chat_template_kwargs"),
-        "chat_template_kwargs.",
-        Set.of("enable_thinking", "thinking"));
+    Optional<Boolean> thinks =
+        Stream.of(
+                "/chat_template_kwargs/enable_thinking",
+                "/chat_template_kwargs/thinking",
+                "/enable_thinking",
+                "/think",
+                "/thinking/type",
+                "/reasoning/enabled",
+                "/reasoning/effort",
+                "/reasoning/max_tokens")
+            .map(request::at)
+            .filter(value -> value.isValueNode() && !value.isNull())
+            .findFirst()
+            .map(value -> !Set.of("false", "disabled", "none", "0").contains(value.asString()));
+    if (target == Target.GGUF) {
+      thinks.ifPresent(on -> request.put("reasoning_effort", on ? "medium" : "none"));
+    } else {
+      thinks.ifPresent(this::switchThinking);
+    }
     request.remove(
         List.of("chat_template_kwargs", "enable_thinking", "think", "thinking", "reasoning"));
+  }
+
+  /**
+   * A checkpoint gets the level that the client names, and otherwise thinks at its own default
+   * level.
+   */
+  private void switchThinking(boolean on) {
+    Stream.of("/reasoning/effort", "/think")
+        .map(path -> request.at(path).asString(""))
+        .filter(CheckpointRequest.EFFORTS::contains)
+        .findFirst()
+        .ifPresent(level -> request.put("reasoning_effort", level));
+    switched = Optional.of(on);
+  }
+
+  /** A checkpoint's template gets the settings of its reasoning as the client wrote them. */
+  private void keepTemplateArguments(JsonNode arguments) {
+    switched.ifPresent(on ->
+        request
+            .withObjectProperty(CheckpointRequest.TEMPLATE_ARGUMENTS)
+            .put("enable_thinking", on)
+            .put("thinking", on));
+    for (Map.Entry<String, JsonNode> argument : arguments.properties()) {
+      String name = argument.getKey();
+      if (target != Target.GGUF && CheckpointRequest.isTemplateArgument(name)) {
+        request
+            .withObjectProperty(CheckpointRequest.TEMPLATE_ARGUMENTS)
+            .set(name, argument.getValue());
+      } else if (!name.equals("enable_thinking")
+          && !name.equals("thinking")
+          && !argument.getValue().isNull()) {
+        ignored.accept("chat_template_kwargs." + name);
+      }
+    }
+  }
+
+  /** vLLM and OpenRouter call the field "reasoning". */
+  private void renameReasoning(JsonNode message) {
+    if (target != Target.GGUF && message.path("reasoning").isString()) {
+      ((ObjectNode) message)
+          .putIfAbsent("reasoning_content", ((ObjectNode) message).remove("reasoning"));
+    }
+  }
+
+  /** A refusal would fail every later turn of the conversation. */
+  private void leaveOutToolImages(JsonNode message) {
+    if (target == Target.VISION_CHECKPOINT || !message.path("role").asString("").equals("tool")) {
+      return;
+    }
+    for (JsonNode part : message.path("content")) {
+      if (part instanceof ObjectNode image && image.has("image_url")) {
+        ignored.accept("tool result of type image");
+        image.removeAll().put("type", "text").put("text", LEFT_OUT);
+      }
+    }
   }
 
   private void tools() {

@@ -1,4 +1,4 @@
-package network.assay.agent.engines.vllm;
+package network.assay.oracle.models.vllm;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,30 +11,49 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.verify.attest.wire.SavedFile;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Requests to a vLLM server. They follow no redirect, so the API key goes nowhere else. */
-final class VllmHttp {
+public final class VllmHttp {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final int QUERY_TIMEOUT_MS = 30_000;
   private static final int SILENCE_MAX_MS = 600_000;
   private static final int BODY_BYTES_MAX = 1 << 20;
+  private static final int MESSAGE_CHARS_MAX = 400;
   private static final int KEY_BYTES_MAX = 8192;
   private static final String EVENT_PREFIX = "data: ";
 
   private final String base;
   private final Optional<String> apiKey;
 
-  VllmHttp(ChatServing.Vllm server) {
+  /** The server has answered with an error status. */
+  public static final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Refusal(String message) {
+      super(message);
+    }
+  }
+
+  /** For a renderer, which must not get the engine's API key. */
+  VllmHttp(String url) {
+    base = url.replaceFirst("/*$", "");
+    apiKey = Optional.empty();
+  }
+
+  public VllmHttp(ChatServing.Vllm server) {
     base = server.url().replaceFirst("(/v1)?/*$", "");
     apiKey =
         server
@@ -54,29 +73,49 @@ final class VllmHttp {
     }
   }
 
-  JsonNode get(String route) {
+  public JsonNode get(String route) {
     try (InputStream in = body(open(route, QUERY_TIMEOUT_MS))) {
       return JSON.readTree(in.readNBytes(BODY_BYTES_MAX));
+    } catch (IOException | JacksonException | Refusal e) {
+      throw failed(e);
+    }
+  }
+
+  /**
+   * Reads a response of any size with a streaming parser.
+   *
+   * @throws Refusal if the server answers with an error
+   */
+  <T> T post(String route, JsonNode request, Duration timeout, Function<JsonParser, T> reader) {
+    try (InputStream in = body(send(open(route, (int) timeout.toMillis()), request));
+        JsonParser parser = JSON.createParser(in)) {
+      return reader.apply(parser);
     } catch (IOException | JacksonException e) {
       throw failed(e);
     }
   }
 
+  private static HttpURLConnection send(HttpURLConnection connection, JsonNode request)
+      throws IOException {
+    connection.setRequestProperty("Content-Type", "application/json");
+    connection.setDoOutput(true);
+    JSON.writeValue(connection.getOutputStream(), request);
+    return connection;
+  }
+
   /** Streams a completion until it ends or {@code events} returns false, which cancels it. */
-  void stream(ObjectNode request, Predicate<JsonNode> events) {
+  public void stream(String route, ObjectNode request, Predicate<JsonNode> events) {
     try {
-      HttpURLConnection connection = open("/v1/completions", SILENCE_MAX_MS);
+      HttpURLConnection connection = open(route, SILENCE_MAX_MS);
       try {
         // Otherwise the JDK may read a cancelled stream to its end, to reuse the connection.
         connection.setRequestProperty("Connection", "close");
-        connection.setRequestProperty("Content-Type", "application/json");
-        connection.setDoOutput(true);
-        JSON.writeValue(connection.getOutputStream(), request.put("stream", true));
-        read(new BufferedReader(new InputStreamReader(body(connection), UTF_8)), events);
+        InputStream in = body(send(connection, request.put("stream", true)));
+        read(new BufferedReader(new InputStreamReader(in, UTF_8)), events);
       } finally {
         connection.disconnect();
       }
-    } catch (IOException | JacksonException e) {
+    } catch (IOException | JacksonException | Refusal e) {
       throw failed(e);
     }
   }
@@ -119,12 +158,23 @@ final class VllmHttp {
       throw new IOException("It needs another API key. Set apiKeyFile or VLLM_API_KEY.");
     }
     try (InputStream error = connection.getErrorStream()) {
-      throw new IOException(
-          "HTTP " + status + (error == null ? "" : " " + new String(error.readNBytes(400), UTF_8)));
+      throw new Refusal(
+          message(status, error == null ? new byte[0] : error.readNBytes(BODY_BYTES_MAX)));
     }
   }
 
-  private static ModelException failed(Exception cause) {
+  private static String message(int status, byte[] error) {
+    String text = new String(error, UTF_8);
+    try {
+      text = JSON.readTree(error).at("/error/message").asString(text);
+    } catch (JacksonException _) {
+      // A gateway's error page is shown as it is.
+    }
+    String start = text.substring(0, Math.min(text.length(), MESSAGE_CHARS_MAX));
+    return status == HttpURLConnection.HTTP_BAD_REQUEST ? start : "HTTP " + status + " " + start;
+  }
+
+  static ModelException failed(Exception cause) {
     return new ModelException("The request to vLLM failed: " + cause.getMessage(), cause);
   }
 }

@@ -1,0 +1,34 @@
+package network.assay.oracle.models.chat;
+
+import java.util.List;
+import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.Prompt;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.RequestCodec;
+
+/** The codec of a node that runs a chat model, and so needs each request's exact tokens. */
+public interface PromptCodec extends RequestCodec, AnswerTokens {
+  /** Shapes one answer for its consumer. */
+  interface Delivery {
+    /** Returns what to stream for new text, given the answer's tokens so far. */
+    default String delta(String text, List<Integer> tokens) {
+      return text;
+    }
+
+    /** Returns the output to sign. */
+    default ChatOutput finish(ChatOutput output, Transcript transcript) {
+      return output;
+    }
+  }
+
+  /** Parses a call, and applies the limits of its rules version. */
+  Prompt prompt(Call call);
+
+  default Delivery delivery(Call call) {
+    return new Delivery() {};
+  }
+
+  /** False while the process that renders prompts restarts. */
+  boolean isReady();
+}

@@ -1,0 +1,169 @@
+package network.assay.oracle.models.listing;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.models.checkpoint.ReferenceLogits;
+import network.assay.oracle.models.llama.LogitDistance;
+
+/**
+ * How far honest engines and the protocol's controls lie from a checkpoint's reference engine. It
+ * holds no address, path or key, so it can be shared.
+ */
+public record Calibration(
+    String reference, List<Distances> honest, List<Distances> controls, String referenceLogits) {
+  /** Below this ratio, a band between the two failed honest answers in measurements. */
+  public static final double SEPARATION_MIN = 1.75;
+
+  /**
+   * Two runs that differ by less have used the same kernels, and say nothing about other hardware.
+   */
+  private static final double HONEST_MIN = 0.005;
+
+  /** Up to this size, a copy in 32 bits fits a 24 GB GPU. */
+  private static final long FLOAT32_BYTES_MAX = 8L << 30;
+
+  /** One engine's mean distance from the reference for each answer, in logits. */
+  public record Distances(String engine, List<Double> answers) {
+    double least() {
+      return Collections.min(answers);
+    }
+
+    double most() {
+      return Collections.max(answers);
+    }
+  }
+
+  /** Runs each engine in turn, so the machine needs memory for only one. */
+  static Calibration measure(CalibrationRuns runs, PublishedFiles files, ListingOptions options) {
+    ModelConfig config = new ModelConfig(files.json(PublishedFiles.CONFIG));
+    boolean isSmall = !config.isQuantized() && files.weightBytes() <= FLOAT32_BYTES_MAX;
+    List<String> others =
+        isSmall || !options.honestSetups().isEmpty()
+            ? options.honestSetups()
+            : List.of("--kv-cache-dtype fp8");
+    List<CalibrationRuns.Run> honest =
+        Stream.concat(Stream.of(EngineSetup.PUBLISHED), others.stream().map(EngineSetup::honest))
+            .map(runs::generate)
+            .toList();
+    List<CalibrationRuns.Trace> answers = honest.getFirst().traces();
+    // With the reference's arithmetic, a control lies as near as a cheat can get.
+    EngineSetup exactly = isSmall ? EngineSetup.FLOAT32 : EngineSetup.honest("--enforce-eager");
+    List<CalibrationRuns.Run> controls =
+        (config.experts() > 1
+                ? Stream.of(EngineSetup.FOUR_BIT, EngineSetup.FEWER_EXPERTS)
+                : Stream.of(EngineSetup.FOUR_BIT))
+            .map(setup -> runs.evaluate(setup.like(exactly), answers))
+            .toList();
+    CalibrationRuns.Run reference =
+        runs.evaluate(exactly, honest.stream().flatMap(run -> run.traces().stream()).toList());
+    List<CalibrationRuns.Trace> exact = reference.traces();
+    return new Calibration(
+        describe(reference),
+        IntStream.range(0, honest.size())
+            .mapToObj(
+                i -> distances(honest.get(i), exact.subList(i * answers.size(), exact.size())))
+            .toList(),
+        controls.stream().map(run -> distances(run, exact)).toList(),
+        new ReferenceLogits(
+                exact.stream().limit(ReferenceLogits.SAMPLES).map(Calibration::sample).toList())
+            .encode());
+  }
+
+  private static String describe(CalibrationRuns.Run run) {
+    return "vLLM " + run.version() + " with " + run.setup();
+  }
+
+  private static Distances distances(CalibrationRuns.Run run, List<CalibrationRuns.Trace> exact) {
+    return new Distances(
+        describe(run),
+        IntStream.range(0, run.traces().size())
+            .mapToObj(i -> distance(run.traces().get(i).rows(), exact.get(i).rows()))
+            .toList());
+  }
+
+  static double distance(List<TopLogits> rows, List<TopLogits> exact) {
+    return rounded(
+        LogitDistance.mean(
+            IntStream.range(0, rows.size())
+                .mapToDouble(
+                    at -> LogitDistance.of(rows.get(at).first(Sampling.TOP_K), exact.get(at), 0))));
+  }
+
+  private static ReferenceLogits.Sample sample(CalibrationRuns.Trace trace) {
+    int positions = Math.min(ReferenceLogits.POSITIONS, trace.answer().length);
+    return new ReferenceLogits.Sample(
+        Arrays.copyOf(trace.answer(), positions), trace.rows().subList(0, positions));
+  }
+
+  public double worstHonest() {
+    return honest.stream().mapToDouble(Distances::most).max().orElseThrow();
+  }
+
+  public double nearestControl() {
+    return controls.stream().mapToDouble(Distances::least).min().orElseThrow();
+  }
+
+  /** The geometric mean of the worst honest answer's distance and the nearest control's. */
+  public double band() {
+    if (worstHonest() < HONEST_MIN) {
+      throw new ModelException(
+          "The honest engines give the reference's own logits, so they do not show how much other hardware differs. Add a set-up with --also, such as --also=\"--dtype float16\".");
+    }
+    if (nearestControl() < SEPARATION_MIN * worstHonest()) {
+      throw new ModelException(
+          String.format(
+              Locale.ROOT,
+              "Audits could not tell this model from a cheaper one: honest engines lie up to %.3f from the reference, and a control only %.3f. That must be %.2f times as far. Allow fewer set-ups with --also.",
+              worstHonest(),
+              nearestControl(),
+              SEPARATION_MIN));
+    }
+    return rounded(Math.sqrt(worstHonest() * nearestControl()));
+  }
+
+  /** The draft with this calibration's bands and description. */
+  Manifest applyTo(Manifest draft) {
+    return draft.calibrated(
+        Map.of(Manifest.DISTANCE, band()),
+        Map.of(
+            "reference",
+            reference,
+            "honest",
+            summary(honest, Distances::most),
+            "controls",
+            summary(controls, Distances::least),
+            Manifest.RULES_OUT,
+            controls.stream().map(this::ruledOut).collect(Collectors.joining(", and ")),
+            ReferenceLogits.KEY,
+            referenceLogits));
+  }
+
+  /** Derived from the nearest answer's mean distance, and the limit of the distance check. */
+  private String ruledOut(Distances control) {
+    double step = Math.min(1, control.least() / band() - 1);
+    long tokens = Math.round(Math.ceil(Math.min(6 / step, Math.pow(1.5 / step, 2))));
+    return "%s within about %d tokens"
+        .formatted(control.engine().replaceFirst(".*? with ", ""), tokens);
+  }
+
+  private static String summary(List<Distances> engines, ToDoubleFunction<Distances> value) {
+    return engines.stream()
+        .map(each -> each.engine() + ": " + value.applyAsDouble(each))
+        .collect(Collectors.joining("; "));
+  }
+
+  private static double rounded(double value) {
+    return Math.round(value * 10_000) / 10_000.0;
+  }
+}

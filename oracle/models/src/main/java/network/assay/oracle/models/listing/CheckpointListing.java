@@ -1,0 +1,211 @@
+package network.assay.oracle.models.listing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import network.assay.contracts.service.AssayVersion;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.models.checkpoint.CheckpointSettings;
+import network.assay.oracle.models.checkpoint.ReferenceLogits;
+import network.assay.oracle.models.checkpoint.RenderingCodec;
+import network.assay.oracle.models.hub.Hub;
+import network.assay.oracle.models.vllm.Renderer;
+import network.assay.oracle.models.vllm.RendererServer;
+import network.assay.oracle.verify.attest.Hashes;
+import network.assay.oracle.verify.attest.wire.SavedFile;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Makes and checks the manifests of checkpoints. Threads and processes may share its folder. */
+public record CheckpointListing(Hub hub, Path folder) {
+  private static final Duration RENDER_TIMEOUT = Duration.ofMinutes(10);
+  private static final JsonMapper JSON = JsonMapper.shared();
+  private static final int REPORT_BYTES_MAX = 1 << 20;
+
+  /** The result of {@code assay models calibrate}. */
+  public record Report(Manifest manifest, Calibration calibration) {
+    public ObjectNode toJson() {
+      return JSON.createObjectNode()
+          .put("assay", AssayVersion.NUMBER)
+          .put("band", manifest.band(Manifest.DISTANCE))
+          .set("calibration", JSON.valueToTree(calibration))
+          .put("manifest", new String(ManifestJson.write(manifest), UTF_8));
+    }
+
+    public static Report read(Path file) {
+      try (InputStream in = Files.newInputStream(file)) {
+        JsonNode json = JSON.readTree(SavedFile.content(in.readNBytes(REPORT_BYTES_MAX)));
+        return new Report(
+            ManifestJson.parse(json.required("manifest").asString().getBytes(UTF_8)),
+            JSON.treeToValue(json.required("calibration"), Calibration.class));
+      } catch (IOException e) {
+        throw new ModelException("The calibration " + file + " cannot be read: " + e, e);
+      } catch (JacksonException e) {
+        throw new ModelException(file + " is not a report of \"./assay models calibrate\".", e);
+      }
+    }
+  }
+
+  /** Whether the hub has a checkpoint with a chat template, or of a known family of chat models. */
+  public boolean isChatModel(String source, Consumer<String> progress) {
+    return PublishedFiles.find(hub, source, progress)
+        .filter(files ->
+            !files.templates().isBlank()
+                || !CheckpointDraft.of(files, ListingOptions.defaults(), LocalDate.EPOCH)
+                    .parsers()
+                    .tool()
+                    .isEmpty())
+        .isPresent();
+  }
+
+  /**
+   * Calibrates {@code HUB_ID[@REVISION]}, or returns an earlier result, so that the model keeps its
+   * id.
+   */
+  public Report calibrate(String source, ListingOptions options, Consumer<String> progress) {
+    PublishedFiles files = PublishedFiles.of(hub, source, progress);
+    Parsers parsers = CheckpointDraft.of(files, options, LocalDate.EPOCH).parsers();
+    Path own =
+        folderOf(List.of(files.repository(), files.commit(), parsers, options.honestSetups()));
+    Path kept = own.resolve("report.json");
+    return locked(
+        own,
+        () -> {
+          if (!Files.exists(kept)) {
+            requireEngine(source, options);
+            CacheFiles.write(
+                kept,
+                JSON.writeValueAsBytes(
+                    measure(new CheckpointDraft(files, parsers, date(own)), options, own, progress)
+                        .toJson()));
+          }
+          return Report.read(kept);
+        });
+  }
+
+  /**
+   * Fails unless a calibration from another machine is for these files. Needs neither weights nor
+   * Python.
+   */
+  public Manifest adopt(String source, Report report, Consumer<String> progress) {
+    Manifest manifest = report.manifest();
+    String pinned = source.contains("@") ? source : source + "@" + manifest.source().revision();
+    if (!manifest.isCheckpoint() || !pinned.startsWith(manifest.source().repository() + "@")) {
+      throw new ModelException(
+          "The calibration is for " + manifest.source().repository() + ", not for " + source + ".");
+    }
+    PublishedFiles.of(hub, pinned, progress).requireListedBy(manifest);
+    var _ = CheckpointSettings.of(manifest);
+    var _ = ReferenceLogits.of(manifest);
+    return manifest;
+  }
+
+  /**
+   * Calibrates a listed checkpoint again from its pinned weights. A lister could otherwise state a
+   * wide band, and sell cheaper weights within it.
+   */
+  public Reproduction reproduce(
+      Manifest listed, ListingOptions options, Consumer<String> progress) {
+    String source = listed.source().repository() + "@" + listed.source().revision();
+    requireEngine(source, options);
+    PublishedFiles files = PublishedFiles.of(hub, source, progress);
+    files.requireListedBy(listed);
+    CheckpointSettings settings = CheckpointSettings.of(listed);
+    CheckpointDraft draft =
+        new CheckpointDraft(
+            files, new Parsers(settings.toolParser(), settings.reasoningParser()), settings.date());
+    Path own = folderOf(List.of(ManifestJson.id(listed)));
+    return locked(
+        own,
+        () ->
+            withRuns(
+                draft,
+                options,
+                own,
+                progress,
+                (model, runs) ->
+                    Reproduction.of(
+                        listed,
+                        model.manifest(),
+                        Calibration.measure(runs, files, options),
+                        runs)));
+  }
+
+  private Report measure(
+      CheckpointDraft draft, ListingOptions options, Path own, Consumer<String> progress) {
+    return withRuns(
+        draft,
+        options,
+        own,
+        progress,
+        (model, runs) -> {
+          Calibration calibration = Calibration.measure(runs, draft.files(), options);
+          return new Report(calibration.applyTo(model.manifest()), calibration);
+        });
+  }
+
+  private <T> T withRuns(
+      CheckpointDraft draft,
+      ListingOptions options,
+      Path own,
+      Consumer<String> progress,
+      BiFunction<LocalModel, CalibrationRuns, T> work) {
+    try (RendererServer server =
+        RendererServer.acquire(draft.setup(), Optional.empty(), progress)) {
+      LocalModel model = draft.describe(new Renderer(server::url, RENDER_TIMEOUT), progress);
+      try (RenderingCodec codec =
+          new RenderingCodec(model, Optional.empty(), RENDER_TIMEOUT, progress)) {
+        return work.apply(
+            model,
+            new CalibrationRuns(
+                model, codec, options, () -> draft.files().download(hub, progress), own, progress));
+      }
+    }
+  }
+
+  private static void requireEngine(String source, ListingOptions options) {
+    if (options.program().isEmpty()) {
+      throw new ModelException(
+          ("A checkpoint is calibrated with vLLM, which is not on the PATH or in ASSAY_VLLM. On a machine that can run the model, use"
+                  + " \"./assay models calibrate %s --out report.json\". Then list it from anywhere with --calibration report.json.")
+              .formatted(source));
+    }
+  }
+
+  /** The day on which the calibration first started, so that it can resume on a later one. */
+  private static LocalDate date(Path own) throws IOException {
+    Path file = own.resolve("date");
+    if (!Files.exists(file)) {
+      CacheFiles.write(file, LocalDate.now(ZoneOffset.UTC).toString().getBytes(UTF_8));
+    }
+    return LocalDate.parse(Files.readString(file));
+  }
+
+  private Path folderOf(List<?> key) {
+    return folder.resolve(Hashes.sha256Hex(key.toString().getBytes(UTF_8)));
+  }
+
+  private static <T> T locked(Path own, CacheFiles.Action<T> action) {
+    try {
+      return CacheFiles.locked(own.resolve("lock"), action);
+    } catch (IOException e) {
+      throw new ModelException("The calibration cannot use " + own + ": " + e, e);
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package network.assay.oracle.models.listing;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.models.checkpoint.ReferenceLogits;
+import network.assay.oracle.models.llama.LogitDistance;
+
+/**
+ * A listed checkpoint's calibration, measured again.
+ *
+ * @param referenceDistance between the manifest's reference logits and the published weights
+ * @param problems empty if the listing is sound
+ */
+public record Reproduction(
+    double band, double referenceDistance, Calibration calibration, List<String> problems) {
+  /** A band must leave this factor to the worst honest answer, and to the nearest control. */
+  private static final double ROOM_MIN = 1.2;
+
+  static Reproduction of(
+      Manifest listed, Manifest draft, Calibration measured, CalibrationRuns runs) {
+    double band = listed.band(Manifest.DISTANCE);
+    double distance = referenceDistance(ReferenceLogits.of(listed).samples(), runs);
+    List<String> problems = new ArrayList<>();
+    if (!draft
+        .calibrated(listed.bands(), listed.calibration())
+        .named(listed.name())
+        .equals(listed)) {
+      problems.add("Its settings are not those that its files give.");
+    }
+    if (band * ROOM_MIN > measured.nearestControl()) {
+      problems.add("Its band is so wide that a cheaper model would pass audits.");
+    }
+    if (band < ROOM_MIN * measured.worstHonest()) {
+      problems.add("Its band is so narrow that honest providers would fail audits.");
+    }
+    if (distance * ROOM_MIN > band) {
+      problems.add("Its reference logits are not those of the published weights.");
+    }
+    return new Reproduction(band, distance, measured, problems);
+  }
+
+  private static double referenceDistance(
+      List<ReferenceLogits.Sample> samples, CalibrationRuns runs) {
+    List<CalibrationRuns.Trace> stated =
+        IntStream.range(0, samples.size())
+            .mapToObj(
+                i -> new CalibrationRuns.Trace(i, samples.get(i).answer(), samples.get(i).rows()))
+            .toList();
+    List<CalibrationRuns.Trace> found = runs.evaluate(EngineSetup.PUBLISHED, stated).traces();
+    return LogitDistance.mean(
+        IntStream.range(0, stated.size())
+            .mapToDouble(i -> Calibration.distance(stated.get(i).rows(), found.get(i).rows())));
+  }
+}

@@ -1,0 +1,47 @@
+package network.assay.oracle.models.vllm;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import network.assay.oracle.inference.manifest.ModelException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A prompt as an engine takes it.
+ *
+ * @param tokens what the model reads, and the consumer pays for
+ * @param unexpanded the same with one placeholder for each image, which the engine expands
+ * @param images data URLs
+ */
+public record EnginePrompt(int[] tokens, int[] unexpanded, List<String> images) {
+  public static EnginePrompt of(int[] tokens) {
+    return new EnginePrompt(tokens, tokens, List.of());
+  }
+
+  /** The request for this prompt, followed by an answer. */
+  ObjectNode request(String model, int[] answer) {
+    ObjectNode request = JsonNodeFactory.instance.objectNode().put("model", model);
+    IntStream.concat(IntStream.of(unexpanded), IntStream.of(answer))
+        .forEach(request.putArray("token_ids")::add);
+    images.forEach(url ->
+        request
+            .withArrayProperty("content_parts")
+            .addObject()
+            .put("type", "image_url")
+            .put("url", url));
+    return images.isEmpty() ? request : request.put("return_token_ids", true);
+  }
+
+  /** Another version of vLLM, or other flags, may turn an image into other tokens. */
+  void requireExpansion(JsonNode engines) {
+    if (!Arrays.equals(
+        tokens, engines.valueStream().limit(tokens.length).mapToInt(JsonNode::asInt).toArray())) {
+      throw new ModelException(
+          "vLLM turns an image into other tokens than the model's renderer. Use vLLM "
+              + RendererInstallation.VERSION
+              + " without --mm-processor-kwargs.");
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package network.assay.oracle.models.vllm;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import network.assay.oracle.inference.chat.ParsedAnswer;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.chat.request.ToolCall;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Turns requests into token ids, and token ids into messages, with vLLM's renderer. Thread-safe.
+ *
+ * <p>Its results depend only on their input. An error status therefore refuses that input, and
+ * cannot make an audit inconclusive. Only a renderer that does not answer causes a {@link
+ * ModelException}.
+ */
+public record Renderer(Supplier<String> url, Duration timeout) {
+  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+  private static final Pattern TOO_LONG =
+      Pattern.compile("maximum context length is (\\d{1,9})|maximum model length of (\\d{1,9})");
+
+  /**
+   * A rendered request.
+   *
+   * @param grammar a structural tag for the whole answer; empty for none
+   * @param endTokens those that the model's format adds to its usual ones
+   */
+  public record Rendering(EnginePrompt prompt, String grammar, List<Integer> endTokens) {}
+
+  /**
+   * What a grammar allows at one position.
+   *
+   * @param allowed those among the candidates
+   * @param count in the whole vocabulary
+   * @param choices some allowed tokens, if no candidate is allowed and the grammar leaves a real
+   *     choice
+   */
+  public record Mask(List<Integer> allowed, int count, List<Integer> choices) {}
+
+  /** The versions, parsers and limits; assay_routes.py has the fields. */
+  public JsonNode describe() {
+    try {
+      return post("/assay/model", NODES.objectNode());
+    } catch (VllmHttp.Refusal refusal) {
+      throw new ModelException(
+          "The renderer lacks Assay's routes. Start it with \"./assay models render\". "
+              + refusal.getMessage(),
+          refusal);
+    }
+  }
+
+  /**
+   * Renders a conversation, or a raw {@code prompt}. Throws {@link RequestRefused} with the
+   * renderer's cause.
+   */
+  public Rendering render(ObjectNode conversation, List<String> images) {
+    ObjectNode request = NODES.objectNode().put("max_tokens", 1).setAll(conversation);
+    try {
+      JsonNode rendered =
+          conversation.has("prompt")
+              ? post("/v1/completions/render", request).path(0)
+              : post("/v1/chat/completions/render", request.put("mm_payload", "none"));
+      int[] tokens = tokens(rendered);
+      return new Rendering(
+          new EnginePrompt(
+              tokens, images.isEmpty() ? tokens : tokens(post("/assay/prompt", request)), images),
+          grammar(rendered, conversation),
+          ids(rendered.at("/sampling_params/stop_token_ids")));
+    } catch (VllmHttp.Refusal refusal) {
+      throw refused(String.valueOf(refusal.getMessage()));
+    }
+  }
+
+  private RequestRefused refused(String message) {
+    var _ = describe();
+    Matcher limit = TOO_LONG.matcher(message);
+    return limit.find()
+        ? RequestRefused.tooLong(
+            Integer.parseInt(Objects.requireNonNullElse(limit.group(1), limit.group(2))), "more")
+        : RequestRefused.invalid(
+            "messages", "The model's renderer refuses this request: " + message);
+  }
+
+  private String grammar(JsonNode rendered, ObjectNode conversation) {
+    JsonNode constraint = rendered.at("/sampling_params/structured_outputs");
+    if (!constraint.isObject()) {
+      return "";
+    }
+    ObjectNode request =
+        NODES
+            .objectNode()
+            .put("in_reasoning", !rendered.path("reasoning_ended").booleanValue(true))
+            .put(
+                "strict",
+                conversation.at("/response_format/json_schema/strict").booleanValue(false))
+            .set("structured_outputs", constraint)
+            .set("chat_template_kwargs", rendered.at("/parse_context/chat_template_kwargs"));
+    return post("/assay/grammar", request).path("tag").asString();
+  }
+
+  /** Parses a whole answer, given without its end token. Empty if the parsers fail on it. */
+  public Optional<ParsedAnswer> parse(ObjectNode conversation, int[] prompt, int[] answer) {
+    ObjectNode request = NODES.objectNode().set("chat_request", conversation);
+    IntStream.of(prompt).forEach(request.putArray("prompt_token_ids")::add);
+    ObjectNode choice =
+        request
+            .putObject("generate_response")
+            .putArray("choices")
+            .addObject()
+            .put("index", 0)
+            .put("finish_reason", "length");
+    IntStream.of(answer).forEach(choice.putArray("token_ids")::add);
+    try {
+      JsonNode message = post("/v1/chat/completions/derender", request).at("/choices/0/message");
+      return Optional.of(
+          new ParsedAnswer(
+              message.path("reasoning").asString(""),
+              message.path("content").asString(""),
+              message
+                  .path("tool_calls")
+                  .valueStream()
+                  .map(call ->
+                      new ToolCall(
+                          call.at("/function/name").asString(""),
+                          call.at("/function/arguments").asString("")))
+                  .toList()));
+    } catch (VllmHttp.Refusal _) {
+      var _ = describe();
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * One mask for each token of an answer. The list ends before the first token that the grammar
+   * forbids.
+   */
+  public List<Mask> masks(
+      String grammar, List<Integer> endTokens, int[] answer, List<TopLogits> candidates) {
+    ObjectNode request =
+        NODES
+            .objectNode()
+            .put("tag", grammar)
+            .putPOJO("end_tokens", endTokens)
+            .putPOJO("answer", answer)
+            .putPOJO("candidates", candidates.stream().map(TopLogits::ids).toList());
+    try {
+      return post("/assay/masks", request)
+          .path("rows")
+          .valueStream()
+          .map(row ->
+              new Mask(
+                  ids(row.path("allowed")), row.path("count").asInt(), ids(row.path("choices"))))
+          .toList();
+    } catch (VllmHttp.Refusal _) {
+      var _ = describe();
+      return List.of();
+    }
+  }
+
+  private JsonNode post(String route, ObjectNode request) {
+    return new VllmHttp(url.get()).post(route, request, timeout, JsonParser::readValueAsTree);
+  }
+
+  private static int[] tokens(JsonNode rendered) {
+    return rendered.path("token_ids").valueStream().mapToInt(JsonNode::asInt).toArray();
+  }
+
+  private static List<Integer> ids(JsonNode list) {
+    return list.valueStream().map(JsonNode::asInt).toList();
+  }
+}

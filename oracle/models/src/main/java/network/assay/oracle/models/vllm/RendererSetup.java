@@ -1,0 +1,166 @@
+package network.assay.oracle.models.vllm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.verify.attest.Hashes;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Everything that decides how vLLM renders and parses for one model.
+ *
+ * @param files the checkpoint without its weights, by relative path
+ * @param toolParser vLLM's name for it; empty for none
+ * @param date what the template takes for today, so that all nodes get the same prompt
+ */
+public record RendererSetup(
+    Map<String, Path> files, String toolParser, String reasoningParser, LocalDate date) {
+  private static final String ROUTES = "assay_routes.py";
+  private static final String TEMPLATE = "chat_template";
+
+  /** The directives of strftime, each with its pattern in Java. Times are midnight. */
+  private static final Map<String, String> DIRECTIVES =
+      new TreeMap<>(
+          Map.ofEntries(
+              Map.entry("%Y", "yyyy"),
+              Map.entry("%y", "yy"),
+              Map.entry("%m", "MM"),
+              Map.entry("%-m", "M"),
+              Map.entry("%d", "dd"),
+              Map.entry("%-d", "d"),
+              Map.entry("%B", "MMMM"),
+              Map.entry("%b", "MMM"),
+              Map.entry("%A", "EEEE"),
+              Map.entry("%a", "EEE"),
+              Map.entry("%F", "yyyy-MM-dd"),
+              Map.entry("%H", "HH"),
+              Map.entry("%M", "mm"),
+              Map.entry("%S", "ss")));
+
+  /**
+   * Starts {@code vllm launch render} on a copy of the files. It is offline, and runs no code of
+   * the repository.
+   */
+  public VllmProcess start(int port, Consumer<String> progress) {
+    Path program = RendererInstallation.require(progress);
+    Path folder = stage();
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                program.toString(),
+                "launch",
+                "render",
+                folder.resolve("model").toString(),
+                "--served-model-name",
+                "model",
+                "--middleware",
+                "assay_routes.Routes",
+                "--disable-uvicorn-access-log",
+                "--allowed-media-domains",
+                "none.invalid"));
+    if (!toolParser.isEmpty()) {
+      command.addAll(List.of("--enable-auto-tool-choice", "--tool-call-parser", toolParser));
+    }
+    if (!reasoningParser.isEmpty()) {
+      command.addAll(List.of("--reasoning-parser", reasoningParser));
+    }
+    progress.accept("Starting vLLM's renderer");
+    return VllmProcess.start(
+        command,
+        port,
+        Map.of(
+            "PYTHONPATH",
+            folder.toString(),
+            "VLLM_TARGET_DEVICE",
+            "cpu",
+            "CUDA_VISIBLE_DEVICES",
+            "",
+            "HF_HUB_OFFLINE",
+            "1",
+            "VLLM_SYSTEM_START_DATE",
+            date.toString()),
+        folder.resolve(ProcessHandle.current().pid() + ".log"));
+  }
+
+  private Path stage() {
+    try (InputStream routes =
+        Objects.requireNonNull(RendererSetup.class.getResourceAsStream(ROUTES))) {
+      Map<String, byte[]> contents = new TreeMap<>(Map.of(ROUTES, routes.readAllBytes()));
+      for (Map.Entry<String, Path> file : files.entrySet()) {
+        contents.put(
+            "model/" + file.getKey(), dated(file.getKey(), Files.readAllBytes(file.getValue())));
+      }
+      String hashes =
+          contents.entrySet().stream()
+              .map(file -> file.getKey() + Hashes.sha256Hex(file.getValue()))
+              .collect(Collectors.joining());
+      Path folder =
+          CacheFiles.cacheHome(System.getenv())
+              .resolve("assay/renderers")
+              .resolve(Hashes.sha256Hex(hashes.getBytes(UTF_8)));
+      for (Map.Entry<String, byte[]> file : contents.entrySet()) {
+        CacheFiles.write(folder.resolve(file.getKey()), file.getValue());
+      }
+      return folder;
+    } catch (IOException | JacksonException e) {
+      throw new ModelException("The renderer's files cannot be prepared: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * A template is a file of its own, or a field that holds one template or a list of named ones.
+   */
+  private byte[] dated(String name, byte[] content) {
+    if (name.endsWith(".jinja")) {
+      return dated(new String(content, UTF_8)).getBytes(UTF_8);
+    }
+    if (!name.matches("(tokenizer_config|processor_config|chat_template)\\.json")
+        || !(JsonMapper.shared().readTree(content) instanceof ObjectNode config)) {
+      return content;
+    }
+    if (config.path(TEMPLATE).isString()) {
+      config.put(TEMPLATE, dated(config.path(TEMPLATE).asString()));
+    }
+    for (JsonNode named : config.path(TEMPLATE)) {
+      if (named instanceof ObjectNode entry) {
+        entry.put("template", dated(entry.path("template").asString("")));
+      }
+    }
+    return JsonMapper.shared().writeValueAsBytes(config);
+  }
+
+  /** A macro hides the function of the same name that reads the clock. */
+  private String dated(String template) {
+    if (!template.contains("strftime_now")) {
+      return template;
+    }
+    StringBuilder macro = new StringBuilder("{%- macro strftime_now(format) -%}{{- format");
+    DIRECTIVES.forEach((directive, pattern) ->
+        macro.append(
+            "|replace('%s', '%s')"
+                .formatted(
+                    directive,
+                    DateTimeFormatter.ofPattern(pattern, Locale.ENGLISH)
+                        .format(date.atStartOfDay()))));
+    // trim_blocks removes this line break, and so none of the template's own.
+    return macro + " -}}{%- endmacro %}\n" + template;
+  }
+}
