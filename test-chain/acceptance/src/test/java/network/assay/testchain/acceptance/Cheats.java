@@ -12,6 +12,9 @@ import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
+import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.ParsedAnswer;
+import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
@@ -70,22 +73,42 @@ final class Cheats {
 
   /** Answers honestly, and bills one input token more than it read. */
   static Engine inflatingCounts(LocalModel model, EngineOptions options) {
-    return new Inflating(Engines.open(model, options));
+    return new Editing(
+        Engines.open(model, options),
+        1,
+        answer ->
+            new Answer(
+                answer.output(),
+                answer.transcript(),
+                new Usage(answer.usage().inputTokens() + 1, answer.usage().outputTokens())));
   }
 
-  /** It is its own codec, so that the agent's check before signing lets the wrong count through. */
-  private record Inflating(Engine honest) implements Engine, RequestCodec {
+  /** Keeps a checkpoint's honest tokens and text, and delivers a call with other arguments. */
+  static Engine alteringCalls(Engine honest) {
+    ParsedAnswer altered =
+        new ParsedAnswer("", "", List.of(new ToolCall("open", "{\"city\": \"Rome\"}")));
+    return new Editing(
+        honest,
+        0,
+        answer ->
+            new Answer(
+                ChatOutput.decode(answer.output()).parsedAs(altered, 0).encode(),
+                answer.transcript(),
+                answer.usage()));
+  }
+
+  /** It is its own codec, so that the agent's check before signing lets the edit through. */
+  private record Editing(Engine honest, int extraTokens, UnaryOperator<Answer> edit)
+      implements Engine, RequestCodec {
     @Override
     public Answer answer(Call call, Consumer<String> deltas, BooleanSupplier cancelled) {
-      Answer answer = honest.answer(call, deltas, cancelled);
-      Usage usage = new Usage(answer.usage().inputTokens() + 1, answer.usage().outputTokens());
-      return new Answer(answer.output(), answer.transcript(), usage);
+      return edit.apply(honest.answer(call, deltas, cancelled));
     }
 
     @Override
     public Usage usageMax(byte[] requestBody) {
       Usage real = honest.codec().usageMax(requestBody);
-      return new Usage(real.inputTokens() + 1, real.outputTokens());
+      return new Usage(real.inputTokens() + extraTokens, real.outputTokens());
     }
 
     @Override

@@ -9,6 +9,7 @@ import network.assay.testchain.bench.economics.EconomicsBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
 import network.assay.testchain.bench.gateway.GatewayBenchCommand;
+import network.assay.testchain.bench.inference.CheckpointsBenchCommand;
 import network.assay.testchain.bench.inference.EnginesBenchCommand;
 import network.assay.testchain.bench.inference.InferenceBenchCommand;
 import network.assay.testchain.bench.jobs.JobsBenchCommand;
@@ -39,6 +40,7 @@ public final class BenchCommand {
         CheatsBenchCommand.class,
         InferenceBenchCommand.class,
         EnginesBenchCommand.class,
+        CheckpointsBenchCommand.class,
         GatewayBenchCommand.class,
         ProgramsBenchCommand.class,
         JobsBenchCommand.class,

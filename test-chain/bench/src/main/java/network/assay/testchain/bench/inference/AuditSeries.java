@@ -21,10 +21,12 @@ final class AuditSeries {
   private final String name;
   private final AuditTrial kind;
   private final AuditLedger ledger;
+  private final boolean isCheckpoint;
 
   AuditSeries(String name, AuditTrial kind, Manifest manifest, Path folder) throws IOException {
     this.name = name;
     this.kind = kind;
+    this.isCheckpoint = manifest.isCheckpoint();
     this.ledger =
         new AuditLedger(
             folder.resolve((manifest.name() + " " + name).replaceAll("\\W+", "-") + ".tsv"),
@@ -59,16 +61,49 @@ final class AuditSeries {
             result.score() + (result.ranTwice() ? 1 : 0)));
   }
 
+  /** Records an audit that has no second run. */
+  void record(int number, Judge.Result result, Answer answer) {
+    Verdict verdict =
+        switch (result.finding()) {
+          case Finding.Accepted _ -> Verdict.PASSED;
+          case Finding.Rejected _ -> Verdict.FAILED;
+          case Finding.Inconclusive _ -> Verdict.INCONCLUSIVE;
+        };
+    ledger.add(
+        new Outcome(
+            kind,
+            number,
+            verdict,
+            answer.usage().outputTokens(),
+            result.finding().toString(),
+            result.distance(),
+            result.score()));
+  }
+
   /** Adds the figures. A cheat's goal is the share that must fail, or 0 for none. */
   void report(Results results, int goalPercent) {
     List<Outcome> all = outcomes();
     long failed = all.stream().filter(each -> each.verdict() == Verdict.FAILED).count();
     results.figures().put(name + ": answers", (long) all.size());
     results.figures().put(name + ": failed", failed);
-    results
-        .figures()
-        .put(
-            name + ": needed the 8-bit run", all.stream().filter(each -> each.score() > 1).count());
+    if (isCheckpoint) {
+      results
+          .figures()
+          .put(
+              name + ": mean tokens",
+              Math.round(all.stream().mapToLong(Outcome::tokens).average().orElse(0)));
+      results
+          .figures()
+          .put(
+              name + ": highest score, % of the limit",
+              Math.round(100 * all.stream().mapToDouble(Outcome::score).max().orElse(0)));
+    } else {
+      results
+          .figures()
+          .put(
+              name + ": needed the 8-bit run",
+              all.stream().filter(each -> each.score() > 1).count());
+    }
     results
         .figures()
         .put(

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.agent.engines.Engines;
@@ -19,8 +20,10 @@ import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ProxyServer;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.DevnetCheckpoint;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
@@ -46,6 +49,31 @@ final class BenchedNetwork implements AutoCloseable {
 
   BenchedNetwork(Path folder, int oracles, LocalModel chat, ChatServing serving, Progress progress)
       throws IOException {
+    this(folder, oracles, chat.manifest(), serving, _ -> {}, progress);
+  }
+
+  /** Four oracles and the provider share the checkpoint's engine. */
+  BenchedNetwork(Path folder, DevnetCheckpoint checkpoint, Progress progress) throws IOException {
+    this(
+        folder,
+        4,
+        checkpoint.manifest(),
+        ChatServing.on(checkpoint.server()),
+        devnet -> {
+          checkpoint.attachToOracles(devnet);
+          checkpoint.attachToProvider(devnet, PROVIDER);
+        },
+        progress);
+  }
+
+  private BenchedNetwork(
+      Path folder,
+      int oracles,
+      Manifest chat,
+      ChatServing serving,
+      Consumer<Devnet> configure,
+      Progress progress)
+      throws IOException {
     TokenSales sales =
         new TokenSales(
             SALES.model(),
@@ -65,6 +93,7 @@ final class BenchedNetwork implements AutoCloseable {
                   List.of(provider),
                   progress,
                   oracles));
+      configure.accept(devnet);
       committee = opened(new CommitteeProcess(devnet.layout(), oracles));
       devnet.startRoles(false);
       client = opened(devnet.inferenceClient("proxy").open());
@@ -83,8 +112,12 @@ final class BenchedNetwork implements AutoCloseable {
   }
 
   void serve(LocalModel model) {
-    devnet.list(model.manifest());
-    devnet.awaitTokenOffer(client, PROVIDER, model.manifest().name());
+    serve(model.manifest());
+  }
+
+  private void serve(Manifest model) {
+    devnet.list(model);
+    devnet.awaitTokenOffer(client, PROVIDER, model.name());
   }
 
   int oracles() {

@@ -137,7 +137,7 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
         engines.put(
             name,
             place.contains("://")
-                ? ChatServing.on(new ChatServing.Vllm(place, Optional.empty(), Optional.empty()))
+                ? ChatServing.on(ChatServing.Vllm.at(place))
                 : ChatServing.llama(Optional.of(Path.of(place)), Optional.empty())));
     return engines.isEmpty() ? Map.of("llama.cpp", ChatServing.DEFAULT) : engines;
   }

@@ -21,8 +21,10 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.oracle.inference.workload.Call;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.HubModels;
+import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -105,6 +107,22 @@ final class OpenAiLoad {
             AuditRequests.TOOLS,
             "tool_choice",
             "required"));
+  }
+
+  /** Streams a request at temperature 0, so that every endpoint generates the same tokens. */
+  Sample greedy(String model, Call call) {
+    Map<String, Object> body = JSON.readValue(call.body(), new TypeReference<>() {});
+    body.putAll(
+        Map.of(
+            "model",
+            model,
+            "temperature",
+            0,
+            "stream",
+            true,
+            "stream_options",
+            Map.of("include_usage", true)));
+    return send("/chat/completions", body);
   }
 
   Sample embed(int number) {

@@ -2,6 +2,7 @@ package network.assay.testchain.bench.inference;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
 import network.assay.testchain.bench.inference.OpenAiLoad.Round;
 import network.assay.testchain.bench.inference.OpenAiLoad.Sample;
 import network.assay.testchain.bench.report.BenchReport.Goal;
@@ -30,11 +31,17 @@ final class ServingSpeed {
   /** Requests with a grammar and a narrow sampler, for which llama-server must sort all logits. */
   static long toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare, int rounds)
       throws InterruptedException {
+    return perMille(network::toolCall, bare::toolCall, rounds);
+  }
+
+  /** The throughput of single requests, which take turns. */
+  static long perMille(IntFunction<Sample> network, IntFunction<Sample> bare, int rounds)
+      throws InterruptedException {
     List<Round> ours = new ArrayList<>();
     List<Round> theirs = new ArrayList<>();
     for (int round = 0; round < rounds; round++) {
-      ours.add(OpenAiLoad.run(round, 1, 1, network::toolCall));
-      theirs.add(OpenAiLoad.run(round, 1, 1, bare::toolCall));
+      ours.add(OpenAiLoad.run(round, 1, 1, network));
+      theirs.add(OpenAiLoad.run(round, 1, 1, bare));
     }
     return (long) (1_000 * tokensPerS(ours) / tokensPerS(theirs));
   }
