@@ -192,7 +192,7 @@ class CheckpointsTest {
             HONEST,
             engine(GRANITE, EngineSetup.PUBLISHED),
             FEWER_EXPERTS,
-            engine(GRANITE, EngineSetup.FEWER_EXPERTS.like(EngineSetup.FLOAT32))));
+            engine(GRANITE, EngineSetup.FEWER_EXPERTS)));
 
     JsonNode loop =
         new PublicClients(

@@ -8,11 +8,13 @@ import network.assay.oracle.inference.chat.request.RequestCleaner;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Builds the messages of a chat request, from the blocks or items of another API. */
 public final class Turns {
   private static final String BETWEEN_BLOCKS = "\n\n";
+  private static final Fields NO_ID = new Fields(MissingNode.getInstance(), "");
 
   private final ApiCall call;
   private final ArrayNode messages;
@@ -57,6 +59,16 @@ public final class Turns {
     reasoning += text;
   }
 
+  /**
+   * Adds a call without an id.
+   *
+   * @deprecated a checkpoint's template may need the id; use {@link #addCall(String, Fields)}
+   */
+  @Deprecated
+  public ObjectNode addCall(String type) {
+    return addCall(type, NO_ID);
+  }
+
   /** Adds a call to the assistant's turn, and returns the object for its name and arguments. */
   public ObjectNode addCall(String type, Fields id) {
     if (!lastRole().equals("assistant")) {
@@ -67,6 +79,16 @@ public final class Turns {
             .withArrayProperty("tool_calls")
             .addObject();
     return (id.isAbsent() ? entry : entry.put("id", id.text())).put("type", type).putObject(type);
+  }
+
+  /**
+   * Adds a result without its call's id.
+   *
+   * @deprecated a checkpoint's template may need the id; use {@link #addResult(Fields, Fields)}
+   */
+  @Deprecated
+  public void addResult(Fields content) {
+    addResult(NO_ID, content);
   }
 
   /**

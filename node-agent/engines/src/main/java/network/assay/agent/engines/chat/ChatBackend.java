@@ -17,6 +17,11 @@ public interface ChatBackend extends AutoCloseable {
   /** Adds tokens to the draft while it wants more. */
   void generate(Draft draft);
 
+  /** How far a checkpoint's engine lies from the manifest's reference logits. */
+  default double referenceDistance() {
+    throw new IllegalStateException("Only a checkpoint has reference logits.");
+  }
+
   /** The engine and the weights, for people. */
   String description();
 

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import network.assay.agent.engines.vllm.CheckpointBackend;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -97,8 +96,8 @@ public record Qualification(
             * answers.stream().mapToDouble(answer -> (double) answer.usage().outputTokens()).sum()
             / (double) (System.nanoTime() - startNs);
     List<Judge.Result> results =
-        engine.backend() instanceof CheckpointBackend checkpoint
-            ? checkExactly(engine, calls, answers, checkpoint.referenceDistance())
+        model.manifest().isCheckpoint()
+            ? checkExactly(engine, calls, answers, engine.backend().referenceDistance())
             : audit(model, calls, answers, threads);
     double distance = results.stream().mapToDouble(Judge.Result::distance).average().orElseThrow();
     double band = Bands.of(model.manifest(), profile.tier()).distance();

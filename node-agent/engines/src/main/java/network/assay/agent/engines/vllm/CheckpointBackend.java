@@ -45,6 +45,7 @@ public final class CheckpointBackend extends VllmServer {
    * How far the server lies from the manifest's reference logits. Also checks that the renderer is
    * the manifest's.
    */
+  @Override
   public double referenceDistance() {
     codec.requireListedRenderer();
     return ReferenceLogits.of(manifest).compare(codec, engine, Sampling.TOP_K).distance();

@@ -23,6 +23,7 @@ import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.models.chat.TranscriptCheck;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.checkpoint.ServeCommand;
@@ -37,8 +38,8 @@ public final class CheckpointAuditor implements Auditor {
   /** An engine that returns the prompt's rows too sends 4 kB for each token. */
   private static final int CONTEXT_WITH_PROMPT_ROWS = 16_384;
 
-  /** Far more than an agent allows, so that what it could render can be rendered here. */
-  private static final Duration RENDER_TIMEOUT = Duration.ofMinutes(20);
+  /** Ten times what an agent allows, so that what it could render can be rendered here. */
+  private static final Duration RENDER_TIMEOUT = Duration.ofMinutes(10);
 
   private static final Duration SELF_TEST_AGE_MAX = Duration.ofMinutes(10);
 
@@ -120,6 +121,8 @@ public final class CheckpointAuditor implements Auditor {
         testAgainIfDue();
       }
       return result;
+    } catch (RequestRefused refused) {
+      return Judge.Result.of(TranscriptCheck.invalidRequest(refused));
     } catch (ModelException failure) {
       return Judge.Result.of(Finding.inconclusive(String.valueOf(failure.getMessage())));
     }

@@ -156,7 +156,9 @@ final class CallGrounding {
   private String closers(int start, boolean mayBeBare) {
     char opener = visibleFrom(start - 1, -1);
     if (QUOTES.containsKey(opener)) {
-      return start >= 2 && raw.startsWith("\\" + opener, start - 2) ? "" : QUOTES.get(opener);
+      return start >= 2 && raw.startsWith("\\" + opener, start - 2)
+          ? ""
+          : QUOTES.getOrDefault(opener, "");
     }
     return mayBeBare && BARE_OPENERS.indexOf(opener) >= 0 ? BARE_CLOSERS : "";
   }

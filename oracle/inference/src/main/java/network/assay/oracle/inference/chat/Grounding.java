@@ -122,8 +122,8 @@ public record Grounding(
   }
 
   /** Markers have no spaces, so a sentence cannot hide among them. */
-  private boolean isMarkup(int start, int end) {
-    String gap = raw.substring(start, end).strip();
+  private boolean isMarkup(int from, int to) {
+    String gap = raw.substring(from, to).strip();
     return gap.length() <= MARKUP_CHARS_MAX && gap.replaceAll("<[^<>]{1,64}>", "").indexOf(' ') < 0;
   }
 }

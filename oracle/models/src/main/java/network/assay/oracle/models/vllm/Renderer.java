@@ -1,5 +1,6 @@
 package network.assay.oracle.models.vllm;
 
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -51,7 +52,7 @@ public record Renderer(Supplier<String> url, Duration timeout) {
   /** The versions, parsers and limits; assay_routes.py has the fields. */
   public JsonNode describe() {
     try {
-      return post("/assay/model", NODES.objectNode());
+      return postOnce("/assay/model", NODES.objectNode());
     } catch (VllmHttp.Refusal refusal) {
       throw new ModelException(
           "The renderer lacks Assay's routes. Start it with \"./assay models render\". "
@@ -168,7 +169,29 @@ public record Renderer(Supplier<String> url, Duration timeout) {
     }
   }
 
+  /**
+   * An input that times out twice, on a renderer that answers in between, is refused. A device
+   * could choose one.
+   */
   private JsonNode post(String route, ObjectNode request) {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      try {
+        return postOnce(route, request);
+      } catch (ModelException e) {
+        if (!(e.getCause() instanceof SocketTimeoutException)) {
+          throw e;
+        }
+        var _ = describe();
+      }
+    }
+    throw RequestRefused.tooCostly(
+        "messages",
+        "The model's renderer needs more than "
+            + timeout.toSeconds()
+            + " s for this request. Simplify its schemas.");
+  }
+
+  private JsonNode postOnce(String route, ObjectNode request) {
     return new VllmHttp(url.get()).post(route, request, timeout, JsonParser::readValueAsTree);
   }
 
