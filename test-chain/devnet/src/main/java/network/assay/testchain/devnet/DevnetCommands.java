@@ -143,11 +143,19 @@ final class DevnetCommands implements Runnable {
     }
     Process process = spawn(folder, more);
     DevnetState state = awaitReady(folder, process);
-    out().println(json ? state.toJson(true, health(state)) : "up: " + hint(state));
+    out()
+        .println(
+            json
+                ? state.toJson(true, health(state))
+                : "up: " + hint(state, model.orElse(HubModels.CHAT)));
     return 0;
   }
 
   private static String hint(DevnetState state) {
+    return hint(state, HubModels.CHAT);
+  }
+
+  private static String hint(DevnetState state, String model) {
     String image = ask(state, "/v1/network").path("containerImage").asString("");
     return String.join(
         System.lineSeparator(),
@@ -157,7 +165,7 @@ final class DevnetCommands implements Runnable {
         ask(state, "/v1/inference/offers").path("offers").isEmpty()
             ? "  No open-weight model is on offer; the bundled models are."
             : "  ./assay proxy --budget 1    # an OpenAI endpoint for "
-                + HubModels.CHAT
+                + model
                 + "; or open "
                 + state.coordinator()
                 + "/chat");
