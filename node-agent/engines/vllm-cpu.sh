@@ -7,7 +7,10 @@ set -eu
 if [ $# = 2 ] && [ "$1" != serve ]; then
   set -- serve "$1" --host 127.0.0.1 --port "$2" --max-model-len 4096 --enable-auto-tool-choice --tool-call-parser hermes
 fi
-[ "${1:-}" = serve ] && [ $# -ge 2 ] || { echo "usage: $0 MODEL PORT, or $0 serve MODEL [FLAG...]" >&2 && exit 2; }
+if [ "${1:-}" != serve ] || [ $# -lt 2 ]; then
+  echo "usage: $0 MODEL PORT, or $0 serve MODEL [FLAG...]" >&2
+  exit 2
+fi
 model=$2
 shift 2
 version=0.32.0
