@@ -28,3 +28,27 @@ jobs:
           awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { on = $0 == title; next } on' CHANGELOG.md >notes.md
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes-file notes.md \
             target/dist/*.tar.gz target/dist/*.oci.tar target/dist/SHA256SUMS
+  manual:
+    needs: publish
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: "22"
+      - id: pages
+        uses: actions/configure-pages@v5
+      - name: Build the manual
+        env:
+          BASE: ${{ steps.pages.outputs.base_path }}
+        run: ./assay manual --base "$BASE/" --source-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME"
+      - uses: actions/upload-pages-artifact@v4
+        with:
+          path: target/manual
+      - uses: actions/deploy-pages@v4

@@ -22,7 +22,7 @@ case ${1:-} in
   help | --help | -h) usage && exit 0 ;;
   --version | -V) read -r version <"$home/VERSION" && echo "assay $version" && exit 0 ;;
   "") usage >&2 && exit 2 ;;
-  bench | test | package) say "\"$1\" needs the source code. Run ./assay $1 in a checkout." && exit 2 ;;
+  bench | test | package | manual) say "\"$1\" needs the source code. Run ./assay $1 in a checkout." && exit 2 ;;
 esac
 select_command "$1" || { say "\"$1\" is not a command. Run assay --help for the list." && exit 2; }
 case $home in

@@ -26,6 +26,7 @@ final class Commands {
     }
     addScript("assay test", root.resolve("test-chain/runner/options.mjs"));
     addScript("assay package", root.resolve("test-chain/package/main.mjs"));
+    addScript("assay manual", root.resolve("test-chain/manual/main.mjs"));
   }
 
   /** The options of a Node.js program are read from its source. */
