@@ -116,7 +116,7 @@ class TestnetTest {
       assertThat(
               team.set("HEALTH", URI.create(join).resolve("/v1/health"))
                   .run("curl --silent --cacert ../coordinator/tls.crt $HEALTH"))
-          .containsPattern("\"probes\"[^}]*\"on\"");
+          .contains("\"probes\":\"UP: on\"");
       withdraw(contracts.money());
       assertThat(page.notRun()).isEmpty();
     }
