@@ -6,14 +6,17 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import org.junit.jupiter.api.Test;
@@ -183,5 +186,41 @@ class AuditSamplingTest {
             minimum,
             kind,
             small ? 1 : 0);
+  }
+
+  /** The turns of one conversation that a seed selects, at a price of 1,000 each. */
+  private static List<Integer> sampledTurns(AuditSampling sampling, int run, int turns) {
+    return IntStream.range(0, turns)
+        .filter(turn -> {
+          var terms = new ConversationTurn(0, Bytes32.ZERO, run, BigInteger.valueOf(turn * PRICE));
+          var request =
+              new InferenceRequest(
+                  Bytes32.ZERO, Bytes32.ZERO, BigInteger.ONE, 0, 0, Optional.of(terms));
+          return sampling.samples(seed(0), request, response(run * turns + turn));
+        })
+        .boxed()
+        .toList();
+  }
+
+  @Test
+  void aRunIsSampledWholeAndAtTheUsualRate() {
+    AuditSampling sampling = sampling(1, 8 * FILLED, false);
+    List<Integer> counts =
+        IntStream.range(0, 4_000).mapToObj(run -> sampledTurns(sampling, run, 4).size()).toList();
+
+    assertThat(counts).containsOnly(0, 4);
+    assertThat(Collections.frequency(counts, 4)).isBetween(25, 55);
+  }
+
+  @Test
+  void aConversationIsSplitSoThatTheCoverNeverCapsTheForfeitOfARun() {
+    AuditSampling sampling = sampling(1, 4 * FILLED, false);
+
+    assertThat(
+            IntStream.range(0, 3_000)
+                .mapToObj(run -> sampledTurns(sampling, run, 4))
+                .filter(turns -> turns.size() < 4)
+                .distinct())
+        .containsExactlyInAnyOrder(List.of(), List.of(0, 1), List.of(2, 3));
   }
 }

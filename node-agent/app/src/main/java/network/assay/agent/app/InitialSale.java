@@ -42,6 +42,13 @@ final class InitialSale {
   private String outputPrice = "";
 
   @Option(
+      names = "--cached-price",
+      paramLabel = "DOLLARS",
+      description =
+          "The price of a million cached input tokens. Default: a tenth of the input price.")
+  private Optional<String> cachedPrice = Optional.empty();
+
+  @Option(
       names = "--vllm",
       paramLabel = "URL",
       description =
@@ -68,6 +75,10 @@ final class InitialSale {
     if (input.add(output).signum() == 0) {
       throw new ConfigProblem("--input-price or --output-price must be above zero.");
     }
+    BigInteger cached = cachedPrice.map(Amounts::parseDollars).orElse(input.divide(BigInteger.TEN));
+    if (cached.compareTo(input) > 0) {
+      throw new ConfigProblem("--cached-price must not be above --input-price.");
+    }
     CheckedNetwork checked =
         network.orElseThrow(() -> new ConfigProblem("--model needs --network."));
     Deployment at = checked.description().deployment();
@@ -83,6 +94,8 @@ final class InitialSale {
                       entries,
                       "inputPrice",
                       input.toString(),
+                      "cachedPrice",
+                      cached.toString(),
                       "outputPrice",
                       output.toString())),
               contracts.inference().params().bond()));

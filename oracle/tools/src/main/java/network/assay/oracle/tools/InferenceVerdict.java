@@ -222,6 +222,13 @@ final class InferenceVerdict {
         response.inputTokens(),
         response.outputTokens(),
         Units.inDollars(receipt.cost()).toPlainString());
+    if (receipt.discount().signum() > 0) {
+      String tokens =
+          receipt.cachedTokens().stream().mapToObj(Long::toString).findFirst().orElse("some");
+      out.printf(
+          "%s input tokens were cached, which saved $%s%n",
+          tokens, Units.inDollars(receipt.discount()).toPlainString());
+    }
     out.println(auditSentence());
     rulesOut.ifPresent(text ->
         out.println("By its lister's calibration, an audit of this model rules out " + text + "."));

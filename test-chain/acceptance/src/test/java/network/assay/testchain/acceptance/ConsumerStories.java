@@ -245,6 +245,10 @@ abstract class ConsumerStories {
   }
 
   static JsonNode buyWithX402(Devnet devnet, Path folder) throws Exception {
+    return runX402Client(devnet, folder, "listed.mjs");
+  }
+
+  static JsonNode runX402Client(Devnet devnet, Path folder, String script) throws Exception {
     Map<String, String> variables =
         Map.of(
             "ASSAY_URL", devnet.coordinatorUrl().toString(),
@@ -252,7 +256,7 @@ abstract class ConsumerStories {
             "ASSAY_NETWORK", "eip155:" + TestChain.CHAIN_ID,
             "ASSAY_TOKEN", devnet.contracts().deployment().token().hex(),
             "CHAT_MODEL", CHAT);
-    return new PublicClients(folder, variables).node(PublicClients.FOLDER, "listed.mjs");
+    return new PublicClients(folder, variables).node(PublicClients.FOLDER, script);
   }
 
   @Test

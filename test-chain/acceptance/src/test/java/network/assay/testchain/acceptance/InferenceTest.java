@@ -50,7 +50,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Real models on the real engine, sold per token by honest and dishonest providers. */
 @Tag("integration")
@@ -176,6 +180,66 @@ class InferenceTest extends ConsumerStories {
                   .isEmpty());
       theStatisticsCountTheTokens();
     });
+  }
+
+  @Test
+  void aConversationPaysTheCachedPriceForWhatItRepeatsAndPassesItsAudits() throws IOException {
+    ObjectNode request =
+        JsonMapper.shared().createObjectNode().put("model", CHAT).put("max_tokens", 8);
+    ArrayNode messages = request.putArray("messages");
+    messages
+        .addObject()
+        .put("role", "system")
+        .put("content", "Answer in one short sentence. ".repeat(12));
+    List<Completion> turns = new ArrayList<>();
+    try (InferenceClient client = devnet.inferenceClient("conversing").open()) {
+      for (String question : List.of("Name a river.", "And another?", "Which is longer?")) {
+        messages.addObject().put("role", "user").put("content", question);
+        turns.add(
+            client.complete(
+                ApiRequest.of("/v1/chat/completions", request.toString())
+                    .pinnedTo(devnet.deviceAddress(HONEST))
+                    .audited()));
+        messages.add(turns.getLast().response().at("/choices/0/message"));
+      }
+      InferenceResponse last = bill(turns.getLast());
+      long cached =
+          turns.getLast().response().at("/usage/prompt_tokens_details/cached_tokens").asLong();
+      assertThat(turns.getFirst().receipt().cachedTokens()).hasValue(0);
+      assertThat(cached).isBetween(bill(turns.get(1)).inputTokens() - 15, last.inputTokens());
+      assertThat(last.amount())
+          .isEqualTo(
+              Math.ceilDiv(
+                  10 * (last.inputTokens() - cached) + cached + 40 * last.outputTokens(), 100));
+      assertThat(
+              InferenceReceipt.parse(turns.getLast().receipt().toJson())
+                  .toTree()
+                  .path("cachedTokens")
+                  .asLong())
+          .isEqualTo(cached);
+      for (Completion turn : turns) {
+        InferenceReceipt receipt = audited(client, turn);
+        assertThat(receipt.audit().state()).isEqualTo(AuditState.PASSED);
+        assertThat(verify(receipt)).containsIgnoringCase("passed");
+      }
+    }
+    try (var page = devnet.coordinatorUrl().resolve("/market").toURL().openStream()) {
+      assertThat(page).asString(StandardCharsets.UTF_8).contains("Cached input", "cached $0.01");
+    }
+    later(() ->
+        assertThat(closed(bill(turns.getFirst()).session()).charged())
+            .isEqualTo(
+                turns.stream()
+                    .map(turn -> bill(turn).total())
+                    .reduce(BigInteger.ZERO, BigInteger::add)));
+  }
+
+  @Test
+  void anX402DepositGetsTheDiscountToo(@TempDir Path folder) throws Exception {
+    JsonNode cached = runX402Client(devnet, folder, "conversation.mjs");
+
+    assertThat(cached.path(0).asInt(-1)).isZero();
+    assertThat(cached.path(1).asInt()).isGreaterThanOrEqualTo(64);
   }
 
   /** The command compares the coordinator's figures with the chain. */

@@ -61,12 +61,21 @@ public record TokenSales(
 
   Map<String, Object> toConfig() {
     return Map.of(
-        "models", List.of(model),
-        "inputPrice", Long.toString(prices.input()),
-        "outputPrice", Long.toString(prices.output()),
-        "slots", engine.slots(),
-        "threads", engine.threads(),
-        "windowS", windowS,
-        "reserve", Long.toString(reserve));
+        "models",
+        List.of(model),
+        "inputPrice",
+        Long.toString(prices.input()),
+        "cachedPrice",
+        Long.toString(prices.input() / 10),
+        "outputPrice",
+        Long.toString(prices.output()),
+        "slots",
+        engine.slots(),
+        "threads",
+        engine.threads(),
+        "windowS",
+        windowS,
+        "reserve",
+        Long.toString(reserve));
   }
 }

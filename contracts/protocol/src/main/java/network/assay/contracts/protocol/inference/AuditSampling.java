@@ -2,6 +2,7 @@ package network.assay.contracts.protocol.inference;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
@@ -63,7 +64,10 @@ public record AuditSampling(
     if (request.sealed() || !seedHashes.contains(seedHash(seed))) {
       return false;
     }
-    Bytes32 random = random("assay/inference/sample/v1", seed, response);
+    Bytes32 random =
+        run(request, response)
+            .map(run -> random("assay/inference/sample-run/v1", seed, run))
+            .orElseGet(() -> random("assay/inference/sample/v1", seed, response.request()));
     return Long.remainderUnsigned(new ByteReader(random.toArray()).u64(), ALWAYS_PPM)
         < ratePpm(response.amount());
   }
@@ -112,8 +116,7 @@ public record AuditSampling(
   /** What a failure costs beyond its refund, as the market computes it. */
   public BigInteger penalty(BigInteger amount, boolean sampled) {
     BigInteger half = amount.add(BigInteger.ONE).shiftRight(1);
-    long factor = attested ? ATTESTED_FACTOR * FORFEIT_FACTOR : FORFEIT_FACTOR;
-    BigInteger forfeit = amount.multiply(BigInteger.valueOf(factor)).min(reserve);
+    BigInteger forfeit = amount.multiply(BigInteger.valueOf(forfeitFactor())).min(reserve);
     return sampled ? half.max(forfeit.subtract(amount)) : half;
   }
 
@@ -126,14 +129,38 @@ public record AuditSampling(
       Bytes32 seed, InferenceRequest request, InferenceResponse response, BigInteger penaltyMin) {
     BigInteger penalty = penalty(response.amount(), samples(seed, request, response));
     BigInteger draw =
-        new BigInteger(1, random("assay/inference/round-up/v1", seed, response).toArray());
+        new BigInteger(
+            1, random("assay/inference/round-up/v1", seed, response.request()).toArray());
     return penalty.compareTo(penaltyMin) < 0
         && draw.mod(penaltyMin).compareTo(penalty.add(response.total())) < 0;
   }
 
-  private Bytes32 random(String purpose, Bytes32 seed, InferenceResponse response) {
-    Bytes input =
-        Bytes.start().utf8(purpose).raw(seed).raw(certificateHash()).raw(response.request());
+  /**
+   * Names the turns that share one draw, so that an oracle reads their prefix once. Together they
+   * cost less than the price whose forfeit is the whole cover: they begin within half of that price
+   * of each other, and none costs more than the other half. So the cover never caps their
+   * penalties.
+   */
+  private Optional<Bytes32> run(InferenceRequest request, InferenceResponse response) {
+    BigInteger half = reserve.divide(BigInteger.valueOf(2 * forfeitFactor()));
+    return request
+        .turn()
+        .filter(_ -> half.signum() > 0 && response.amount().compareTo(half) <= 0)
+        .map(turn ->
+            Keccak.hash(
+                Bytes.start()
+                    .raw(request.session())
+                    .u64(turn.run())
+                    .u96(turn.runSpent().divide(half))
+                    .toArray()));
+  }
+
+  private long forfeitFactor() {
+    return attested ? ATTESTED_FACTOR * FORFEIT_FACTOR : FORFEIT_FACTOR;
+  }
+
+  private Bytes32 random(String purpose, Bytes32 seed, Bytes32 subject) {
+    Bytes input = Bytes.start().utf8(purpose).raw(seed).raw(certificateHash()).raw(subject);
     return Keccak.hash((blockHash.isZero() ? input : input.raw(blockHash)).toArray());
   }
 

@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -109,6 +110,24 @@ public record InferenceReceipt(
   /** What the response costs, audit fee included, in token base units. */
   public BigInteger cost() {
     return response.message().total();
+  }
+
+  /** What the cached input has saved, in token base units. */
+  public BigInteger discount() {
+    return response.message().fullPrice(session.prices()).subtract(response.message().amount());
+  }
+
+  /**
+   * The input tokens that were billed at the cached price. Empty if only the output could tell, and
+   * this copy has none.
+   */
+  public OptionalLong cachedTokens() {
+    if (request.message().turn().isEmpty()) {
+      return OptionalLong.of(0);
+    }
+    return content.isPresent()
+        ? OptionalLong.of(InferenceReceiptJson.cachedTokens(content.get().output()))
+        : OptionalLong.empty();
   }
 
   /** The receipt as a tree, to embed in another document. */

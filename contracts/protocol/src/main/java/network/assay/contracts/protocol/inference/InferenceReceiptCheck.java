@@ -1,6 +1,5 @@
 package network.assay.contracts.protocol.inference;
 
-import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -73,10 +72,17 @@ public final class InferenceReceiptCheck {
   }
 
   private void checkAmounts() {
-    BigInteger amount =
-        receipt.session().prices().amount(response.inputTokens(), response.outputTokens());
+    TokenPrices prices = receipt.session().prices();
+    boolean fitsOutput =
+        receipt.cachedTokens().stream()
+            .allMatch(cached ->
+                response
+                    .amount()
+                    .equals(
+                        request.amount(
+                            prices, response.inputTokens(), response.outputTokens(), cached)));
     require(
-        response.amount().equals(amount),
+        request.allowsAmount(prices, response) && fitsOutput,
         "The amount does not follow from the token counts and the session's prices.");
     require(
         request.auditRequested() || response.auditFee().signum() == 0,

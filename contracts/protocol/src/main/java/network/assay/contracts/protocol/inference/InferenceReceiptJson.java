@@ -28,7 +28,15 @@ final class InferenceReceiptJson {
 
   /** Fields for people to read. They repeat what the signed messages say. */
   private static final List<String> SUMMARY =
-      List.of("/id", "/inputTokens", "/outputTokens", "/cost", "/tier", "/audit/audited");
+      List.of(
+          "/id",
+          "/inputTokens",
+          "/outputTokens",
+          "/cost",
+          "/cachedPrice",
+          "/discount",
+          "/tier",
+          "/audit/audited");
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
@@ -83,10 +91,27 @@ final class InferenceReceiptJson {
         .map(rules -> rules.tier().label())
         .filter(tier -> !tier.isEmpty())
         .ifPresent(tier -> out.put("tier", tier));
+    receipt.request().message().turn().ifPresent(turn -> writeDiscount(receipt, turn, out));
     writeAudit(receipt.audit(), out.putObject("audit"));
     receipt.countersignature().ifPresent(signed -> writeCountersignature(signed, out));
     receipt.content().ifPresent(content -> writeContent(content, out));
     return out;
+  }
+
+  private static void writeDiscount(
+      InferenceReceipt receipt, ConversationTurn turn, ObjectNode out) {
+    receipt.cachedTokens().ifPresent(tokens -> out.put("cachedTokens", tokens));
+    out.put("cachedPrice", Long.toString(turn.cachedPrice()))
+        .put("discount", receipt.discount().toString());
+  }
+
+  /** The count in a chat's output; zero if it states none. */
+  static long cachedTokens(byte[] output) {
+    try {
+      return JsonMapper.shared().readTree(output).path("cached").asLong(0);
+    } catch (JacksonException _) {
+      return 0;
+    }
   }
 
   private static void writeAudit(Audit audit, ObjectNode out) {
@@ -133,10 +158,16 @@ final class InferenceReceiptJson {
             readAudit(in.path("audit")),
             Optional.empty());
     requireSummary(write(receipt), in);
-    return in.has("payload") || in.has("output")
-        ? receipt.withContent(
-            new Content(Payload.parse(base64(in, "payload")), base64(in, "output")))
-        : receipt;
+    InferenceReceipt whole =
+        in.has("payload") || in.has("output")
+            ? receipt.withContent(
+                new Content(Payload.parse(base64(in, "payload")), base64(in, "output")))
+            : receipt;
+    if (in.has("cachedTokens")
+        && !whole.cachedTokens().equals(in.path("cachedTokens").longValueOpt())) {
+      throw malformed("the output's count in /cachedTokens", "another value");
+    }
+    return whole;
   }
 
   private static void requireSummary(JsonNode expected, JsonNode in) {

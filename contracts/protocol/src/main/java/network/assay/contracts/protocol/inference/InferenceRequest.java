@@ -1,6 +1,7 @@
 package network.assay.contracts.protocol.inference;
 
 import java.math.BigInteger;
+import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.StructType;
@@ -12,14 +13,26 @@ import network.assay.contracts.protocol.TypedStruct;
  * @param payloadHash see {@link Payload#hash}
  * @param amountMax the most that the response may cost, audit fee included
  * @param issuedAt Unix time; a device refuses the request outside {@link #CLOCK_SKEW_MAX_S}
+ * @param turn present if the request can get the discount for cached input
  */
 public record InferenceRequest(
-    Bytes32 session, Bytes32 payloadHash, BigInteger amountMax, int flags, long issuedAt)
+    Bytes32 session,
+    Bytes32 payloadHash,
+    BigInteger amountMax,
+    int flags,
+    long issuedAt,
+    Optional<ConversationTurn> turn)
     implements TypedStruct {
   public static final StructType TYPE =
       StructType.of(
           "InferenceRequest(bytes32 session,bytes32 payloadHash,uint96 amountMax,"
               + "uint8 flags,uint40 issuedAt)");
+
+  /** The type of a request with a {@link #turn}. */
+  public static final StructType TURN_TYPE =
+      StructType.of(
+          "InferenceTurn(bytes32 session,bytes32 payloadHash,uint96 amountMax,uint8 flags,"
+              + "uint40 issuedAt,uint64 cachedPrice,bytes32 predecessor,uint64 run,uint96 runSpent)");
 
   /** Flag: the response is always audited, and the consumer pays the audit fee. */
   public static final int AUDIT = 1;
@@ -33,20 +46,51 @@ public record InferenceRequest(
     var _ = TYPE.encode(session, payloadHash, amountMax, flags, issuedAt);
   }
 
+  /** A request that pays the full price for its whole input. */
+  public InferenceRequest(
+      Bytes32 session, Bytes32 payloadHash, BigInteger amountMax, int flags, long issuedAt) {
+    this(session, payloadHash, amountMax, flags, issuedAt, Optional.empty());
+  }
+
   /** Parses the canonical encoding. Rejects a wrong length and values out of range. */
   public static InferenceRequest fromWords(byte[] words) {
-    Object[] v = TYPE.decode(words);
+    boolean isTurn = words.length == TURN_TYPE.wordsLength();
+    Object[] v = (isTurn ? TURN_TYPE : TYPE).decode(words);
+    Optional<ConversationTurn> turn =
+        isTurn
+            ? Optional.of(
+                new ConversationTurn((long) v[5], (Bytes32) v[6], (long) v[7], (BigInteger) v[8]))
+            : Optional.empty();
     return new InferenceRequest(
-        (Bytes32) v[0], (Bytes32) v[1], (BigInteger) v[2], (int) v[3], (long) v[4]);
+        (Bytes32) v[0], (Bytes32) v[1], (BigInteger) v[2], (int) v[3], (long) v[4], turn);
   }
 
   public boolean auditRequested() {
     return (flags & AUDIT) != 0;
   }
 
-  /** Whether this build knows the request's rules, and it is not both audited and sealed. */
+  /** Whether this build knows the request's rules, and they allow what it combines. */
   public boolean hasValidFlags() {
-    return InferenceRules.ofFlags(flags).isPresent() && !(sealed() && auditRequested());
+    return InferenceRules.ofFlags(flags).isPresent()
+        && !(sealed() && auditRequested())
+        && (turn.isEmpty() || (!sealed() && rules().version() >= ConversationTurn.RULES_VERSION));
+  }
+
+  /** The price of a response of which so many input tokens are cached. */
+  public BigInteger amount(
+      TokenPrices prices, long inputTokens, long outputTokens, long cachedTokens) {
+    long cachedPrice = turn.map(ConversationTurn::cachedPrice).orElse(prices.input());
+    return prices.amount(inputTokens, outputTokens, cachedTokens, cachedPrice);
+  }
+
+  /**
+   * Whether a response's amount follows from its counts. Only the output says how many tokens are
+   * cached, so without it any number is allowed.
+   */
+  public boolean allowsAmount(TokenPrices prices, InferenceResponse response) {
+    long input = response.inputTokens();
+    return response.amount().compareTo(amount(prices, input, response.outputTokens(), input)) >= 0
+        && response.amount().compareTo(response.fullPrice(prices)) <= 0;
   }
 
   /**
@@ -69,11 +113,23 @@ public record InferenceRequest(
 
   @Override
   public StructType type() {
-    return TYPE;
+    return turn.isPresent() ? TURN_TYPE : TYPE;
   }
 
   @Override
   public Object[] values() {
-    return new Object[] {session, payloadHash, amountMax, flags, issuedAt};
+    return turn.map(each ->
+            new Object[] {
+              session,
+              payloadHash,
+              amountMax,
+              flags,
+              issuedAt,
+              each.cachedPrice(),
+              each.predecessor(),
+              each.run(),
+              each.runSpent()
+            })
+        .orElseGet(() -> new Object[] {session, payloadHash, amountMax, flags, issuedAt});
   }
 }

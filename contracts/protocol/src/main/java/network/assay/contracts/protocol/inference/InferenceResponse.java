@@ -58,6 +58,14 @@ public record InferenceResponse(
         (BigInteger) v[7]);
   }
 
+  /**
+   * The price without a discount. An audit fee is a multiple of it, because oracles may have to
+   * read the whole prompt.
+   */
+  public BigInteger fullPrice(TokenPrices prices) {
+    return prices.amount(inputTokens, outputTokens);
+  }
+
   /** What the session is charged. */
   public BigInteger total() {
     return amount.add(auditFee);

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param version of the rules for parsing and limiting requests; 0 is that of release 0.2.0
  */
 public record InferenceRules(int version, InferenceTier tier) {
-  public static final int VERSION = 2;
+  public static final int VERSION = 3;
 
   /** The rules of a request that names none. */
   public static final InferenceRules UNVERSIONED = new InferenceRules(0, InferenceTier.NONE);

@@ -15,8 +15,17 @@ public record TokenPrices(long input, long output) {
 
   /** The price of a response, rounded up to a whole base unit. */
   public BigInteger amount(long inputTokens, long outputTokens) {
+    return amount(inputTokens, outputTokens, 0, input);
+  }
+
+  /** The same if some of the input tokens are cached. They never cost more than the others. */
+  public BigInteger amount(
+      long inputTokens, long outputTokens, long cachedTokens, long cachedPrice) {
     return BigInteger.valueOf(input)
-        .multiply(BigInteger.valueOf(inputTokens))
+        .multiply(BigInteger.valueOf(inputTokens - cachedTokens))
+        .add(
+            BigInteger.valueOf(Math.min(input, cachedPrice))
+                .multiply(BigInteger.valueOf(cachedTokens)))
         .add(BigInteger.valueOf(output).multiply(BigInteger.valueOf(outputTokens)))
         .add(MILLION.subtract(BigInteger.ONE))
         .divide(MILLION);

@@ -73,7 +73,10 @@ final class AuditLimits {
             .codec()
             .usageMax(
                 new Call(
-                    Payload.parse(submission.payload()).body(), Bytes32.ZERO, request.rules()));
+                    Payload.parse(submission.payload()).body(),
+                    Bytes32.ZERO,
+                    request.rules(),
+                    Call.Serving.of(submission.session().consumer())));
     if (most.inputTokens() + most.outputTokens() > limit) {
       throw new RequestRefused(
           400,

@@ -4,11 +4,14 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.inference.CacheTerms;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.wire.EnclaveEvidence;
 import network.assay.contracts.wire.InferenceOfferMessage;
 import network.assay.coordinator.app.problem.RefusedException;
@@ -34,8 +37,9 @@ public record DeviceOffer(
    *
    * @param contextTokens 0 for the manifest's
    */
-  public record Service(InferenceRules rules, int contextTokens, String sampler) {
-    static Service read(InferenceOfferMessage message) {
+  public record Service(
+      InferenceRules rules, int contextTokens, String sampler, Optional<CacheTerms> cache) {
+    static Service read(InferenceOfferMessage message, TokenPrices prices) {
       InferenceTier tier =
           InferenceTier.ofLabel(message.getTier())
               .orElseThrow(() -> invalid("An offer's tier must be full, reduced or empty."));
@@ -45,12 +49,18 @@ public record DeviceOffer(
       return new Service(
           InferenceRules.agreed(message.getRules(), tier),
           message.getContextTokens(),
-          message.getSampler());
+          message.getSampler(),
+          CacheTerms.stated(message.getCachedPrice(), message.getCacheS(), prices)
+              .filter(_ -> message.getRules() >= ConversationTurn.RULES_VERSION));
     }
   }
 
   public InferenceRules rules() {
     return service.rules();
+  }
+
+  public Optional<CacheTerms> cache() {
+    return service.cache();
   }
 
   /** The context that the device serves. */
@@ -83,13 +93,17 @@ public record DeviceOffer(
     }
     if (offer.attestation().isZero()) {
       return new DeviceOffer(
-          signed, hardware, Service.read(message), Optional.empty(), ByteString.EMPTY);
+          signed,
+          hardware,
+          Service.read(message, offer.prices()),
+          Optional.empty(),
+          ByteString.EMPTY);
     }
     Enclave enclave = enclave(message.getEnclave(), offer, domain);
     return new DeviceOffer(
         signed,
         hardware,
-        Service.read(message),
+        Service.read(message, offer.prices()),
         Optional.of(enclave),
         message.getEnclave().getEvidence());
   }

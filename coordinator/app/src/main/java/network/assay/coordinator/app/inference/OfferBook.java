@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.CacheTerms;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
@@ -194,6 +196,14 @@ public final class OfferBook {
         .map(DeviceOffer::rules)
         .filter(rules -> rules.tier() != InferenceTier.REDUCED)
         .orElse(InferenceRules.UNVERSIONED);
+  }
+
+  /** The discount that a session's device offers now. */
+  Optional<CacheTerms> cache(InferenceSession session) {
+    return Optional.ofNullable(links.get(session.device()))
+        .map(link -> link.offers().get(session.model()))
+        .flatMap(DeviceOffer::cache)
+        .filter(_ -> rules(session).version() >= ConversationTurn.RULES_VERSION);
   }
 
   /** The offers that are valid at this chain time, cheapest first. */

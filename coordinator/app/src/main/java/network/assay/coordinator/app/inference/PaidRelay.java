@@ -2,22 +2,28 @@ package network.assay.coordinator.app.inference;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.inference.conversation.internal.Conversations;
+import network.assay.oracle.inference.conversation.internal.PromptPieces;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Signs and serves the requests of x402 clients, on a second device if the first fails. */
 public final class PaidRelay {
@@ -44,6 +50,7 @@ public final class PaidRelay {
   private final RequestRelay relay;
   private final Eip712Domain domain;
   private final LongSupplier clockMs;
+  private final Conversations conversations;
   private final Map<Bytes32, CompletableFuture<Boolean>> serving = new ConcurrentHashMap<>();
 
   /** The response to an HTTP request. */
@@ -63,6 +70,7 @@ public final class PaidRelay {
     this.relay = relay;
     this.domain = failover.chain().terms().domain();
     this.clockMs = clockMs;
+    this.conversations = new Conversations(clockMs);
   }
 
   /**
@@ -76,7 +84,11 @@ public final class PaidRelay {
     try {
       fresh = store.issue(first.id(), now(first));
       if (fresh) {
-        return attempts(ask, first, reply, session -> repeatable(ask, session));
+        return attempts(
+            ask,
+            first,
+            reply,
+            (session, hasStandby) -> relayWhenFree(repeatable(ask, session), reply, hasStandby));
       }
       // A repetition never starts a failover, which could charge an answered request again.
       last =
@@ -98,10 +110,52 @@ public final class PaidRelay {
     }
   }
 
-  /** Serves a further request from a deposit. */
+  /** Serves a further request from a deposit, with the discount for cached input. */
   public RequestRelay.Delivery spend(Purchases.Ask ask, StoredSession first, Reply reply) {
+    return attempts(
+        ask,
+        first,
+        reply,
+        (session, hasStandby) -> {
+          try {
+            return continueConversation(ask, session, reply, hasStandby);
+          } catch (RequestRefused refused) {
+            if (!refused.code().equals(Conversations.NOT_CACHED) || !reply.canRestart()) {
+              throw refused;
+            }
+            return continueConversation(ask, session, reply, hasStandby);
+          }
+        });
+  }
+
+  private RequestRelay.Delivery continueConversation(
+      Purchases.Ask ask, StoredSession session, Reply reply, BooleanSupplier hasStandby) {
+    InferenceSession terms = session.terms();
+    var holder =
+        new Conversations.Holder(
+            terms.consumer(), new Router.Target(terms.device(), terms.model()));
+    Optional<Conversations.Turn> turn =
+        book.cache(terms)
+            .map(cache ->
+                conversations.begin(
+                    holder,
+                    session.id(),
+                    new PromptPieces(JsonMapper.shared().readTree(ask.body())),
+                    cache));
     Payload payload = quotes.payload(Keccak.hashUtf8(UUID.randomUUID().toString()), ask);
-    return attempts(ask, first, reply, session -> sign(ask, session, payload, now(session)));
+    try {
+      RequestRelay.Delivery delivery =
+          relayWhenFree(
+              sign(ask, session, payload, now(session), turn.map(Conversations.Turn::signed)),
+              reply,
+              hasStandby);
+      turn.ifPresent(each ->
+          each.answered(delivery.output(), delivery.receipt().response().message().amount()));
+      return delivery;
+    } catch (RequestRefused refused) {
+      turn.ifPresent(each -> each.refused(refused));
+      throw refused;
+    }
   }
 
   /** Has the rest of a payment refunded, from both of its sessions. */
@@ -118,13 +172,12 @@ public final class PaidRelay {
       Purchases.Ask ask,
       StoredSession first,
       Reply reply,
-      Function<StoredSession, RequestRelay.Submission> signer) {
+      BiFunction<StoredSession, BooleanSupplier, RequestRelay.Delivery> attempt) {
     long busyUntilNs = System.nanoTime() + BUSY_TIMEOUT.toNanos();
     try {
       requireServing(first);
-      return relayWhenFree(
-          signer.apply(first),
-          reply,
+      return attempt.apply(
+          first,
           () ->
               first.spare().signum() > 0
                   && System.nanoTime() - busyUntilNs > 0
@@ -140,7 +193,7 @@ public final class PaidRelay {
         end(first);
       }
       requireServing(standby);
-      return relayWhenFree(signer.apply(standby), reply, () -> false);
+      return attempt.apply(standby, () -> false);
     }
   }
 
@@ -162,18 +215,27 @@ public final class PaidRelay {
     book.router()
         .keep(ask.shape(), new Router.Target(session.terms().device(), session.terms().model()));
     return sign(
-        ask, session, quotes.payload(session.id(), ask), store.issued(session.id()).orElseThrow());
+        ask,
+        session,
+        quotes.payload(session.id(), ask),
+        store.issued(session.id()).orElseThrow(),
+        Optional.empty());
   }
 
   private RequestRelay.Submission sign(
-      Purchases.Ask ask, StoredSession session, Payload payload, SessionStore.Issued issued) {
+      Purchases.Ask ask,
+      StoredSession session,
+      Payload payload,
+      SessionStore.Issued issued,
+      Optional<ConversationTurn> turn) {
     var request =
         new InferenceRequest(
             session.id(),
             payload.hash(),
             session.terms().budget(),
             (ask.audit() ? InferenceRequest.AUDIT : 0) | issued.ruleFlags(),
-            issued.atS());
+            issued.atS(),
+            turn);
     return new RequestRelay.Submission(
         session.terms(),
         new SignedMessage<>(request, request.sign(domain, failover.key())),

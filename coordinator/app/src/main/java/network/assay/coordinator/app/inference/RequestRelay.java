@@ -114,7 +114,7 @@ public final class RequestRelay {
     if (!request.hasValidFlags()) {
       throw RequestRefused.invalid(
           "request",
-          "The flags must be 0, 1 (audit) or 2 (sealed), plus a known tier and rules version.");
+          "The flags must be 0, 1 (audit) or 2 (sealed), plus a known tier and rules version. A turn needs version 3, and cannot be sealed.");
     }
     if (!request.sealed() && !Payload.parse(payload).hash().equals(request.payloadHash())) {
       throw RequestRefused.invalid(

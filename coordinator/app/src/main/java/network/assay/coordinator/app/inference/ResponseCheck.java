@@ -15,9 +15,9 @@ import network.assay.contracts.wire.InferenceResult;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
-import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.verify.Finding;
@@ -78,10 +78,11 @@ final class ResponseCheck {
 
   /** Checks what needs no plain text. Oracles certify no response that fails here. */
   Optional<String> charge() {
-    BigInteger amount =
-        receipt.session().prices().amount(response.inputTokens(), response.outputTokens());
-    BigInteger fee = request.auditRequested() ? market.params().auditFee(amount) : BigInteger.ZERO;
-    if (!response.amount().equals(amount) || !response.auditFee().equals(fee)) {
+    BigInteger fullPrice = response.fullPrice(receipt.session().prices());
+    BigInteger fee =
+        request.auditRequested() ? market.params().auditFee(fullPrice) : BigInteger.ZERO;
+    if (!request.allowsAmount(receipt.session().prices(), response)
+        || !response.auditFee().equals(fee)) {
       return Optional.of("Its amount or audit fee does not follow from its token counts.");
     }
     if (response.total().compareTo(request.amountMax().min(receipt.session().budget())) > 0) {
@@ -108,11 +109,15 @@ final class ResponseCheck {
 
   /** The workload's checks. The oracles can repeat them, so a failure is worth a complaint. */
   Optional<String> content(Payload payload) {
-    Answer answer =
-        new Answer(result.getOutput().toByteArray(), result.getTranscript().toByteArray(), usage());
-    return switch (model
-        .codec()
-        .check(new Call(payload.body(), receipt.id(), request.rules()), answer)) {
+    var answer =
+        new SignedAnswer(
+            receipt.session(),
+            request,
+            response,
+            payload,
+            result.getOutput().toByteArray(),
+            result.getTranscript().toByteArray());
+    return switch (answer.check(model.codec()::check)) {
       case Finding.Accepted _ -> Optional.empty();
       case Finding.Rejected rejected ->
           Optional.of(

@@ -68,7 +68,13 @@ record Attempt(
                 var _ = CompletableFuture.runAsync(() -> open(next), Thread::startVirtualThread);
               });
           var exchange =
-              new Exchange(client.domain(), reservation, purchase.request(), codec, nowS());
+              new Exchange(
+                  client.domain(),
+                  reservation,
+                  purchase.request(),
+                  codec,
+                  purchase.turn(reservation.session()),
+                  nowS());
           purchase.signed().add(offer.device(), exchange);
           return send(exchange);
         });

@@ -18,9 +18,11 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.PayloadSealing;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.verify.Finding;
 import tools.jackson.core.JacksonException;
@@ -40,12 +42,16 @@ final class Exchange {
   /** Present for a sealed request. */
   private final Optional<RequestCodec> codec;
 
+  private final Optional<Conversations.Turn> turn;
+
   Exchange(
       Eip712Domain domain,
       Budget.Reservation reservation,
       ApiRequest call,
       Optional<RequestCodec> codec,
+      Optional<Conversations.Turn> turn,
       long nowS) {
+    this.turn = turn;
     byte[] salt = new byte[Bytes32.SIZE];
     RANDOM.nextBytes(salt);
     this.domain = domain;
@@ -58,7 +64,13 @@ final class Exchange {
             | (codec.isPresent() ? InferenceRequest.SEALED : 0)
             | session.offer.rules().flags();
     var message =
-        new InferenceRequest(session.id, payload.hash(), reservation.amountMax(), flags, nowS);
+        new InferenceRequest(
+            session.id,
+            payload.hash(),
+            reservation.amountMax(),
+            flags,
+            nowS,
+            turn.map(Conversations.Turn::signed));
     this.id = message.digest(domain);
     this.request = new SignedMessage<>(message, session.key.sign(id));
   }
@@ -89,6 +101,9 @@ final class Exchange {
               sent,
               queues,
               delta -> onText.accept(delta.isMissingNode() ? "" : text(delta))));
+    } catch (RequestRefused refused) {
+      turn.ifPresent(each -> each.refused(refused));
+      throw refused;
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
       throw Errors.invalidResponse("It is malformed: " + e.getMessage());
     }
@@ -118,11 +133,14 @@ final class Exchange {
       throw Errors.invalidResponse(String.join(" ", problems));
     }
     InferenceResponse response = receipt.response().message();
-    BigInteger fee = session.offer.auditFee(request.message().auditRequested(), response.amount());
+    BigInteger fee =
+        session.offer.auditFee(
+            request.message().auditRequested(), response.fullPrice(session.terms.prices()));
     if (!response.auditFee().equals(fee)) {
       throw Errors.invalidResponse("The audit fee is not the market's.");
     }
     codec.ifPresent(exact -> checkSealed(exact, receipt, output, result.path("transcript")));
+    turn.ifPresent(each -> each.answered(output, response.amount()));
     return receipt;
   }
 

@@ -29,6 +29,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
@@ -95,7 +96,8 @@ public final class InferenceClient implements AutoCloseable {
             new Budget(settings.budget, settings.clock),
             new SessionManager(api, settings, domain, data),
             new ReceiptStore(api, settings, data),
-            new Codecs(settings));
+            new Codecs(settings),
+            new Conversations(settings.clock::millis));
     var _ =
         timer.scheduleWithFixedDelay(
             this::maintain, 0, settings.maintenancePeriod.toMillis(), TimeUnit.MILLISECONDS);

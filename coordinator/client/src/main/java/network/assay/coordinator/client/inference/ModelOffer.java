@@ -7,6 +7,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
@@ -32,7 +33,32 @@ public record ModelOffer(
     Optional<Enclave> enclave,
     byte[] evidence,
     MarketTerms terms,
-    InferenceRules rules) {
+    InferenceRules rules,
+    Optional<CacheTerms> cache) {
+  /** An offer without a discount for cached input. */
+  public ModelOffer(
+      SignedMessage<InferenceOffer> signed,
+      String name,
+      String kind,
+      String precision,
+      int contextTokens,
+      Optional<Enclave> enclave,
+      byte[] evidence,
+      MarketTerms terms,
+      InferenceRules rules) {
+    this(
+        signed,
+        name,
+        kind,
+        precision,
+        contextTokens,
+        enclave,
+        evidence,
+        terms,
+        rules,
+        Optional.empty());
+  }
+
   /** An offer without a tier, under the rules of release 0.2.0. */
   public ModelOffer(
       SignedMessage<InferenceOffer> signed,
@@ -64,10 +90,9 @@ public record ModelOffer(
   public record MarketTerms(long timeS, int auditFactor, long sessionMaxS, BigInteger depositMin) {}
 
   static ModelOffer parse(JsonNode offer, JsonNode listing) {
+    InferenceOffer signed = InferenceOffer.fromWords(words(offer.path("offer")));
     return new ModelOffer(
-        new SignedMessage<>(
-            InferenceOffer.fromWords(words(offer.path("offer"))),
-            Signature.fromHex(offer.path("signature").asString())),
+        new SignedMessage<>(signed, Signature.fromHex(offer.path("signature").asString())),
         offer.path("name").asString(),
         offer.path("kind").asString(),
         offer.path("precision").asString(),
@@ -83,7 +108,9 @@ public record ModelOffer(
             new BigInteger(listing.path("depositMin").asString()).max(BigInteger.ONE)),
         InferenceRules.agreed(
             offer.path("rules").asInt(0),
-            InferenceTier.ofLabel(offer.path("tier").asString("")).orElse(InferenceTier.REDUCED)));
+            InferenceTier.ofLabel(offer.path("tier").asString("")).orElse(InferenceTier.REDUCED)),
+        CacheTerms.stated(
+            offer.path("cachedPrice").asLong(-1), offer.path("cacheS").asInt(0), signed.prices()));
   }
 
   private static byte[] words(JsonNode hex) {

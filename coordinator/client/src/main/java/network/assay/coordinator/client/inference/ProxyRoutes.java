@@ -109,19 +109,22 @@ final class ProxyRoutes {
   }
 
   private static ObjectNode describe(ModelOffer offer) {
-    return MarketApi.JSON
-        .createObjectNode()
-        .put("id", offer.name())
-        .put("object", "model")
-        .put("created", 0)
-        .put("owned_by", "assay")
-        .put("type", "model")
-        .put("display_name", offer.name())
-        .put("created_at", Instant.EPOCH.toString())
-        .put("kind", offer.kind())
-        .put("precision", offer.precision())
-        .put("contextTokens", offer.contextTokens())
-        .put("inputPrice", Long.toString(offer.prices().input()))
-        .put("outputPrice", Long.toString(offer.prices().output()));
+    ObjectNode model =
+        MarketApi.JSON
+            .createObjectNode()
+            .put("id", offer.name())
+            .put("object", "model")
+            .put("created", 0)
+            .put("owned_by", "assay")
+            .put("type", "model")
+            .put("display_name", offer.name())
+            .put("created_at", Instant.EPOCH.toString())
+            .put("kind", offer.kind())
+            .put("precision", offer.precision())
+            .put("contextTokens", offer.contextTokens())
+            .put("inputPrice", Long.toString(offer.prices().input()))
+            .put("outputPrice", Long.toString(offer.prices().output()));
+    offer.cache().ifPresent(cache -> model.put("cachedPrice", Long.toString(cache.price())));
+    return model;
   }
 }

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.oracle.inference.conversation.internal.Conversations;
+import network.assay.oracle.inference.conversation.internal.PromptPieces;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -53,7 +56,8 @@ final class Purchase {
       Budget budget,
       SessionManager sessions,
       ReceiptStore receipts,
-      Codecs codecs) {}
+      Codecs codecs,
+      Conversations conversations) {}
 
   /**
    * Who waits for the response.
@@ -79,6 +83,7 @@ final class Purchase {
   private final Map<InferenceRules, Boolean> allowedBy = new HashMap<>();
   private final SignedRequests signed = new SignedRequests();
   private final RequestShape shape;
+  private final PromptPieces pieces;
   private final long startNs = System.nanoTime();
   private Optional<RequestRefused> lastFailure = Optional.empty();
 
@@ -102,6 +107,7 @@ final class Purchase {
     this.request = prepared.request();
     this.workload = prepared.workload();
     this.shape = prepared.shape();
+    this.pieces = new PromptPieces(tree);
   }
 
   private PreparedRequest prepare(ApiRequest given, JsonNode tree) throws InterruptedException {
@@ -200,6 +206,9 @@ final class Purchase {
       attempt.slot().fail();
     } else if (Errors.SESSION_OVER.contains(refused.code()) && failedOnce.add(device)) {
       client.offers().forget(model);
+    } else if (refused.code().equals(Conversations.NOT_CACHED)) {
+      // A device that often withholds its discount must lose its rank.
+      attempt.slot().fail();
     } else if (refused.code().equals(Errors.INSUFFICIENT_QUOTA)) {
       excluded.add(device);
     } else if (Errors.isDevicesFault(refused)) {
@@ -229,9 +238,33 @@ final class Purchase {
                 each.offer().target(),
                 each.offer().slots(),
                 each.takenElsewhere(),
-                shape.costAt(each.offer().prices())
+                expectedCost(each.offer())
                     * (inUse.contains(each.offer().target()) ? 1 : NEW_SESSION_FACTOR)))
         .toList();
+  }
+
+  private double expectedCost(ModelOffer offer) {
+    return cache(offer)
+        .map(terms ->
+            client.conversations().cost(holder(offer), shape, pieces, offer.prices(), terms))
+        .orElseGet(() -> shape.costAt(offer.prices()));
+  }
+
+  /** Nobody could check the discount of a sealed request. */
+  private Optional<CacheTerms> cache(ModelOffer offer) {
+    return offer.cache().filter(_ -> client.settings().enclaveRules.isEmpty());
+  }
+
+  /** One client has one wallet, so its address need not tell holders apart. */
+  private static Conversations.Holder holder(ModelOffer offer) {
+    return new Conversations.Holder(Address.ZERO, offer.target());
+  }
+
+  /** Starts the request's turn in a session, if its offer has a discount. */
+  Optional<Conversations.Turn> turn(PaidSession session) {
+    return cache(session.offer)
+        .map(terms ->
+            client.conversations().begin(holder(session.offer), session.id, pieces, terms));
   }
 
   /** If no offer is left, the last failure says more than that. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.Address;
+import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 
@@ -59,6 +60,7 @@ final class SignedRequests {
       stalled.add(device);
     }
     if (code.equals(Errors.REQUEST_EXPIRED)
+        || code.equals(Conversations.NOT_CACHED)
         || Errors.TOO_EXPENSIVE.contains(code)
         || Errors.endsSession(refused)) {
       unanswered.remove(device);

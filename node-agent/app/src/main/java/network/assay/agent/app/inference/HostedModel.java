@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
@@ -25,6 +26,7 @@ final class HostedModel implements AutoCloseable {
   private final TokenPrices prices;
   private final Engine engine;
   private final Optional<ModelEnclave> enclave;
+  private final Optional<ServedTurns> turns;
   private final Semaphore slots;
   private final Semaphore admitted;
   private final AtomicLong served = new AtomicLong();
@@ -34,7 +36,9 @@ final class HostedModel implements AutoCloseable {
       TokenPrices prices,
       Engine engine,
       int slots,
-      Optional<ModelEnclave> enclave) {
+      Optional<ModelEnclave> enclave,
+      Optional<ServedTurns> turns) {
+    this.turns = turns;
     this.listing = listing;
     this.prices = prices;
     this.engine = engine;
@@ -57,6 +61,15 @@ final class HostedModel implements AutoCloseable {
 
   Optional<ModelEnclave> enclave() {
     return enclave;
+  }
+
+  /** Empty if cached input has no discount. */
+  Optional<ServedTurns> turns() {
+    return turns;
+  }
+
+  boolean readsImages() {
+    return listing.manifest().kind().equals(Manifest.VISION_CHECKPOINT);
   }
 
   /** Validates a call, and returns the most that it can use on this device. */

@@ -42,7 +42,11 @@ final class HostedModels implements AutoCloseable {
   }
 
   /** A listed model that the operator wants to sell. */
-  record Wanted(ListedModel listing, TokenPrices prices, ChatServing chat) {}
+  record Wanted(
+      ListedModel listing,
+      TokenPrices prices,
+      ChatServing chat,
+      Optional<InferenceConfig.Cache> cache) {}
 
   private final Context context;
   private final InferenceConfig config;
@@ -94,7 +98,8 @@ final class HostedModels implements AutoCloseable {
               .filter(listing -> !(entry.name().equals(ALL) && listing.manifest().isCheckpoint()))
               .toList();
       matches.forEach(listing ->
-          found.putIfAbsent(listing.id(), new Wanted(listing, entry.prices(), entry.chat())));
+          found.putIfAbsent(
+              listing.id(), new Wanted(listing, entry.prices(), entry.chat(), entry.cache())));
       if (matches.isEmpty()) {
         missing.add(entry.name());
       }
@@ -155,10 +160,26 @@ final class HostedModels implements AutoCloseable {
               model.prices(),
               engine,
               engine.profile().map(EngineProfile::slots).orElse(config.engine().slots()),
-              enclave));
+              enclave,
+              turns(model, engine)));
     }
     progress.remove(id);
     LOG.info("Loaded {} on {}.", manifest.name(), engine.hardware());
+  }
+
+  /** Only chat engines have a profile. All models together may use a quarter of the heap. */
+  private Optional<ServedTurns> turns(Wanted model, Engine engine) {
+    long bytes = Runtime.getRuntime().maxMemory() / 4 / Math.max(1, wanted.size());
+    return engine
+        .profile()
+        .flatMap(profile ->
+            model
+                .cache()
+                .map(cache ->
+                    new ServedTurns(
+                        cache.terms(),
+                        cache.tokens().orElse((long) profile.slots() * profile.contextTokens()),
+                        bytes)));
   }
 
   /** The first offer should carry the evidence. If this fails, {@link #attest} tries again. */

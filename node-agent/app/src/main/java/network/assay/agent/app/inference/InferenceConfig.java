@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
@@ -20,15 +21,33 @@ public record InferenceConfig(
     List<Model> models, EngineOptions engine, Optional<Long> windowS, BigInteger reserve) {
   private static final int SLOTS_MAX = 1024;
   private static final long WINDOW_MAX_S = 3_600;
+  private static final long CACHE_MAX_S = 86_400;
 
   /**
    * A model to sell.
    *
    * @param name a hub id, a model id, or {@code *} for every listed model
+   * @param cache empty if all input costs the full price
    */
-  public record Model(String name, TokenPrices prices, ChatServing chat) {
+  public record Model(String name, TokenPrices prices, ChatServing chat, Optional<Cache> cache) {
+    public Model(String name, TokenPrices prices, ChatServing chat) {
+      this(name, prices, chat, Optional.empty());
+    }
+
     public Model(String name, TokenPrices prices) {
       this(name, prices, ChatServing.DEFAULT);
+    }
+  }
+
+  /**
+   * The discount for a chat model's cached input.
+   *
+   * @param tokens that each consumer can have cached; empty for the context of every slot
+   */
+  public record Cache(CacheTerms terms, Optional<Long> tokens) {
+    public Cache {
+      requireRange("cacheS", terms.lifetimeS(), 1, CACHE_MAX_S);
+      tokens.ifPresent(count -> requireRange("cacheTokens", count, 1, Integer.MAX_VALUE));
     }
   }
 

@@ -23,6 +23,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -239,6 +240,8 @@ public final class InferenceService implements AutoCloseable {
         model.flatMap(offers::enclave).isPresent(),
         BigInteger.valueOf(wanted.prices().input()),
         BigInteger.valueOf(wanted.prices().output()),
+        BigInteger.valueOf(
+            model.flatMap(offers::cache).map(CacheTerms::price).orElse(wanted.prices().input())),
         model.map(HostedModel::served).orElse(0L));
   }
 

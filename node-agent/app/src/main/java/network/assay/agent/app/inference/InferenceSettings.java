@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.workload.ChatServing;
@@ -18,6 +19,9 @@ public record InferenceSettings(
     List<ModelEntry> models,
     Optional<Long> inputPrice,
     Optional<Long> outputPrice,
+    Optional<Long> cachedPrice,
+    @DefaultValue("300") int cacheS,
+    Optional<Long> cacheTokens,
     @DefaultValue("4") int slots,
     @DefaultValue("0") int threads,
     Optional<Long> windowS,
@@ -30,6 +34,7 @@ public record InferenceSettings(
       String name,
       Optional<Long> inputPrice,
       Optional<Long> outputPrice,
+      Optional<Long> cachedPrice,
       Optional<ChatServing.Vllm> vllm,
       @DefaultValue List<String> gpus,
       Optional<Integer> contextTokens,
@@ -42,6 +47,7 @@ public record InferenceSettings(
     public static ModelEntry named(String name) {
       return new ModelEntry(
           name,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -81,7 +87,21 @@ public record InferenceSettings(
             entry.gpus(),
             entry.contextTokens(),
             entry.quant(),
-            InferenceTier.ofLabel(entry.tier()).orElse(InferenceTier.NONE)));
+            InferenceTier.ofLabel(entry.tier()).orElse(InferenceTier.NONE)),
+        cache(entry, input));
+  }
+
+  /** The common cached price belongs to the common input price, and not to a model's own. */
+  private Optional<InferenceConfig.Cache> cache(ModelEntry entry, long input) {
+    Optional<Long> price =
+        entry.cachedPrice().or(() -> cachedPrice.filter(_ -> entry.inputPrice().isEmpty()));
+    if (price.filter(value -> value < 0 || value > input).isPresent()) {
+      throw new IllegalArgumentException(
+          "The cachedPrice of the model %s must be from 0 to its inputPrice of %d."
+              .formatted(entry.name(), input));
+    }
+    return price.map(
+        value -> new InferenceConfig.Cache(new CacheTerms(value, cacheS), cacheTokens));
   }
 
   private static long price(ModelEntry entry, String key, Optional<Long> price) {

@@ -34,6 +34,7 @@ public record InferenceStatus(
    *
    * @param hardware the device that runs it; empty until it is loaded
    * @param inputPrice per million tokens
+   * @param cachedPrice the input price while the offer has no discount
    * @param served requests since the agent started
    */
   public record Model(
@@ -44,5 +45,6 @@ public record InferenceStatus(
       boolean attested,
       BigInteger inputPrice,
       BigInteger outputPrice,
+      BigInteger cachedPrice,
       long served) {}
 }

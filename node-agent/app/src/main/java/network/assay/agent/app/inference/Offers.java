@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.CacheTerms;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
@@ -23,6 +25,7 @@ final class Offers {
   record Terms(
       Bytes32 model,
       TokenPrices prices,
+      Optional<CacheTerms> cache,
       String hardware,
       InferenceRules rules,
       Optional<EngineProfile> profile,
@@ -109,11 +112,20 @@ final class Offers {
         .toList();
   }
 
+  /** The discount, once a quorum of oracles can check it. */
+  Optional<CacheTerms> cache(HostedModel model) {
+    return model
+        .turns()
+        .map(ServedTurns::terms)
+        .filter(_ -> rules(model).version() >= ConversationTurn.RULES_VERSION);
+  }
+
   private Terms terms(HostedModel model) {
     Optional<ModelEnclave> enclave = enclave(model);
     return new Terms(
         model.id(),
         model.prices(),
+        cache(model),
         model.engine().hardware(),
         rules(model),
         model.engine().profile().map(profile -> profile.within(contextTokens(model))),
@@ -148,6 +160,9 @@ final class Offers {
             message
                 .setContextTokens(profile.contextTokens())
                 .setSampler(profile.sampler().label()));
+    terms
+        .cache()
+        .ifPresent(cache -> message.setCachedPrice(cache.price()).setCacheS(cache.lifetimeS()));
     if (!terms.attestation().isZero()) {
       message.setEnclave(terms.evidence());
     }

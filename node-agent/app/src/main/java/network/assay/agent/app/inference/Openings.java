@@ -185,8 +185,9 @@ final class Openings {
     }
   }
 
+  /** Newest first, so that an oracle reads a conversation's longest prompt and reuses it. */
   private List<Bytes32> select(Bytes32 seed) {
-    return context.journal().responses(window).stream()
+    return context.journal().responses(window).reversed().stream()
         .filter(served -> sampling.audits(seed, served.request(), served.response()))
         .map(served -> served.response().request())
         .toList();

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
@@ -124,9 +125,13 @@ final class RequestServer {
     Payload payload = call.payload(enclave);
     Call work = new Call(payload.body(), call.id(), call.request().rules(), serving(call, model));
     BigInteger costMax = costMax(call, confidential(call, () -> model.usageMax(work)));
+    Optional<TurnBilling> turn =
+        call.request()
+            .turn()
+            .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
     try (SessionBudgets.Reservation reservation =
         budgets.reserve(call.request().session(), call.session().budget(), costMax)) {
-      Answer answer =
+      Answer generated =
           confidential(
               call,
               () ->
@@ -134,19 +139,23 @@ final class RequestServer {
                       work,
                       text -> deltas.accept(reply(call, payload, text.getBytes(UTF_8))),
                       () -> cancelled.getAsBoolean() || reservation.isOverdue()));
-      InferenceResponse response = response(call, payload, answer);
+      Optional<TurnBilling.Billed> billed = turn.map(each -> each.bill(generated));
+      Answer answer = billed.map(TurnBilling.Billed::answer).orElse(generated);
+      InferenceResponse response =
+          response(call, payload, answer, billed.map(TurnBilling.Billed::cachedTokens).orElse(0));
       if (!reservation.covers(response.total())) {
         throw new IllegalStateException("The engine reported more tokens than the request allows.");
       }
       ResponseOpening content = content(call, payload, answer, sign(call, response, enclave));
-      windows.add(
+      ServedResponse served =
           new ServedResponse(
               content.getEntry(),
               reservation.epoch(),
               enclave.map(ModelEnclave::id).orElse(Bytes32.ZERO),
-              context.clock().wallMs()),
-          content);
+              context.clock().wallMs());
+      windows.add(new InferenceJournal.Addition(served, content, turn.flatMap(TurnBilling::base)));
       reservation.charge(response.total());
+      turn.ifPresent(each -> each.remember(billed.orElseThrow(), content, context.monotonicMs()));
       return content;
     }
   }
@@ -217,9 +226,11 @@ final class RequestServer {
     return call.request().auditRequested() ? context.params().auditFee(amount) : BigInteger.ZERO;
   }
 
-  private InferenceResponse response(SignedCall call, Payload payload, Answer answer) {
+  private InferenceResponse response(
+      SignedCall call, Payload payload, Answer answer, int cachedTokens) {
     Usage usage = answer.usage();
-    BigInteger amount = call.session().prices().amount(usage.inputTokens(), usage.outputTokens());
+    TokenPrices prices = call.session().prices();
+    BigInteger fullPrice = prices.amount(usage.inputTokens(), usage.outputTokens());
     return new InferenceResponse(
         call.id(),
         call.request().session(),
@@ -227,8 +238,8 @@ final class RequestServer {
         payload.commit(answer.transcript()),
         usage.inputTokens(),
         usage.outputTokens(),
-        amount,
-        auditFee(call, amount));
+        call.request().amount(prices, usage.inputTokens(), usage.outputTokens(), cachedTokens),
+        auditFee(call, fullPrice));
   }
 
   private WindowEntry sign(

@@ -50,7 +50,8 @@ record SignedCall(
     }
     if (!request.hasValidFlags()) {
       throw RequestRefused.invalid(
-          "flags", "A request can be audited or sealed, but not both, and must name known rules.");
+          "flags",
+          "A request must name known rules. A sealed one can be neither audited nor a turn, and a turn needs rules version 3.");
     }
     return new SignedCall(wire, request.digest(domain), request, session);
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
@@ -16,7 +17,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.Windows;
 import network.assay.contracts.service.GroupCommit;
-import network.assay.contracts.wire.ResponseOpening;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,7 @@ final class WindowBuilder {
   private final SessionBudgets budgets;
   private final OracleCoverage coverage;
   private final long windowMs;
-  private final GroupCommit<Map.Entry<ServedResponse, ResponseOpening>, ServedResponse> commits =
+  private final GroupCommit<InferenceJournal.Addition, ServedResponse> commits =
       new GroupCommit<>(64, this::addAll);
   private final Map<Key, Batch> batches = new LinkedHashMap<>();
 
@@ -50,14 +50,13 @@ final class WindowBuilder {
   }
 
   /** Stores a response durably. */
-  void add(ServedResponse served, ResponseOpening content) {
-    commits.run(Map.entry(served, content));
+  void add(InferenceJournal.Addition response) {
+    commits.run(response);
   }
 
-  private synchronized List<ServedResponse> addAll(
-      List<Map.Entry<ServedResponse, ResponseOpening>> group) {
+  private synchronized List<ServedResponse> addAll(List<InferenceJournal.Addition> group) {
     context.journal().add(group);
-    List<ServedResponse> stored = group.stream().map(Map.Entry::getKey).toList();
+    List<ServedResponse> stored = group.stream().map(InferenceJournal.Addition::served).toList();
     stored.forEach(this::collect);
     return stored;
   }

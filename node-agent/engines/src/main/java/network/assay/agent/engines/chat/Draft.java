@@ -20,6 +20,15 @@ import network.assay.oracle.models.chat.PromptCodec;
 
 /** One answer while it is generated. */
 public final class Draft {
+  /**
+   * Each delta wakes several threads in three processes, so tokens that follow each other faster
+   * share one. Twenty a second still read as a smooth stream.
+   */
+  private static final long DELTA_INTERVAL_NS = 50_000_000;
+
+  /** The start of an answer, which its reader waits for, is sent token by token. */
+  private static final int SINGLE_TOKENS = 16;
+
   private final PromptCodec codec;
   private final Call call;
   private final PromptCodec.Delivery delivery;
@@ -34,6 +43,7 @@ public final class Draft {
   private final List<TopLogits> logits = new ArrayList<>();
   private final Runnable onProgress;
   private int cachedTokens = -1;
+  private long sentAtNs = System.nanoTime();
 
   Draft(
       PromptCodec codec,
@@ -102,9 +112,13 @@ public final class Draft {
     text.add(token);
   }
 
-  /** Streams the new text, and returns whether the answer goes on. */
+  /** Streams the new text if that is due, and returns whether the answer goes on. */
   public boolean flush() {
-    send(text.nextDelta());
+    long nowNs = System.nanoTime();
+    if (tokens.size() <= SINGLE_TOKENS || nowNs - sentAtNs >= DELTA_INTERVAL_NS) {
+      send(text.nextDelta());
+      sentAtNs = nowNs;
+    }
     return !text.hasEnded() && tokensLeft() > 0 && !cancelled.getAsBoolean();
   }
 

@@ -19,9 +19,11 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import network.assay.agent.engines.Engines;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.audit.AuditorFactory;
+import network.assay.oracle.audit.chat.ChatAuditor;
 import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.TopLogits;
@@ -52,6 +54,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The real llama-server and libllama with a tiny random model. */
 @Tag("integration")
@@ -506,5 +509,42 @@ class ChatWorkloadTest {
   private static int[] unsigned(String text) {
     byte[] bytes = text.getBytes(UTF_8);
     return IntStream.range(0, bytes.length).map(i -> bytes[i] & 0xff).toArray();
+  }
+
+  private static Call turn(String consumer, String... messages) {
+    ObjectNode request = JsonMapper.shared().createObjectNode().put("max_tokens", 12);
+    for (int at = 0; at < messages.length; at++) {
+      request
+          .withArrayProperty("messages")
+          .addObject()
+          .put("role", at % 2 == 0 ? "user" : "assistant")
+          .put("content", messages[at]);
+    }
+    Bytes32 key = consumer.isEmpty() ? Bytes32.ZERO : Keccak.hashUtf8(consumer);
+    return new Call(
+        request.toString().getBytes(UTF_8),
+        Bytes32.ZERO,
+        InferenceRules.FULL,
+        new Call.Serving(key, Integer.MAX_VALUE));
+  }
+
+  @Test
+  void auditsThatShareAPrefixPassInAnyOrderAndStillCatchACheat() {
+    String start = "a shared start ".repeat(20);
+    List<Call> turns =
+        List.of(
+            turn("c", start),
+            turn("c", start, "one", "two"),
+            turn("c", start, "one", "two", "three", "four"),
+            turn("c", start + "another end"),
+            turn("d", "another consumer"));
+    List<Answer> answers = turns.stream().map(call -> answer(engine, call)).toList();
+    for (int at : new int[] {2, 1, 0, 0, 1, 2, 3, 4, 2}) {
+      Judge.Result result = ((ChatAuditor) auditor).measure(turns.get(at), answers.get(at));
+      assertThat(result.finding().holds()).isTrue();
+      assertThat(result.ranTwice()).as("the first run, with the cache, was right").isFalse();
+    }
+    assertThat(auditor.audit(turns.get(1), answer(cheap, turns.get(1))))
+        .isInstanceOf(Finding.Rejected.class);
   }
 }

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class ChatAuditor implements Auditor {
   private static final String EIGHT_BIT = "Q8_0";
 
-  private final ChatAudit audit;
+  private final Manifest manifest;
+  private final boolean hasExperts;
   private final OptionalInt contextTokens;
   private final Weights weights;
   private final RerunOptions options;
@@ -35,18 +36,12 @@ public final class ChatAuditor implements Auditor {
 
   /** Returns after a real re-run, and only if the manifest's bands fit the weights. */
   public ChatAuditor(LocalModel local, RerunOptions options) {
-    Manifest manifest = local.manifest();
+    this.manifest = local.manifest();
     this.weights = Weights.of(local);
     this.options = options;
     this.model = weights.open(options);
     this.codec = new ChatCodec(local);
-    this.audit =
-        new ChatAudit(
-            manifest,
-            manifest.hasReference() && weights.hasExperts(),
-            codec,
-            model::evaluate,
-            rerun -> eightBit().evaluate(rerun));
+    this.hasExperts = manifest.hasReference() && weights.hasExperts();
     try {
       int fits = model.contextTokens();
       this.contextTokens =
@@ -76,7 +71,13 @@ public final class ChatAuditor implements Auditor {
 
   /** Audits an answer, and reports how close it came to failing. */
   public Judge.Result measure(Call call, Answer answer) {
-    return audit.measure(call, answer);
+    return new ChatAudit(
+            manifest,
+            hasExperts,
+            codec,
+            rerun -> model.evaluate(rerun, call.serving().cacheKey()),
+            rerun -> eightBit().evaluate(rerun))
+        .measure(call, answer);
   }
 
   /** Makes the copy that a rejection needs, so that a full disk cannot leave cheats unjudged. */

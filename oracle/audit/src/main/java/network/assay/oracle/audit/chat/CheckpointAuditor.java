@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.chat.Prompt;
@@ -139,11 +140,20 @@ public final class CheckpointAuditor implements Auditor {
     }
   }
 
+  /** No answer is rejected on cached state. */
   private Judge.Result rerun(Call call, Transcript transcript) {
+    Bytes32 cacheKey = skipsPromptRows ? call.serving().cacheKey() : Bytes32.ZERO;
+    Judge.Result first = rerun(call, transcript, cacheKey);
+    return first.finding().holds() || cacheKey.isZero()
+        ? first
+        : rerun(call, transcript, Bytes32.ZERO);
+  }
+
+  private Judge.Result rerun(Call call, Transcript transcript, Bytes32 cacheKey) {
     Prompt prompt = codec.prompt(call);
     EnginePrompt input = codec.enginePrompt(call);
     List<TokenEngine.Row> rows =
-        engine.prefill(input, transcript.answer(), Prediction.TOKENS, skipsPromptRows);
+        engine.prefill(input, transcript.answer(), Prediction.TOKENS, skipsPromptRows, cacheKey);
     List<KnownLogits> known =
         prompt.grammar().isEmpty()
             ? rows.stream().map(KnownLogits::free).toList()

@@ -18,8 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
  * @param text starts with the reasoning trace, if any, between {@link #TRACE_START} and {@link
  *     #TRACE_END}
  * @param stop the stop string that ended the answer
- * @param cachedTokens of the prompt, as the engine reports them; they change no price, and nobody
- *     can check them
+ * @param cachedTokens of the prompt. For a conversation's turn they are billed at the cached price.
+ *     Otherwise they are the engine's report, which changes no price.
  * @param logprobs for each token: that token, then the most likely ones
  * @param message what a checkpoint's parsers make of the text; empty if all of it is content
  */
@@ -69,6 +69,10 @@ public record ChatOutput(
   public ChatOutput parsedAs(ParsedAnswer parsed, int reasoningTokens) {
     return new ChatOutput(
         text, finish, stop, cachedTokens, reasoningTokens, logprobs, Optional.of(parsed));
+  }
+
+  public ChatOutput withCachedTokens(int tokens) {
+    return new ChatOutput(text, finish, stop, tokens, traceTokens, logprobs, message);
   }
 
   public byte[] encode() {

@@ -33,6 +33,10 @@ public final class Router {
 
   private static final int CONVERSATIONS_MAX = 16_384;
   private static final int RECORDS_MAX = 65_536;
+
+  /** Another device must read a conversation's whole prompt, so it must be this much better. */
+  private static final double MOVE_FACTOR = 2;
+
   private static final long FULL_MS = 1_000;
 
   // An answer that takes longer than this counts as a failure, whatever its price.
@@ -121,7 +125,7 @@ public final class Router {
     return best.target;
   }
 
-  /** Sends a conversation's next turns to this offer while it has room. */
+  /** Prefers this offer for a conversation's next turns. */
   public synchronized void keep(RequestShape shape, Target target) {
     if (shape.conversation() != 0) {
       conversations.put(shape.conversation(), target);
@@ -184,9 +188,12 @@ public final class Router {
             option.cost <= costMax && (!needsSlot || record(option.target).running < option.slots))
         .min(
             Comparator.comparing(this::isFull)
-                .thenComparing(option -> !option.target.equals(cached))
                 .thenComparingDouble(option ->
-                    option.cost * record(option.target).handicap(nowMs) * (1 + load(option) / 2)));
+                    option.cost
+                        * record(option.target).handicap(nowMs)
+                        * (1 + load(option) / 2)
+                        * (option.target.equals(cached) ? 1 : MOVE_FACTOR))
+                .thenComparing(option -> !option.target.equals(cached)));
   }
 
   private double load(Option option) {

@@ -82,7 +82,9 @@ public final class ChatCodec implements PromptCodec {
 
   @Override
   public long inputTokens(byte[] requestBody) {
-    return parse(requestBody, InferenceRules.VERSION, PromptDate.UNKNOWN).tokens().length;
+    return parse(requestBody, InferenceRules.VERSION, PromptDate.UNKNOWN, Bytes32.ZERO)
+        .tokens()
+        .length;
   }
 
   @Override
@@ -162,7 +164,10 @@ public final class ChatCodec implements PromptCodec {
   public Prompt prompt(Call call) {
     int version = call.rules().version();
     return limited(
-        prompts.get(call.body(), version, body -> parse(body, version, PromptDate.of(version))),
+        prompts.get(
+            call.body(),
+            version,
+            body -> parse(body, version, PromptDate.of(version), call.serving().cacheKey())),
         version);
   }
 
@@ -172,7 +177,7 @@ public final class ChatCodec implements PromptCodec {
     return call.rules().version() > 0
         ? ours
         : PromptDate.stated(transcript.prompt(), ours.tokens(), vocabulary())
-            .map(date -> limited(parse(call.body(), 0, date), 0))
+            .map(date -> limited(parse(call.body(), 0, date, call.serving().cacheKey()), 0))
             .orElse(ours);
   }
 
@@ -191,7 +196,7 @@ public final class ChatCodec implements PromptCodec {
         asked.extended());
   }
 
-  private Prompt parse(byte[] body, int version, PromptDate date) {
+  private Prompt parse(byte[] body, int version, PromptDate date, Bytes32 cacheKey) {
     ChatRequest request = ChatWorkload.parse(body, version);
     long chars =
         request.rawPrompt().orElse("").length()
@@ -211,7 +216,11 @@ public final class ChatCodec implements PromptCodec {
             .map(tokenizer::raw)
             .orElseGet(() ->
                 tokenizer.prompt(
-                    request.messages(), markers.filter(_ -> extended), !traceEnd.isEmpty(), date));
+                    request.messages(),
+                    markers.filter(_ -> extended),
+                    !traceEnd.isEmpty(),
+                    date,
+                    cacheKey));
     if (tokens.length == 0) {
       throw RequestRefused.invalid("messages", "The request gives the model nothing to read.");
     }
@@ -251,7 +260,11 @@ public final class ChatCodec implements PromptCodec {
   public Rerun exchange(String question, String answer) {
     return new Rerun(
         tokenizer.prompt(
-            List.of(new Message("user", question)), Optional.empty(), false, PromptDate.UNKNOWN),
+            List.of(new Message("user", question)),
+            Optional.empty(),
+            false,
+            PromptDate.UNKNOWN,
+            Bytes32.ZERO),
         tokenizer.text(answer),
         "",
         false);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.chat.request.Message;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -33,10 +34,15 @@ final class ChatTokenizer {
   private static final List<String> ADJUSTED =
       List.of("<|channel|>", "[SYSTEM_PROMPT]", "<|tool_call>call:", "dsml_token");
 
+  /** A shorter prompt is tokenised as fast as it is looked up. */
+  private static final int CACHED_CHARS_MIN = 2_000;
+
   private final Path file;
   private final Vocabulary vocabulary;
   private final ControlText controlText;
   private final LlamaServer server;
+  private final TokenCache cache =
+      new TokenCache(this::tokenize, Runtime.getRuntime().maxMemory() / 32);
   private int users;
 
   private ChatTokenizer(Path file) {
@@ -87,12 +93,19 @@ final class ChatTokenizer {
 
   /** The tokens of a conversation, up to where the assistant's answer starts. */
   int[] prompt(
-      List<Message> messages, Optional<TraceMarkers> markers, boolean thinks, PromptDate date) {
+      List<Message> messages,
+      Optional<TraceMarkers> markers,
+      boolean thinks,
+      PromptDate date,
+      Bytes32 cacheKey) {
     String rendered = render(messages, thinks, date);
-    return tokenize(
+    ArrayNode parts =
         controlText.split(
-            markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered)),
-        true);
+            markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered));
+    return withOneStart(
+        cacheKey.isZero() || rendered.length() < CACHED_CHARS_MIN
+            ? tokenize(parts, true)
+            : cache.tokenize(parts, cacheKey));
   }
 
   /**
@@ -100,7 +113,7 @@ final class ChatTokenizer {
    * filling in code.
    */
   int[] raw(String prompt) {
-    return tokenize(controlText.split(ControlText.keepingControls(prompt)), true);
+    return withOneStart(tokenize(controlText.split(ControlText.keepingControls(prompt)), true));
   }
 
   /** The tokens of plain text. */
@@ -111,20 +124,21 @@ final class ChatTokenizer {
   private int[] tokenize(ArrayNode parts, boolean startsText) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     request.put("add_special", startsText).put("parse_special", false).set("content", parts);
-    int[] tokens;
     try {
-      tokens =
-          server
-              .query("/tokenize", request)
-              .path("tokens")
-              .valueStream()
-              .mapToInt(JsonNode::asInt)
-              .toArray();
+      return server
+          .query("/tokenize", request)
+          .path("tokens")
+          .valueStream()
+          .mapToInt(JsonNode::asInt)
+          .toArray();
     } catch (LlamaServer.Refusal refusal) {
       throw RequestRefused.invalid(
           "messages", "The messages cannot be tokenised: " + refusal.getMessage());
     }
-    // Template and tokenizer may both add the token that begins a text.
+  }
+
+  /** Template and tokenizer may both add the token that begins a text. */
+  private int[] withOneStart(int[] tokens) {
     boolean doubled =
         tokens.length > 1 && tokens[0] == tokens[1] && vocabulary.isControl(tokens[0]);
     return doubled ? Arrays.copyOfRange(tokens, 1, tokens.length) : tokens;

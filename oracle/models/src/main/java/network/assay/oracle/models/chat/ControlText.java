@@ -1,5 +1,6 @@
 package network.assay.oracle.models.chat;
 
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,7 +25,12 @@ final class ControlText {
   /** The lengths of the control strings that start with a character, longest first. */
   private final Map<Character, List<Integer>> lengths;
 
+  /** The characters that start a control string, and the escape character. Most text has few. */
+  private final BitSet starts = new BitSet();
+
   ControlText(Map<String, Integer> tokens) {
+    starts.set(ESCAPE);
+    tokens.keySet().forEach(text -> starts.set(text.charAt(0)));
     this.tokens = tokens;
     this.lengths =
         tokens.keySet().stream()
@@ -38,17 +44,26 @@ final class ControlText {
 
   String escape(String text) {
     StringBuilder escaped = new StringBuilder(text.length());
-    for (int at = 0; at < text.length(); at = text.offsetByCodePoints(at, 1)) {
+    int copied = 0;
+    for (int at = nextStart(text, 0); at < text.length(); at = nextStart(text, at + 1)) {
       int point = text.codePointAt(at);
       if (point == ESCAPE || controlAt(text, at).isPresent()) {
+        escaped.append(text, copied, at);
+        copied = at + Character.charCount(point);
         for (char unit : Character.toChars(point)) {
           escaped.append(ESCAPE).append(HexFormat.of().toHexDigits(unit));
         }
-      } else {
-        escaped.appendCodePoint(point);
       }
     }
-    return escaped.toString();
+    return escaped.append(text, copied, text.length()).toString();
+  }
+
+  private int nextStart(String text, int from) {
+    int at = from;
+    while (at < text.length() && !starts.get(text.charAt(at))) {
+      at++;
+    }
+    return at;
   }
 
   /** Escapes only the escape character. */
@@ -67,7 +82,7 @@ final class ControlText {
         parts.add(unescape(prompt.substring(start, at))).add(tokens.get(control.get()));
         start = at + control.get().length();
       }
-      at = Math.max(at + 1, start);
+      at = nextStart(prompt, Math.max(at + 1, start));
     }
     return parts.add(unescape(prompt.substring(start)));
   }
@@ -82,6 +97,9 @@ final class ControlText {
   }
 
   private static String unescape(String text) {
+    if (text.indexOf(ESCAPE) < 0) {
+      return text;
+    }
     return ESCAPED
         .matcher(text)
         .replaceAll(unit ->

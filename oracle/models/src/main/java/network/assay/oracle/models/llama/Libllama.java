@@ -61,6 +61,8 @@ final class Libllama {
     declare("llama_vocab_n_tokens", JAVA_INT, ADDRESS);
     declare("llama_get_memory", ADDRESS, ADDRESS);
     declare("llama_memory_clear", null, ADDRESS, JAVA_BOOLEAN);
+    declare("llama_memory_seq_rm", JAVA_BOOLEAN, ADDRESS, JAVA_INT, JAVA_INT, JAVA_INT);
+    declare("llama_memory_seq_pos_min", JAVA_INT, ADDRESS, JAVA_INT);
     declare("llama_decode", JAVA_INT, ADDRESS, BATCH);
     declare("llama_get_logits_ith", ADDRESS, ADDRESS, JAVA_INT);
     declare("llama_sampler_init_grammar", ADDRESS, ADDRESS, ADDRESS, ADDRESS);

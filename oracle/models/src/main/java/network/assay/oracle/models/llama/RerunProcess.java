@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.ModelException;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,8 @@ public final class RerunProcess implements AutoCloseable {
   private final Runnable unload = this::stop;
   private volatile @Nullable Child child;
   private volatile boolean closed;
+  private Bytes32 lastKey = Bytes32.ZERO;
+  private int lastContextTokens;
 
   /** Creates no process yet. */
   public RerunProcess(Path weights, Footprint footprint, RerunOptions options) {
@@ -51,7 +54,29 @@ public final class RerunProcess implements AutoCloseable {
    * @throws ModelException if the child process failed
    */
   public List<Prediction> evaluate(Rerun rerun) {
-    return options.memory().use(unload, footprint.bytes(rerun.contextTokens()), () -> run(rerun));
+    return evaluate(rerun, Bytes32.ZERO);
+  }
+
+  /**
+   * The same, but the start of the prompt is not read again if the previous call had it too.
+   *
+   * @param cacheKey must be the previous call's for that; zero reuses nothing
+   */
+  public synchronized List<Prediction> evaluate(Rerun rerun, Bytes32 cacheKey) {
+    boolean reuses = !cacheKey.isZero() && cacheKey.equals(lastKey);
+    lastKey = cacheKey;
+    lastContextTokens = reuses ? keptOrDoubled(rerun.contextTokens()) : rerun.contextTokens();
+    var cache = new RerunWorker.Cache(lastContextTokens, reuses && !rerun.stepwise());
+    return options
+        .memory()
+        .use(unload, footprint.bytes(cache.contextTokens()), () -> run(rerun, cache));
+  }
+
+  /** A context of another size is empty, so a growing conversation gets room ahead. */
+  private int keptOrDoubled(int needed) {
+    return needed <= lastContextTokens
+        ? lastContextTokens
+        : Math.max(needed, Math.min(2 * lastContextTokens, contextTokens()));
   }
 
   /** The longest prompt and answer that fit this worker's memory. */
@@ -59,7 +84,7 @@ public final class RerunProcess implements AutoCloseable {
     return options.memory().contextTokens(footprint);
   }
 
-  private List<Prediction> run(Rerun rerun) {
+  private List<Prediction> run(Rerun rerun, RerunWorker.Cache cache) {
     Child running = running();
     CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
     var _ =
@@ -68,7 +93,7 @@ public final class RerunProcess implements AutoCloseable {
                 true, TIMEOUT_BASE_S + TIMEOUT_PER_TOKEN_S * rerun.length(), TimeUnit.SECONDS)
             .thenRun(running.process()::destroyForcibly);
     try {
-      return exchange(running.process(), rerun);
+      return exchange(running.process(), rerun, cache);
     } catch (IOException failure) {
       String report = timedOut.isDone() ? "It timed out." : running.log().lastLines();
       ServerProcess.kill(running.process());
@@ -91,9 +116,11 @@ public final class RerunProcess implements AutoCloseable {
     }
   }
 
-  private static List<Prediction> exchange(Process process, Rerun rerun) throws IOException {
+  private static List<Prediction> exchange(Process process, Rerun rerun, RerunWorker.Cache cache)
+      throws IOException {
     DataOutputStream out = new DataOutputStream(process.getOutputStream());
     rerun.write(out);
+    cache.write(out);
     out.flush();
     DataInputStream in = new DataInputStream(process.getInputStream());
     List<Prediction> predictions = new ArrayList<>();

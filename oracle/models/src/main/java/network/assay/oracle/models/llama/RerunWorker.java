@@ -15,7 +15,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import network.assay.oracle.inference.chat.TopLogits;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +43,21 @@ public final class RerunWorker {
   private final float[] row;
   private MemorySegment context = MemorySegment.NULL;
   private int contextTokens;
+
+  /** The tokens whose state the context holds. */
+  private int[] evaluated = new int[0];
+
+  /** The size of the KV cache for a re-run, and whether the re-run may use what is in it. */
+  record Cache(int contextTokens, boolean reuses) {
+    void write(DataOutputStream out) throws IOException {
+      out.writeInt(contextTokens);
+      out.writeBoolean(reuses);
+    }
+
+    static Cache read(DataInputStream in) throws IOException {
+      return new Cache(in.readInt(), in.readBoolean());
+    }
+  }
 
   private RerunWorker(
       Path library, Path backends, Path weights, int threads, boolean gpu, List<String> devices) {
@@ -75,7 +93,7 @@ public final class RerunWorker {
   /** Ends with an exception when the parent closes the pipe or dies. */
   private void serve(DataInputStream in, DataOutputStream out) throws IOException {
     while (true) {
-      List<Prediction> predictions = evaluate(Rerun.read(in));
+      List<Prediction> predictions = evaluate(Rerun.read(in), Cache.read(in));
       out.writeInt(predictions.size());
       for (Prediction prediction : predictions) {
         prediction.write(out);
@@ -84,15 +102,17 @@ public final class RerunWorker {
     }
   }
 
-  private List<Prediction> evaluate(Rerun rerun) {
-    resetContext(rerun.contextTokens());
+  private List<Prediction> evaluate(Rerun rerun, Cache cache) {
+    int kept = keepPrefix(rerun, cache);
+    int[] tokens = IntStream.range(0, rerun.length()).map(rerun::token).toArray();
     List<Prediction> predictions = new ArrayList<>();
     int firstOutput = rerun.prompt().length - 1;
     try (GrammarMask grammar =
         rerun.grammar().isEmpty() ? null : new GrammarMask(llama, vocabulary, rerun.grammar())) {
-      for (int start = 0; start < rerun.length() - 1; start = batchEnd(rerun, start)) {
+      for (int start = kept; start < rerun.length() - 1; start = batchEnd(rerun, start)) {
         int end = batchEnd(rerun, start);
         decode(rerun, start, end);
+        evaluated = Arrays.copyOf(tokens, end);
         for (int position = Math.max(start, firstOutput); position < end; position++) {
           Prediction prediction = predict(position - start, rerun, predictions.size(), grammar);
           predictions.add(prediction);
@@ -112,6 +132,25 @@ public final class RerunWorker {
     }
     int size = rerun.stepwise() ? STEPWISE_ANSWER_TOKENS : BATCH_TOKENS;
     return Math.min(start + size, rerun.length() - 1);
+  }
+
+  /**
+   * Leaves in the context what it shares with the prompt, and returns its length. The prompt's last
+   * token is always read again, because its logits are needed.
+   */
+  private int keepPrefix(Rerun rerun, Cache cache) {
+    if (cache.reuses() && cache.contextTokens() == contextTokens) {
+      int mismatch = Arrays.mismatch(evaluated, rerun.prompt());
+      int shared = Math.min(mismatch < 0 ? evaluated.length : mismatch, rerun.prompt().length - 1);
+      MemorySegment memory = llama.pointer("llama_get_memory", context);
+      // A recurrent model cannot go back, and a sliding window may have dropped the start.
+      if (Objects.equals(llama.call("llama_memory_seq_rm", memory, 0, shared, -1), true)
+          && llama.number("llama_memory_seq_pos_min", memory, 0) == 0) {
+        return shared;
+      }
+    }
+    resetContext(cache.contextTokens());
+    return 0;
   }
 
   /** The KV cache is sized for the response at hand, not for the model's whole context. */

@@ -116,10 +116,25 @@ public final class TokenEngine {
    * each of the answer's.
    */
   public List<Row> prefill(EnginePrompt prompt, int[] answer, int count, boolean skipsPromptRows) {
+    return prefill(prompt, answer, count, skipsPromptRows, Bytes32.ZERO);
+  }
+
+  /**
+   * The same with the engine's prefix cache. vLLM 0.32 returns invalid logits from its cache, so
+   * only an engine that skips the prompt's rows uses it.
+   *
+   * @param cacheKey calls share the cache only if they have the same one; zero reads no cache
+   */
+  public List<Row> prefill(
+      EnginePrompt prompt, int[] answer, int count, boolean skipsPromptRows, Bytes32 cacheKey) {
     ObjectNode request = prompt.request(model.name(), answer);
     ObjectNode parameters = oneToken(request).put("prompt_logprobs", count);
     if (skipsPromptRows) {
       parameters.put("prompt_logprob_start", prompt.tokens().length - 1);
+    }
+    if (skipsPromptRows && !cacheKey.isZero()) {
+      request.put("cache_salt", cacheKey.hex());
+      parameters.put("skip_reading_prefix_cache", false);
     }
     return post(request, parser -> new PrefillReader(prompt, answer, count).read(parser));
   }

@@ -23,7 +23,7 @@ record Failures(InferenceParams params, Bytes32 window, Claim claim) {
 
   static long promptTag(Auditor auditor, Opening opening) {
     try {
-      return auditor.promptTag(opening.call());
+      return auditor.promptTag(opening.signed().call());
     } catch (RequestRefused e) {
       return 0; // The device answered an invalid request, which has no prompt.
     }

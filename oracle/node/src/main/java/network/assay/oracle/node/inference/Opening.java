@@ -3,10 +3,11 @@ package network.assay.oracle.node.inference;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
+import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.workload.Answer;
-import network.assay.oracle.inference.workload.Call;
-import network.assay.oracle.inference.workload.Usage;
+import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.node.error.Refusal;
+import network.assay.oracle.verify.Finding;
 
 /** The content of a response. It matches the hashes in the claim's request and response. */
 record Opening(Claim claim, ResponseOpening message) {
@@ -36,17 +37,18 @@ record Opening(Claim claim, ResponseOpening message) {
             .build());
   }
 
-  Call call() {
-    return new Call(
-        Payload.parse(message.getPayload().toByteArray()).body(),
-        claim.id(),
-        claim.request().rules());
+  SignedAnswer signed() {
+    return new SignedAnswer(
+        claim.session(),
+        claim.request(),
+        claim.response(),
+        Payload.parse(message.getPayload().toByteArray()),
+        message.getOutput().toByteArray(),
+        message.getTranscript().toByteArray());
   }
 
-  Answer answer() {
-    return new Answer(
-        message.getOutput().toByteArray(),
-        message.getTranscript().toByteArray(),
-        new Usage(claim.response().inputTokens(), claim.response().outputTokens()));
+  /** The exact checks. */
+  Finding check(RequestCodec codec) {
+    return signed().check(codec::check);
   }
 }

@@ -1,6 +1,7 @@
 package network.assay.oracle.node.inference;
 
 import java.math.BigInteger;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -100,7 +101,7 @@ final class OpeningIntake {
       requireRoom(opening);
       openings.keep(opening, Bytes32.ZERO);
     }
-    reruns.request(RerunQueue.Entry.early(claim.response()));
+    reruns.request(List.of(RerunQueue.Entry.early(claim.response())));
     return openings.result(claim.response());
   }
 
@@ -129,7 +130,7 @@ final class OpeningIntake {
     }
     try {
       synchronized (complaintChecks) {
-        return codec.check(opening.call(), opening.answer());
+        return opening.check(codec);
       }
     } finally {
       complaints.release();

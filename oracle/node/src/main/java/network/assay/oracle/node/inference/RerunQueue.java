@@ -4,19 +4,24 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 
 /**
  * Orders re-runs so that a flood of responses, which a provider can buy from itself, starves no
  * audit. Providers share the time equally. A provider's oldest committed window comes first, so
  * nothing that it sends later can overtake a sample. Within a window, accused responses come first,
- * and then those with the highest price per token.
+ * and then those with the highest price per token. The waiting turns of a run are taken together.
  *
  * <p>It has at most one entry for each stored opening. Thread-safe.
  */
@@ -34,29 +39,55 @@ public final class RerunQueue {
    *
    * @param committedAt the chain time of its window's commit
    * @param accused whether another oracle is waiting for it
+   * @param run shared by the turns of a conversation that were sampled together
    */
-  public record Entry(Bytes32 leaf, long committedAt, boolean accused, double pricePerToken) {
+  public record Entry(
+      Bytes32 leaf,
+      long committedAt,
+      boolean accused,
+      double pricePerToken,
+      long tokens,
+      Bytes32 run) {
     /** A requested audit that has no window yet. It costs nothing unless it is committed. */
     public static Entry early(InferenceResponse response) {
       return selected(response, Long.MAX_VALUE);
     }
 
     public static Entry selected(InferenceResponse response, long committedAt) {
-      return new Entry(response.leaf(), committedAt, false, pricePerToken(response));
+      return of(response, committedAt, false);
     }
 
     public static Entry accused(InferenceResponse response, long committedAt) {
-      return new Entry(response.leaf(), committedAt, true, pricePerToken(response));
+      return of(response, committedAt, true);
     }
 
-    private static double pricePerToken(InferenceResponse response) {
+    public Entry inRunOf(InferenceRequest request) {
+      Bytes32 shared =
+          request
+              .turn()
+              .map(turn ->
+                  Keccak.hash(Bytes.start().raw(request.session()).u64(turn.run()).toArray()))
+              .orElse(run);
+      return new Entry(leaf, committedAt, accused, pricePerToken, tokens, shared);
+    }
+
+    private static Entry of(InferenceResponse response, long committedAt, boolean accused) {
       long tokens = Math.max(1, response.inputTokens() + response.outputTokens());
-      return response.amount().doubleValue() / (double) tokens;
+      Bytes32 leaf = response.leaf();
+      return new Entry(
+          leaf,
+          committedAt,
+          accused,
+          response.amount().doubleValue() / (double) tokens,
+          tokens,
+          leaf);
     }
   }
 
-  /** The re-run that is due. */
-  public record Turn(Address provider, Bytes32 leaf) {}
+  /**
+   * The re-runs that are due. The longest is first, so that the others find their prompts cached.
+   */
+  public record Turn(Address provider, List<Bytes32> leaves) {}
 
   private static final class Backlog {
     final NavigableSet<Entry> waiting = new TreeSet<>(ORDER);
@@ -105,11 +136,26 @@ public final class RerunQueue {
                     .thenComparingLong(each -> each.usedNanos)));
     next.getValue().running++;
     levelNanos = next.getValue().usedNanos;
-    return new Turn(next.getKey(), next.getValue().waiting.removeFirst().leaf());
+    return new Turn(next.getKey(), takeRun(next.getValue().waiting));
+  }
+
+  private static List<Bytes32> takeRun(NavigableSet<Entry> waiting) {
+    Entry first = waiting.getFirst();
+    List<Entry> run =
+        waiting.stream()
+            .takeWhile(each -> each.committedAt() == first.committedAt())
+            .filter(each -> each.run().equals(first.run()))
+            .limit(ConversationTurn.RUN_TURNS_MAX)
+            .toList();
+    run.forEach(waiting::remove);
+    return run.stream()
+        .sorted(Comparator.comparingLong(Entry::tokens).reversed())
+        .map(Entry::leaf)
+        .toList();
   }
 
   public synchronized void finish(Turn turn, long tookNanos) {
-    unfinished.remove(turn.leaf());
+    turn.leaves().forEach(unfinished::remove);
     Backlog backlog = Objects.requireNonNull(backlogs.get(turn.provider()));
     backlog.usedNanos += tookNanos;
     backlog.running--;

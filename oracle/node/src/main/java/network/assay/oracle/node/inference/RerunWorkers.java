@@ -3,12 +3,15 @@ package network.assay.oracle.node.inference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
@@ -57,7 +60,7 @@ final class RerunWorkers {
 
   /** Opens a model for every worker. */
   Auditor open(Function<RerunOptions, Auditor> opener) {
-    Copies copies = new Copies(new ArrayList<>(), idle);
+    Copies copies = new Copies(new ArrayList<>(), idle, new ConcurrentHashMap<>());
     try {
       places.forEach(place -> copies.all.add(opener.apply(place)));
     } catch (RuntimeException e) {
@@ -67,11 +70,27 @@ final class RerunWorkers {
     return copies;
   }
 
-  private record Copies(List<Auditor> all, BlockingDeque<Integer> idle) implements Auditor {
+  /**
+   * @param cached whose prompt each worker has read last
+   */
+  private record Copies(
+      List<Auditor> all, BlockingDeque<Integer> idle, Map<Integer, Bytes32> cached)
+      implements Auditor {
+    private int take(Bytes32 cacheKey) throws InterruptedException {
+      for (Integer worker : idle) {
+        if (cacheKey.equals(cached.get(worker)) && idle.remove(worker)) {
+          return worker;
+        }
+      }
+      int worker = idle.takeFirst();
+      cached.put(worker, cacheKey);
+      return worker;
+    }
+
     @Override
     public Finding audit(Call call, Answer answer) {
       try {
-        int worker = idle.takeFirst();
+        int worker = take(call.serving().cacheKey());
         try {
           return all.get(worker).audit(call, answer);
         } finally {

@@ -1,6 +1,7 @@
 package network.assay.oracle.node.inference;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,9 +48,13 @@ final class Reruns implements AutoCloseable {
     return queue.size();
   }
 
-  /** Queues the re-run of a stored opening. */
-  void request(RerunQueue.Entry entry) {
-    openings.find(entry.leaf()).ifPresent(held -> queue.add(held.provider(), entry));
+  /** Queues the re-runs of stored openings. No worker starts before all are queued. */
+  void request(List<RerunQueue.Entry> entries) {
+    synchronized (queue) {
+      for (RerunQueue.Entry entry : entries) {
+        openings.find(entry.leaf()).ifPresent(held -> queue.add(held.provider(), entry));
+      }
+    }
   }
 
   RecentFailures failures() {
@@ -61,11 +66,7 @@ final class Reruns implements AutoCloseable {
       while (!closed) {
         RerunQueue.Turn turn = queue.take();
         long startNanos = System.nanoTime();
-        try {
-          rerun(turn.leaf());
-        } catch (RuntimeException e) {
-          LOG.warn("An audit could not be completed and will be retried: {}", e.getMessage());
-        }
+        turn.leaves().forEach(this::tryRerun);
         queue.finish(turn, System.nanoTime() - startNanos);
       }
     } catch (InterruptedException e) {
@@ -73,8 +74,17 @@ final class Reruns implements AutoCloseable {
     }
   }
 
+  private void tryRerun(Bytes32 leaf) {
+    try {
+      rerun(leaf);
+    } catch (RuntimeException e) {
+      LOG.warn("An audit could not be completed and will be retried: {}", e.getMessage());
+    }
+  }
+
   private void rerun(Bytes32 leaf) {
-    if (openings.find(leaf).filter(held -> held.verdict().equals(Verdict.PENDING)).isEmpty()) {
+    if (closed
+        || openings.find(leaf).filter(held -> held.verdict().equals(Verdict.PENDING)).isEmpty()) {
       return;
     }
     Opening opening = openings.load(leaf).orElseThrow();
@@ -107,7 +117,7 @@ final class Reruns implements AutoCloseable {
     Bytes32 request = opening.claim().id();
     Finding finding;
     try {
-      finding = auditor.audit(opening.call(), opening.answer());
+      finding = opening.signed().check(auditor::audit);
     } catch (RuntimeException e) {
       finding = Finding.inconclusive(e.toString());
     }

@@ -103,7 +103,7 @@ final class Voter {
       return endorse(window, opening.claim(), accusation);
     }
     Auditor auditor = context.auditor(opening.claim().session().model());
-    return auditor.codec().check(opening.call(), opening.answer()) instanceof Finding.Rejected why
+    return opening.check(auditor.codec()) instanceof Finding.Rejected why
         ? signed(
             failures(window, opening.claim())
                 .ofComplaint(Failures.isContradiction(why), Failures.promptTag(auditor, opening)))
@@ -139,7 +139,9 @@ final class Voter {
       Bytes32 window, Claim claim, Verdict verdict, AuditSampling sampling, Bytes32 seed) {
     if (verdict.equals(Verdict.PENDING)) {
       long committedAt = context.view().window(window).committedAt();
-      reruns.request(RerunQueue.Entry.accused(claim.response(), committedAt));
+      reruns.request(
+          List.of(
+              RerunQueue.Entry.accused(claim.response(), committedAt).inRunOf(claim.request())));
       return pending("The re-run is not finished.");
     }
     return failures(window, claim)

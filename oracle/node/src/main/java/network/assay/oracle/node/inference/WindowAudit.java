@@ -1,6 +1,7 @@
 package network.assay.oracle.node.inference;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -63,6 +64,9 @@ final class WindowAudit {
   private final Map<Bytes32, Long> quorumBlocks = new HashMap<>();
   private final Set<Bytes32> withheld = new HashSet<>();
 
+  /** Queued together, so that a worker finds all turns of a run. */
+  private final List<RerunQueue.Entry> dueReruns = new ArrayList<>();
+
   /** Since when this oracle has been ready to take the openings. */
   private final long readySinceS;
 
@@ -108,6 +112,8 @@ final class WindowAudit {
         }
       }
     } finally {
+      tools.reruns().request(dueReruns);
+      dueReruns.clear();
       demandIfDue(state); // A problem with one duty must not let the hold end.
     }
   }
@@ -130,7 +136,9 @@ final class WindowAudit {
         if (isPassedElsewhere(duty)) {
           return true;
         }
-        tools.reruns().request(RerunQueue.Entry.selected(claim.response(), state.committedAt()));
+        dueReruns.add(
+            RerunQueue.Entry.selected(claim.response(), state.committedAt())
+                .inRunOf(claim.request()));
       }
       return false;
     }
@@ -152,12 +160,8 @@ final class WindowAudit {
         && tools
             .openings()
             .load(duty.leaf())
-            .filter(opening ->
-                context
-                    .auditor(claim.session().model())
-                    .codec()
-                    .check(opening.call(), opening.answer())
-                    .holds())
+            .filter(
+                opening -> opening.check(context.auditor(claim.session().model()).codec()).holds())
             .isPresent();
   }
 

@@ -87,11 +87,14 @@ record WindowRules(Eip712Domain domain, InferenceParams params) {
         claim,
         "names rules that this oracle does not know");
     InferenceResponse response = claim.response();
-    BigInteger amount =
-        claim.session().prices().amount(response.inputTokens(), response.outputTokens());
+    BigInteger amount = response.fullPrice(claim.session().prices());
     BigInteger fee = claim.request().auditRequested() ? params.auditFee(amount) : BigInteger.ZERO;
-    if (!response.amount().equals(amount) || !response.auditFee().equals(fee)) {
-      throw refusal("WRONG_AMOUNT", claim, "must cost " + amount + " with an audit fee of " + fee);
+    if (!claim.request().allowsAmount(claim.session().prices(), response)
+        || !response.auditFee().equals(fee)) {
+      throw refusal(
+          "WRONG_AMOUNT",
+          claim,
+          "must cost " + amount + ", less any discount, with an audit fee of " + fee);
     }
     require(
         response.total().compareTo(claim.request().amountMax()) <= 0,

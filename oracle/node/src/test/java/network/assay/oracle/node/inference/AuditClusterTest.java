@@ -117,6 +117,19 @@ class AuditClusterTest {
   }
 
   @Test
+  void aDiscountedTurnIsCertifiedAndOneThatWithholdsItsDiscountFails() {
+    Opening discounted = device.serveTurn(16);
+    Opening overcharged = device.serveTurn(0);
+    Committed window = committee.commit(ZERO, discounted, overcharged);
+    committee.openSamples(CERTIFIERS, window, discounted, overcharged);
+
+    assertThat(committee.outcome(0, discounted)).isEqualTo(AuditResult.PASSED);
+    assertThat(committee.outcome(0, overcharged)).isEqualTo(AuditResult.FAILED);
+    await("the failure on chain")
+        .until(() -> committee.market.failure(overcharged.claim().id()) != 0);
+  }
+
+  @Test
   void wrongResponsesFailAfterOneRerunOnEachOracle() {
     Opening honest = device.serve(HONEST);
     Opening cheap = device.serve(OTHER_WEIGHTS);

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +36,7 @@ class RerunQueueTest {
   private Bytes32 run(long nanos) throws InterruptedException {
     RerunQueue.Turn turn = queue.take();
     queue.finish(turn, nanos);
-    return turn.leaf();
+    return turn.leaves().getFirst();
   }
 
   @Test
@@ -98,5 +101,20 @@ class RerunQueueTest {
     queue.add(FLOODER, RerunQueue.Entry.selected(sample, COMMITTED_AT));
     assertThat(List.of(run(1), run(1), run(1)))
         .containsExactly(sample.leaf(), later.leaf(), early.leaf());
+  }
+
+  @Test
+  void theTurnsOfARunAreTakenTogetherAndTheLongestFirst() throws InterruptedException {
+    var turn = new ConversationTurn(1, Bytes32.ZERO, 7, BigInteger.ZERO);
+    var request =
+        new InferenceRequest(Bytes32.ZERO, Bytes32.ZERO, BigInteger.ONE, 0, 0, Optional.of(turn));
+    List<InferenceResponse> run = List.of(response(100, 100), response(300, 30), response(200, 20));
+    run.forEach(
+        each -> queue.add(FLOODER, RerunQueue.Entry.selected(each, COMMITTED_AT).inRunOf(request)));
+    InferenceResponse between = add(FLOODER, 100, 50);
+
+    assertThat(queue.take().leaves())
+        .containsExactly(run.get(1).leaf(), run.get(2).leaf(), run.get(0).leaf());
+    assertThat(queue.take().leaves()).containsExactly(between.leaf());
   }
 }

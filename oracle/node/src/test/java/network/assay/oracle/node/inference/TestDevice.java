@@ -5,7 +5,9 @@ import static network.assay.oracle.node.inference.FakeMarket.DOMAIN;
 
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
@@ -14,8 +16,10 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1.PrivateKey;
 import network.assay.contracts.protocol.TypedStruct;
+import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.protocol.inference.Payload;
@@ -25,6 +29,12 @@ import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.contracts.wire.WindowProposal;
+import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.conversation.internal.PrefixChain;
+import network.assay.oracle.inference.conversation.internal.TurnOutput;
+import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.node.evidence.Wire;
 
 /** A device with a consumer. It signs whatever a test tells it to. */
@@ -74,20 +84,54 @@ final class TestDevice {
   }
 
   Opening serve(String output, int flags, byte[] transcript) {
-    Payload payload =
-        new Payload(Keccak.hashUtf8("salt " + SALTS.incrementAndGet()), "{}".getBytes(UTF_8));
+    return serve(payload(), output, flags, transcript, Optional.empty(), AMOUNT);
+  }
+
+  /** A turn whose 16 prompt tokens are all cached and free. The device bills so many as cached. */
+  Opening serveTurn(int cached) {
+    Payload payload = payload();
+    int[] prompt = new int[16];
+    var earlier = new PrefixChain(prompt, Bytes32.ZERO);
+    var transcript =
+        new Transcript(
+            prompt, new int[20], Collections.nCopies(20, TopLogits.NONE), Sampler.VLLM_CPU);
+    byte[] plain = new ChatOutput("a", ChatOutput.Finish.STOP).withCachedTokens(cached).encode();
+    var output =
+        new TurnOutput(
+            plain, PrefixChain.of(payload, transcript).id(), earlier.prove(new int[cached]));
+    var turn = new ConversationTurn(0, earlier.id(), 1, BigInteger.ZERO);
+    return serve(
+        payload,
+        new String(output.encode(), UTF_8),
+        InferenceRules.FULL.flags(),
+        transcript.encode(),
+        Optional.of(turn),
+        BigInteger.valueOf(56L - cached));
+  }
+
+  private static Payload payload() {
+    return new Payload(Keccak.hashUtf8("salt " + SALTS.incrementAndGet()), "{}".getBytes(UTF_8));
+  }
+
+  private Opening serve(
+      Payload payload,
+      String output,
+      int flags,
+      byte[] transcript,
+      Optional<ConversationTurn> turn,
+      BigInteger amount) {
     InferenceRequest request =
         new InferenceRequest(
-            session.digest(domain), payload.hash(), BigInteger.valueOf(150), flags, 1);
+            session.digest(domain), payload.hash(), BigInteger.valueOf(150), flags, 1, turn);
     InferenceResponse response =
         new InferenceResponse(
             request.digest(domain),
             request.session(),
             payload.commit(output.getBytes(UTF_8)),
             payload.commit(transcript),
-            10,
+            turn.isPresent() ? 16 : 10,
             20,
-            AMOUNT,
+            amount,
             request.auditRequested() ? FakeMarket.PARAMS.auditFee(AMOUNT) : BigInteger.ZERO);
     WindowEntry entry =
         WindowEntry.newBuilder()

@@ -24,10 +24,14 @@ public record ModelResponse(
     @Schema(description = "Token base units per million input tokens")
         @Nullable BigInteger inputPrice,
     @Schema(description = "Token base units per million output tokens")
-        @Nullable BigInteger outputPrice) {
+        @Nullable BigInteger outputPrice,
+    @Schema(
+            description =
+                "Token base units per million cached input tokens; absent without a discount")
+        @Nullable BigInteger cachedPrice) {
 
   public static ModelResponse builtIn(String id, Bytes32 hash) {
     return new ModelResponse(
-        id, "model", 0, "assay", hash, null, null, null, null, null, null, null, null);
+        id, "model", 0, "assay", hash, null, null, null, null, null, null, null, null, null);
   }
 }

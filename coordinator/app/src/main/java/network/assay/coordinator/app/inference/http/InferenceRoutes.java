@@ -4,9 +4,9 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.ModelNames;
-import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.coordinator.app.api.ModelsController;
 import network.assay.coordinator.app.api.model.ModelResponse;
+import network.assay.coordinator.app.inference.DeviceOffer;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.oracle.inference.catalog.ListedModel;
@@ -49,10 +49,10 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
                 .find(manifest.name())
                 .filter(named -> named.id().equals(model.id()))
                 .isPresent();
-    Optional<InferenceOffer> cheapest =
+    Optional<DeviceOffer> cheapest =
         offers.stream()
-            .map(each -> each.offer().terms())
-            .filter(offer -> offer.model().equals(model.id()))
+            .map(OfferBook.Available::offer)
+            .filter(offer -> offer.terms().model().equals(model.id()))
             .findFirst();
     int context =
         offers.stream()
@@ -72,7 +72,11 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
         manifest.contextTokens(),
         context,
         context,
-        cheapest.map(offer -> BigInteger.valueOf(offer.inputPrice())).orElse(null),
-        cheapest.map(offer -> BigInteger.valueOf(offer.outputPrice())).orElse(null));
+        cheapest.map(offer -> BigInteger.valueOf(offer.terms().inputPrice())).orElse(null),
+        cheapest.map(offer -> BigInteger.valueOf(offer.terms().outputPrice())).orElse(null),
+        cheapest
+            .flatMap(DeviceOffer::cache)
+            .map(cache -> BigInteger.valueOf(cache.price()))
+            .orElse(null));
   }
 }

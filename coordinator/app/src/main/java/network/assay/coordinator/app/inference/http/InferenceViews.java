@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.coordinator.app.api.model.NetworkResponse.Token;
 import network.assay.coordinator.app.inference.DeviceOffer;
@@ -70,6 +71,12 @@ final class InferenceViews {
       String sampler,
       @Schema(description = "Token base units per million input tokens") BigInteger inputPrice,
       @Schema(description = "Token base units per million output tokens") BigInteger outputPrice,
+      @Schema(
+              description =
+                  "Token base units per million cached input tokens; absent without a discount")
+          @Nullable BigInteger cachedPrice,
+      @Schema(description = "How long a response can be continued at that price")
+          @Nullable Integer cacheS,
       String hardware,
       int freeSlots,
       @Schema(description = "A recent average that this replica measured")
@@ -99,6 +106,8 @@ final class InferenceViews {
           offer.service().sampler(),
           BigInteger.valueOf(terms.inputPrice()),
           BigInteger.valueOf(terms.outputPrice()),
+          offer.cache().map(cache -> BigInteger.valueOf(cache.price())).orElse(null),
+          offer.cache().map(CacheTerms::lifetimeS).orElse(null),
           offer.hardware(),
           available.freeSlots(),
           available.measured().firstTokenMs().stream().boxed().findFirst().orElse(null),

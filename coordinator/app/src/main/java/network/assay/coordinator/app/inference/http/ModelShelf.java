@@ -40,6 +40,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       String name,
       String kind,
       String inputPrice,
+      String cachedPrice,
       String outputPrice,
       int contextTokens,
       String tier,
@@ -129,6 +130,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         name,
         manifest.kind(),
         dollars(cheapest.terms().inputPrice()),
+        cheapest.cache().map(cache -> dollars(cache.price())).orElse("no discount"),
         chats ? dollars(cheapest.terms().outputPrice()) : "none",
         offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
         tier == InferenceTier.NONE ? manifest.precision() : tier.label(),
@@ -144,7 +146,10 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
     return new Seller(
         terms.device().hex(),
         each.offer().hardware(),
-        dollars(terms.inputPrice()) + " / " + dollars(terms.outputPrice()),
+        dollars(terms.inputPrice())
+            + " / "
+            + dollars(terms.outputPrice())
+            + each.offer().cache().map(cache -> ", cached " + dollars(cache.price())).orElse(""),
         each.freeSlots() + " of " + terms.slots(),
         measured.firstTokenMs().isPresent()
             ? measured.firstTokenMs().getAsLong() + " ms"

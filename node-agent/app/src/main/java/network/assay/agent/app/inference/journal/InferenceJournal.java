@@ -47,7 +47,10 @@ public final class InferenceJournal {
               + " oracle TEXT NOT NULL, words BLOB NOT NULL, signature BLOB NOT NULL, UNIQUE(claim, oracle)) STRICT",
           "CREATE TABLE enclave(id TEXT PRIMARY KEY, saved_ms INTEGER NOT NULL, evidence BLOB NOT NULL) STRICT",
           "CREATE TABLE setting(name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT",
-          "CREATE TABLE finished_session(id TEXT PRIMARY KEY, expiry INTEGER NOT NULL) STRICT");
+          "CREATE TABLE finished_session(id TEXT PRIMARY KEY, expiry INTEGER NOT NULL) STRICT",
+          // Where base is set, the opening holds only what differs from that response's.
+          "ALTER TABLE content ADD COLUMN base TEXT",
+          "CREATE INDEX content_base ON content(base) WHERE base IS NOT NULL");
 
   private static final String RESPONSES =
       "SELECT entry, epoch, attestation, served_ms FROM response WHERE ";
@@ -60,7 +63,18 @@ public final class InferenceJournal {
 
   private static final long ENCLAVE_KEPT_MS = Duration.ofDays(7).toMillis();
 
+  private static final String IS_NO_BASE =
+      " AND id NOT IN (SELECT base FROM content WHERE base IS NOT NULL)";
+
   private final JdbcStore db;
+
+  /**
+   * A response to store.
+   *
+   * @param base an earlier turn whose content this one mostly repeats
+   */
+  public record Addition(
+      ServedResponse served, ResponseOpening content, Optional<StoredTurn> base) {}
 
   public InferenceJournal(Store store) {
     this.db = new JdbcStore(store);
@@ -74,12 +88,12 @@ public final class InferenceJournal {
    *
    * @throws network.assay.contracts.client.store.StoreException if the request has a response
    */
-  public void add(List<Map.Entry<ServedResponse, ResponseOpening>> group) {
-    db.transaction(
-        tx -> group.stream().mapToInt(each -> insert(tx, each.getKey(), each.getValue())).sum());
+  public void add(List<Addition> group) {
+    db.transaction(tx -> group.stream().mapToInt(each -> insert(tx, each)).sum());
   }
 
-  private static int insert(JdbcClient tx, ServedResponse served, ResponseOpening content) {
+  private static int insert(JdbcClient tx, Addition addition) {
+    ServedResponse served = addition.served();
     InferenceResponse response = served.response();
     String id = response.request().hex();
     tx.sql("INSERT INTO response VALUES(NULL,?,?,?,?,NULL,?,?,?,?)")
@@ -93,9 +107,25 @@ public final class InferenceJournal {
             served.attestation().hex(),
             served.servedMs())
         .update();
-    return tx.sql("INSERT INTO content VALUES(?,?,?)")
-        .params(id, served.servedMs(), content.toByteArray())
+    Optional<StoredTurn> base =
+        addition.base().filter(turn -> turn.canBeBase() && hasContent(tx, turn.request()));
+    ResponseOpening kept =
+        base.map(turn -> turn.subtractFrom(addition.content())).orElse(addition.content());
+    return tx.sql("INSERT INTO content VALUES(?,?,?,NULLIF(?,''))")
+        .params(
+            id,
+            served.servedMs(),
+            kept.toByteArray(),
+            base.map(turn -> turn.request().hex()).orElse(""))
         .update();
+  }
+
+  private static boolean hasContent(JdbcClient tx, Bytes32 request) {
+    return tx.sql("SELECT 1 FROM content WHERE id=?")
+        .params(request.hex())
+        .query()
+        .optionalValue()
+        .isPresent();
   }
 
   public boolean isAnswered(Bytes32 request) {
@@ -105,10 +135,15 @@ public final class InferenceJournal {
 
   /** A response with its content, unless that was pruned. */
   public Optional<ResponseOpening> content(Bytes32 request) {
-    return db.first(
-        "SELECT opening FROM content WHERE id=?",
-        (row, _) -> parse(ResponseOpening.parser(), row),
-        request.hex());
+    return db
+        .list(
+            "WITH RECURSIVE chain(opening, base, depth) AS (SELECT opening, base, 0 FROM content WHERE id=?"
+                + " UNION ALL SELECT content.opening, content.base, depth + 1 FROM content JOIN chain ON content.id=chain.base)"
+                + " SELECT opening FROM chain ORDER BY depth DESC",
+            (row, _) -> parse(ResponseOpening.parser(), row),
+            request.hex())
+        .stream()
+        .reduce(StoredTurn::restore);
   }
 
   /** The sum of everything signed for a session. */
@@ -246,11 +281,17 @@ public final class InferenceJournal {
   /** Deletes what nobody can ask for any more. */
   public void prune(long nowMs, long chainTimeS) {
     db.transaction(tx -> {
-      tx.sql(
-              "DELETE FROM content WHERE served_ms<? AND (SELECT claim FROM response WHERE id=content.id)=''")
-          .params(nowMs - REPEAT_MS)
-          .update();
-      tx.sql("DELETE FROM response WHERE claim='' AND expiry<?")
+      // Each round deletes a conversation's last turns, which frees the ones before them.
+      int deleted;
+      do {
+        deleted =
+            tx.sql(
+                    "DELETE FROM content WHERE served_ms<? AND (SELECT claim FROM response WHERE id=content.id)=''"
+                        + IS_NO_BASE)
+                .params(nowMs - REPEAT_MS)
+                .update();
+      } while (deleted > 0);
+      tx.sql("DELETE FROM response WHERE claim='' AND expiry<?" + IS_NO_BASE)
           .params(chainTimeS - AFTER_EXPIRY_S)
           .update();
       tx.sql("DELETE FROM finished_session WHERE expiry<?")

@@ -1,0 +1,144 @@
+package network.assay.agent.app.inference;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import network.assay.agent.app.inference.journal.StoredTurn;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.cache.BoundedMap;
+import network.assay.contracts.protocol.inference.CacheTerms;
+import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.oracle.inference.conversation.internal.Conversations;
+import network.assay.oracle.inference.conversation.internal.PrefixChain;
+import network.assay.oracle.inference.workload.RequestRefused;
+
+/**
+ * The recent responses of one model that their consumers may continue at the cached price. They are
+ * kept in memory only, because a restart empties the engine's cache too. Thread-safe.
+ */
+final class ServedTurns {
+  private static final int TURNS_PER_CONSUMER_MAX = 256;
+  private static final int RUNS_MAX = 4_096;
+
+  /**
+   * A response that can be continued.
+   *
+   * @param images tell prompts apart whose tokens are the same placeholders
+   */
+  record Served(
+      Bytes32 id, PrefixChain chain, List<Bytes32> images, StoredTurn stored, long servedMs) {
+    long bytes() {
+      return (long) Integer.BYTES * chain.tokens().length + stored.bytes();
+    }
+  }
+
+  private record Run(Bytes32 session, long number) {}
+
+  private final CacheTerms terms;
+  private final long tokensMax;
+  private final long bytesMax;
+
+  /** The consumer that was served last comes last, and so does its newest turn. */
+  private final LinkedHashMap<Address, Deque<Served>> byConsumer = new LinkedHashMap<>();
+
+  private final Map<Run, Set<Bytes32>> runs = BoundedMap.lru(RUNS_MAX);
+  private long bytes;
+
+  /**
+   * @param tokensMax for each consumer, which could otherwise take turns with more prompts than the
+   *     engine keeps
+   * @param bytesMax for all consumers together
+   */
+  ServedTurns(CacheTerms terms, long tokensMax, long bytesMax) {
+    this.terms = terms;
+    this.tokensMax = tokensMax;
+    this.bytesMax = bytesMax;
+  }
+
+  CacheTerms terms() {
+    return terms;
+  }
+
+  /**
+   * Accepts a turn, and returns its predecessor if it names one.
+   *
+   * @throws RequestRefused if the device does not owe it the discount
+   */
+  synchronized Optional<Served> admit(SignedCall call, List<Bytes32> images, long nowMs) {
+    ConversationTurn turn = call.request().turn().orElseThrow();
+    if (turn.cachedPrice() < terms.price()) {
+      throw Refusals.sessionEnded("The request's cached price is below the device's.");
+    }
+    Optional<Served> predecessor =
+        byConsumer.getOrDefault(call.session().consumer(), new ArrayDeque<>()).stream()
+            .filter(each ->
+                each.id().equals(turn.predecessor())
+                    && !isExpired(each, nowMs)
+                    && agree(each.images(), images))
+            .findFirst();
+    if (predecessor.isEmpty() && !turn.predecessor().isZero()) {
+      throw new RequestRefused(
+          409,
+          Conversations.NOT_CACHED,
+          "",
+          "The device has not cached the predecessor with these images. It keeps %d tokens for each consumer, for %d s."
+              .formatted(tokensMax, terms.lifetimeS()));
+    }
+    Set<Bytes32> requests =
+        runs.computeIfAbsent(new Run(call.request().session(), turn.run()), _ -> new HashSet<>());
+    if (requests.size() == ConversationTurn.RUN_TURNS_MAX && !requests.contains(call.id())) {
+      throw RequestRefused.invalid(
+          "run", "A run has at most " + ConversationTurn.RUN_TURNS_MAX + " turns.");
+    }
+    requests.add(call.id());
+    return predecessor;
+  }
+
+  private static boolean agree(List<Bytes32> earlier, List<Bytes32> later) {
+    int both = Math.min(earlier.size(), later.size());
+    return earlier.subList(0, both).equals(later.subList(0, both));
+  }
+
+  private boolean isExpired(Served turn, long nowMs) {
+    return nowMs - turn.servedMs() > 1_000L * terms.lifetimeS();
+  }
+
+  /**
+   * Remembers a response. One that it extends is the first to be forgotten, but not at once,
+   * because a consumer that has cancelled a turn continues the one before.
+   */
+  synchronized void add(Address consumer, Served turn, Optional<Served> extended) {
+    Deque<Served> turns =
+        Objects.requireNonNullElseGet(byConsumer.remove(consumer), ArrayDeque::new);
+    byConsumer.put(consumer, turns);
+    extended.filter(turns::remove).ifPresent(turns::addFirst);
+    turns.addLast(turn);
+    bytes += turn.bytes();
+    while (turns.size() > TURNS_PER_CONSUMER_MAX
+        || turns.stream().mapToLong(each -> each.chain().tokens().length).sum() > tokensMax) {
+      bytes -= turns.removeFirst().bytes();
+    }
+    makeRoom(turn.servedMs());
+  }
+
+  /** Forgets expired turns, and then each consumer's first ones until the rest fits. */
+  private void makeRoom(long nowMs) {
+    for (var consumers = byConsumer.values().iterator(); consumers.hasNext(); ) {
+      Deque<Served> turns = consumers.next();
+      while (!turns.isEmpty() && (bytes > bytesMax || isExpired(turns.getLast(), nowMs))) {
+        bytes -= turns.removeFirst().bytes();
+      }
+      if (!turns.isEmpty()) {
+        return;
+      }
+      consumers.remove();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package network.assay.agent.app.inference;
+
+import java.util.List;
+import java.util.Optional;
+import network.assay.agent.app.inference.journal.StoredTurn;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.Payload;
+import network.assay.contracts.wire.ResponseOpening;
+import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.conversation.internal.PrefixChain;
+import network.assay.oracle.inference.conversation.internal.TurnOutput;
+import network.assay.oracle.inference.workload.Answer;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Applies the discount to the answer of one admitted turn. */
+final class TurnBilling {
+  private static final String IMAGE_FIELD = "image_url";
+
+  private final ServedTurns turns;
+  private final SignedCall call;
+  private final Payload payload;
+  private final List<Bytes32> images;
+  private final Optional<ServedTurns.Served> predecessor;
+
+  /** An answer with the output that the device signs. */
+  record Billed(Answer answer, int cachedTokens, PrefixChain chain, Bytes32 id) {}
+
+  /**
+   * @throws RequestRefused if the device does not owe the discount
+   */
+  TurnBilling(HostedModel model, SignedCall call, Payload payload, long nowMs) {
+    this.turns =
+        model
+            .turns()
+            .orElseThrow(() -> Refusals.sessionEnded("The device has no price for cached input."));
+    this.call = call;
+    this.payload = payload;
+    this.images = model.readsImages() ? images(payload.body()) : List.of();
+    this.predecessor = turns.admit(call, images, nowMs);
+  }
+
+  private static List<Bytes32> images(byte[] body) {
+    return JsonMapper.shared().readTree(body).path("messages").findValues(IMAGE_FIELD).stream()
+        .map(image -> Keccak.hashUtf8(image.toString()))
+        .toList();
+  }
+
+  Billed bill(Answer answer) {
+    Transcript transcript = Transcript.decode(answer.transcript()).orElseThrow();
+    PrefixChain chain = PrefixChain.of(payload, transcript);
+    Optional<PrefixChain> earlier = predecessor.map(ServedTurns.Served::chain);
+    int cached = earlier.map(each -> each.sharedWith(transcript.prompt())).orElse(0);
+    TurnOutput output =
+        new TurnOutput(
+            ChatOutput.decode(answer.output()).withCachedTokens(cached).encode(),
+            chain.id(),
+            earlier.map(each -> each.prove(transcript.prompt())).orElse(PrefixChain.Proof.NONE));
+    return new Billed(
+        new Answer(output.encode(), answer.transcript(), answer.usage()),
+        cached,
+        chain,
+        output.id());
+  }
+
+  /** What the journal already holds of this turn's content. */
+  Optional<StoredTurn> base() {
+    return predecessor.map(ServedTurns.Served::stored);
+  }
+
+  /** Lets the consumer continue the response, once it is stored. */
+  void remember(Billed billed, ResponseOpening content, long nowMs) {
+    turns.add(
+        call.session().consumer(),
+        new ServedTurns.Served(
+            billed.id(), billed.chain(), images, StoredTurn.of(call.id(), content, base()), nowMs),
+        predecessor.filter(
+            earlier -> 2L * billed.cachedTokens() > earlier.chain().tokens().length));
+  }
+}

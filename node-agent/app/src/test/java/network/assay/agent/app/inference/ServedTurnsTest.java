@@ -1,0 +1,189 @@
+package network.assay.agent.app.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import network.assay.agent.app.inference.journal.InferenceJournal;
+import network.assay.agent.app.inference.journal.ServedResponse;
+import network.assay.agent.app.inference.journal.StoredTurn;
+import network.assay.agent.app.journal.JdbcStore;
+import network.assay.agent.app.link.Wire;
+import network.assay.contracts.client.store.SqliteStore;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.CacheTerms;
+import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.wire.InferenceCall;
+import network.assay.contracts.wire.ResponseOpening;
+import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.inference.conversation.internal.PrefixChain;
+import network.assay.oracle.inference.workload.RequestRefused;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Who can get the discount, and what a conversation stores. */
+class ServedTurnsTest {
+  private static final Address ALICE = Provider.key("alice").address();
+  private static final Address BOB = Provider.key("bob").address();
+  private static final List<Bytes32> PHOTO = List.of(Keccak.hashUtf8("photo"));
+
+  private final ServedTurns turns = new ServedTurns(new CacheTerms(10, 300), 250, Long.MAX_VALUE);
+  private int requests;
+
+  private SignedCall call(Address consumer, Bytes32 predecessor, long cachedPrice) {
+    var session =
+        new InferenceSession(
+            consumer, consumer, consumer, Bytes32.ZERO, 100, 100, BigInteger.TEN, 0, 0, 0);
+    var request =
+        new InferenceRequest(
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            BigInteger.TEN,
+            0,
+            0,
+            Optional.of(new ConversationTurn(cachedPrice, predecessor, 1, BigInteger.ZERO)));
+    return new SignedCall(
+        InferenceCall.getDefaultInstance(),
+        Keccak.hashUtf8("request " + requests++),
+        request,
+        session);
+  }
+
+  private ServedTurns.Served serve(Optional<ServedTurns.Served> extended) {
+    Bytes32 id = Keccak.hashUtf8("response " + requests++);
+    var served =
+        new ServedTurns.Served(
+            id,
+            new PrefixChain(new int[100], id),
+            PHOTO,
+            new StoredTurn(id, ByteString.EMPTY, ByteString.EMPTY, 0),
+            0);
+    turns.add(ALICE, served, extended);
+    return served;
+  }
+
+  private String outcome(SignedCall call, List<Bytes32> images, long nowMs) {
+    try {
+      return turns.admit(call, images, nowMs).isPresent() ? "cached" : "full price";
+    } catch (RequestRefused refused) {
+      return refused.code();
+    }
+  }
+
+  @Test
+  void onlyTheSameConsumerGetsTheDiscountAndOnlyInTimeAndWithTheSameImages() {
+    Bytes32 id = serve(Optional.empty()).id();
+
+    assertThat(outcome(call(ALICE, id, 10), PHOTO, 300_000)).isEqualTo("cached");
+    assertThat(outcome(call(ALICE, id, 10), PHOTO, 300_001)).isEqualTo("NOT_CACHED");
+    assertThat(outcome(call(BOB, id, 10), PHOTO, 0)).isEqualTo("NOT_CACHED");
+    assertThat(outcome(call(ALICE, id, 10), List.of(Bytes32.ZERO), 0)).isEqualTo("NOT_CACHED");
+    assertThat(outcome(call(ALICE, id, 9), PHOTO, 0)).isEqualTo("SESSION_ENDED");
+  }
+
+  @Test
+  void aConsumersTokensAreBoundedAndAnExtendedTurnGoesFirst() {
+    ServedTurns.Served other = serve(Optional.empty());
+    ServedTurns.Served first = serve(Optional.empty());
+    serve(Optional.of(first));
+    assertThat(outcome(call(ALICE, first.id(), 10), PHOTO, 0)).isEqualTo("NOT_CACHED");
+    assertThat(outcome(call(ALICE, other.id(), 10), PHOTO, 0)).isEqualTo("cached");
+
+    serve(Optional.empty());
+    assertThat(outcome(call(ALICE, other.id(), 10), PHOTO, 0)).isEqualTo("NOT_CACHED");
+  }
+
+  @Test
+  void aRunTakes32RequestsAndTheirRepetitions() {
+    List<SignedCall> calls =
+        Stream.generate(() -> call(ALICE, Bytes32.ZERO, 10)).limit(33).toList();
+
+    assertThat(
+            calls.stream().map(call -> outcome(call, PHOTO, 0)).toList().indexOf("INVALID_REQUEST"))
+        .isEqualTo(32);
+    assertThat(outcome(calls.getFirst(), PHOTO, 0)).isEqualTo("full price");
+  }
+
+  @Test
+  void twoHundredTurnsAreStoredAsDifferencesAndReadWholeUntilTheyArePaid(@TempDir Path folder) {
+    try (SqliteStore store = SqliteStore.open(folder.resolve("journal.db"))) {
+      InferenceJournal journal = new InferenceJournal(store);
+      List<InferenceJournal.Addition> conversation = conversation(200);
+      conversation.forEach(turn -> journal.add(List.of(turn)));
+      long whole =
+          conversation.stream().mapToLong(turn -> turn.content().getSerializedSize()).sum();
+      assertThat(storedBytes(store)).isLessThan(whole / 20);
+
+      journal.writeOff(
+          conversation.stream().limit(100).map(InferenceJournal.Addition::served).toList());
+      journal.prune(Long.MAX_VALUE, Long.MAX_VALUE);
+      assertThat(journal.content(conversation.get(95).served().response().request())).isEmpty();
+      assertThat(conversation.subList(100, 200))
+          .allMatch(turn ->
+              journal
+                  .content(turn.served().response().request())
+                  .orElseThrow()
+                  .equals(turn.content()));
+
+      journal.writeOff(journal.unclaimed());
+      journal.prune(Long.MAX_VALUE, 0);
+      assertThat(storedBytes(store)).isZero();
+    }
+  }
+
+  private static long storedBytes(SqliteStore store) {
+    return new JdbcStore(store)
+        .list("SELECT total(length(opening)) FROM content", (row, _) -> row.getLong(1))
+        .getFirst();
+  }
+
+  /** Each turn has its own salt, more messages, and the same tools after them. */
+  private List<InferenceJournal.Addition> conversation(int count) {
+    byte[] text = new byte[200 * count];
+    new Random(1).nextBytes(text);
+    List<InferenceJournal.Addition> additions = new ArrayList<>();
+    Optional<StoredTurn> base = Optional.empty();
+    for (int turn = 1; turn <= count; turn++) {
+      SignedCall call = call(ALICE, Bytes32.ZERO, 10);
+      var response =
+          new InferenceResponse(
+              call.id(),
+              Bytes32.ZERO,
+              Bytes32.ZERO,
+              Bytes32.ZERO,
+              1,
+              1,
+              BigInteger.ONE,
+              BigInteger.ZERO);
+      WindowEntry entry =
+          WindowEntry.newBuilder()
+              .setResponse(Wire.struct(response, Signature.NONE))
+              .setSession(ByteString.copyFrom(call.session().words()))
+              .build();
+      ByteString grown =
+          ByteString.copyFrom(call.id().toArray()).concat(ByteString.copyFrom(text, 0, 200 * turn));
+      ResponseOpening content =
+          ResponseOpening.newBuilder()
+              .setPayload(grown.concat(ByteString.copyFromUtf8("tools".repeat(400))))
+              .setTranscript(grown)
+              .build();
+      additions.add(
+          new InferenceJournal.Addition(
+              new ServedResponse(entry, 1, Bytes32.ZERO, 0), content, base));
+      base = Optional.of(StoredTurn.of(call.id(), content, base));
+    }
+    return additions;
+  }
+}
