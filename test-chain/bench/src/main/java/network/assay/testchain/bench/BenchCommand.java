@@ -10,6 +10,7 @@ import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
 import network.assay.testchain.bench.gateway.GatewayBenchCommand;
 import network.assay.testchain.bench.inference.CheckpointsBenchCommand;
+import network.assay.testchain.bench.inference.ConversationsBenchCommand;
 import network.assay.testchain.bench.inference.EnginesBenchCommand;
 import network.assay.testchain.bench.inference.InferenceBenchCommand;
 import network.assay.testchain.bench.jobs.JobsBenchCommand;
@@ -41,6 +42,7 @@ public final class BenchCommand {
         InferenceBenchCommand.class,
         EnginesBenchCommand.class,
         CheckpointsBenchCommand.class,
+        ConversationsBenchCommand.class,
         GatewayBenchCommand.class,
         ProgramsBenchCommand.class,
         JobsBenchCommand.class,

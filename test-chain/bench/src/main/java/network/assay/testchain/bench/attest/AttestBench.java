@@ -8,6 +8,7 @@ import java.util.Map;
 import network.assay.oracle.verify.attest.MeasuredOperation;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 
 /** One run of everything, and what it came to beside the goals. */
 final class AttestBench {
@@ -44,7 +45,7 @@ final class AttestBench {
     goals.add(
         Goal.atMost(
             "malformed evidence refused",
-            figure(AttestOperations.MALFORMED + "_ns") / 1_000,
+            Estimate.timed((double) (figure(AttestOperations.MALFORMED + "_ns") / 1_000)),
             1_000,
             "µs"));
     refusals();
@@ -65,7 +66,7 @@ final class AttestBench {
           goals.add(
               Goal.atMost(
                   "malformed " + name + " refused, 99 of 100 within",
-                  times.p99Ns() / 1_000,
+                  Estimate.timed((double) (times.p99Ns() / 1_000)),
                   1_000,
                   "µs"));
         });
@@ -86,7 +87,7 @@ final class AttestBench {
     goals.add(
         Goal.atLeast(
             operation.name() + ": speed beside its " + operation.signatures() + " signatures alone",
-            percent,
+            Estimate.timed((double) percent),
             85,
             "percent"));
   }
@@ -100,14 +101,15 @@ final class AttestBench {
       goals.add(
           Goal.atLeast(
               quote + ", nothing remembered: times as fast as " + PeerRun.PACKAGE,
-              Math.round(Math.floor(100 * peerNs / own)),
+              Estimate.timed((double) (Math.round(Math.floor(100 * peerNs / own)))),
               101,
               "percent"));
     }
   }
 
   private Goal perSecond(String what, String operation, long goal) {
-    return Goal.atLeast(what, figure(operation + "_per_s"), goal, "per s");
+    return Goal.atLeast(
+        what, Estimate.timed((double) (figure(operation + "_per_s"))), goal, "per s");
   }
 
   private long figure(String name) {

@@ -9,7 +9,7 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.protocol.inference.AuditSampling;
 
 /** Derives one day of each role, in dollars. The oracles' part of the network's fee is left out. */
-record DailyAccounts(Prices prices, Map<String, Long> gas, int oracles) {
+record DailyAccounts(Prices prices, Map<String, Long> gas, int oracles, double rerunCost) {
   private static final InferenceParams PARAMS = InferenceParams.defaults(MarketParams.testnet(), 4);
   private static final long DAY_S = 86_400;
   private static final int GPUS_MAX = 10_000;
@@ -18,6 +18,15 @@ record DailyAccounts(Prices prices, Map<String, Long> gas, int oracles) {
     PROVIDERS,
     ORACLES,
     COORDINATOR
+  }
+
+  DailyAccounts(Prices prices, Map<String, Long> gas, int oracles) {
+    this(prices, gas, oracles, prices.rerunCost);
+  }
+
+  /** The same day if all GPUs serve long conversations. A GPU's time sells for as much. */
+  DailyAccounts withConversations() {
+    return new DailyAccounts(prices, gas, oracles, prices.conversationRerunCost);
   }
 
   double income(Role role, int gpus) {
@@ -32,7 +41,7 @@ record DailyAccounts(Prices prices, Map<String, Long> gas, int oracles) {
   }
 
   double cost(Role role, int gpus) {
-    double rerunGpus = gpus * prices.rerunCost * AuditSampling.BASE_RATE_PPM / 1e6;
+    double rerunGpus = gpus * rerunCost * AuditSampling.BASE_RATE_PPM / 1e6;
     double machines =
         switch (role) {
           case PROVIDERS -> gpus * prices.gpuCost;

@@ -91,6 +91,15 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
       }
       results.figure(name + "_break_even_gpus", day.breakEven(role));
     }
+    DailyAccounts conversations = day.withConversations();
+    for (int gpus : List.of(GOAL_GPUS, 1_000)) {
+      results.figure(
+          prefix + "conversations_oracles_" + gpus + "_gpus_cost_cents",
+          cents(conversations.cost(DailyAccounts.Role.ORACLES, gpus)));
+    }
+    results.figure(
+        prefix + "conversations_oracles_break_even_gpus",
+        conversations.breakEven(DailyAccounts.Role.ORACLES));
     return day;
   }
 

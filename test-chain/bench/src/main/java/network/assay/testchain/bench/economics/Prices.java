@@ -28,6 +28,11 @@ final class Prices {
   @Option(names = "--rerun-cost", description = "The GPU time of a re-run, relative to serving.")
   double rerunCost = 1;
 
+  @Option(
+      names = "--conversation-rerun-cost",
+      description = "The same for a whole conversation, whose prefix both read once.")
+  double conversationRerunCost = 1.3;
+
   @Option(names = "--coordinator-cost", description = "Dollars that the coordinator costs a day.")
   double coordinatorCost = 3;
 
@@ -52,6 +57,7 @@ final class Prices {
                 gpuRevenue,
                 oracleCost,
                 rerunCost,
+                conversationRerunCost,
                 coordinatorCost,
                 coordinatorCostPerGpu,
                 gasGwei,

@@ -5,14 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Supplier;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.Progress;
@@ -28,42 +26,14 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
   private static final int STREAMS = 90;
   private static final int PACE_MS = 20;
 
-  /** Counters that also grow while nothing is sold. */
-  private record Meter(Supplier<Map<String, Long>> counters, Map<String, Double> idlePerMs) {
-    Map<String, Double> aboveIdle(Runnable work) {
-      Map<String, Long> before = counters.get();
-      long startNs = System.nanoTime();
-      work.run();
-      double tookMs = (double) (System.nanoTime() - startNs) / 1e6;
-      Map<String, Double> used = new TreeMap<>();
-      counters
-          .get()
-          .forEach((name, count) ->
-              used.put(
-                  name,
-                  (double) (count - before.getOrDefault(name, 0L))
-                      - tookMs * idlePerMs.getOrDefault(name, 0.0)));
-      return used;
-    }
-
-    void calibrate(Runnable rest) {
-      long startNs = System.nanoTime();
-      aboveIdle(rest)
-          .forEach((name, used) ->
-              idlePerMs.put(name, used * 1e6 / (double) (System.nanoTime() - startNs)));
-    }
-  }
-
   void measure(int responses) throws IOException, InterruptedException {
     progress.say("warming up with " + WARM_UP + " responses");
     proxy.run(WARM_UP, CLIENTS, SHORT_PROMPT, SHORT_ANSWER);
     proxy.run(STREAMS, CLIENTS, 2_000, LONG_ANSWER);
     gateway.awaitReceipts();
     long heapBefore = heap(WARM_UP);
-    Meter cpu = new Meter(gateway::cpuUs, new HashMap<>());
-    Meter rpc = new Meter(gateway::rpcCalls, new HashMap<>());
-    rpc.calibrate(() -> cpu.calibrate(() -> Waiting.pause(Duration.ofSeconds(15))));
-    double request = shortRequests(cpu, rpc, responses - WARM_UP);
+    Meter cpu = new Meter(gateway::cpuUs).calibrated();
+    Estimate request = shortRequests(cpu, responses - WARM_UP);
     results
         .goals()
         .add(
@@ -74,59 +44,74 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
                 "%"));
     progress.say("streamed tokens, long prompts, and the peers");
     gateway.pace(PACE_MS);
-    double token = perToken("a streamed token", cpu, proxy);
+    Estimate token =
+        cpu.report(
+            results,
+            "a streamed token",
+            STREAMS * LONG_ANSWER,
+            () -> proxy.run(STREAMS, CLIENTS, SHORT_PROMPT, LONG_ANSWER));
     gateway.pace(0);
-    double medium =
-        report(
+    Estimate medium =
+        cpu.report(
+            results,
             "a prompt of 2,000 tokens",
-            cpu.aboveIdle(() -> proxy.run(500, CLIENTS, 2_000, SHORT_ANSWER)),
-            500);
-    double large =
-        report(
+            500,
+            () -> proxy.run(500, CLIENTS, 2_000, SHORT_ANSWER));
+    Estimate large =
+        cpu.report(
+            results,
             "a prompt of 20,000 tokens",
-            cpu.aboveIdle(() -> proxy.run(100, CLIENTS, 20_000, SHORT_ANSWER)),
-            100);
+            100,
+            () -> proxy.run(100, CLIENTS, 20_000, SHORT_ANSWER));
     results
         .goals()
         .add(
-            Goal.atMost(
-                "CPU for ten times the prompt", Math.round(100 * large / medium), 1_000, "%"));
+            Goal.atMost("CPU for ten times the prompt", large.over(medium).times(100), 1_000, "%"));
     trace();
     gateway.awaitReceipts();
     peers(request, token);
   }
 
-  /** Includes the windows and the updates of the receipts. */
-  private double shortRequests(Meter cpu, Meter rpc, int count) {
+  /**
+   * Includes the windows and the updates of the receipts. Every RPC call counts, because the roles
+   * poll more when idle than under load, so that a difference says nothing.
+   */
+  private Estimate shortRequests(Meter cpu, int count) {
     progress.say(count + " short requests");
-    Map<String, Double> times = new TreeMap<>();
-    Map<String, Double> calls =
-        rpc.aboveIdle(() ->
-            times.putAll(
-                cpu.aboveIdle(() -> {
-                  results
-                      .figures()
-                      .put(
-                          "short requests a second",
-                          1_000L * count / proxy.run(count, CLIENTS, SHORT_PROMPT, SHORT_ANSWER));
-                  gateway.awaitReceipts();
-                })));
-    calls.forEach((role, made) ->
-        results
-            .figures()
-            .put("RPC calls for 1,000 responses, " + role, Math.round(1_000 * made / count)));
+    Map<String, Long> before = gateway.rpcCalls();
+    Estimate request =
+        cpu.report(
+            results,
+            "a short request",
+            count,
+            () -> {
+              results
+                  .figures()
+                  .put(
+                      "short requests a second",
+                      1_000L * count / proxy.run(count, CLIENTS, SHORT_PROMPT, SHORT_ANSWER));
+              gateway.awaitReceipts();
+            });
+    long calls = 0;
+    for (Map.Entry<String, Long> role : gateway.rpcCalls().entrySet()) {
+      long made = role.getValue() - before.getOrDefault(role.getKey(), 0L);
+      results
+          .figures()
+          .put("RPC calls for 1,000 responses, " + role.getKey(), 1_000 * made / count);
+      calls += made;
+    }
     results
         .goals()
         .add(
             Goal.atMost(
                 "RPC calls for 1,000 responses, all roles",
-                Math.round(1_000 * sum(calls) / count),
+                Math.ceilDiv(1_000 * calls, count),
                 10,
                 "calls"));
-    return report("a short request", times, count);
+    return request;
   }
 
-  private void peers(double request, double token) throws IOException, InterruptedException {
+  private void peers(Estimate request, Estimate token) throws IOException, InterruptedException {
     for (String name : List.of("pass", "litellm")) {
       boolean plain = name.equals("pass");
       Load peer =
@@ -135,28 +120,27 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
                   ? gateway.processes.node(name, name, gateway.engine)
                   : gateway.processes.liteLlm(Gateway.FAST, gateway.engine),
               Gateway.FAST);
-      Meter cpu =
-          new Meter(
-              () -> Map.of(name, Processes.cpuUs(gateway.processes.get(name).toHandle())),
-              new HashMap<>());
+      Meter cpu = gateway.processes.meter(name);
       int count = plain ? 5_000 : 500;
       peer.run(count / 2, CLIENTS, SHORT_PROMPT, SHORT_ANSWER);
-      double theirRequest =
-          sum(cpu.aboveIdle(() -> peer.run(count, CLIENTS, SHORT_PROMPT, SHORT_ANSWER))) / count;
+      Estimate theirRequest =
+          cpu.aboveIdle(() -> peer.run(count, CLIENTS, SHORT_PROMPT, SHORT_ANSWER))
+              .total()
+              .times(1.0 / count);
       gateway.pace(PACE_MS);
-      double theirToken =
-          sum(cpu.aboveIdle(() -> peer.run(CLIENTS, CLIENTS, SHORT_PROMPT, LONG_ANSWER)))
-              / CLIENTS
-              / LONG_ANSWER;
+      Estimate theirToken =
+          cpu.aboveIdle(() -> peer.run(CLIENTS, CLIENTS, SHORT_PROMPT, LONG_ANSWER))
+              .total()
+              .times(1.0 / CLIENTS / LONG_ANSWER);
       gateway.pace(0);
       gateway.processes.kill(name);
       results
           .peers()
           .put(
               plain ? "pass-through" : Processes.liteLlmVersion(),
-              Math.round(theirRequest)
+              Math.round(theirRequest.value())
                   + " µs for a short request, "
-                  + Math.round(theirToken)
+                  + Math.round(theirToken.value())
                   + " µs for a streamed token");
       results
           .goals()
@@ -164,22 +148,15 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
               plain
                   ? Goal.atMost(
                       "CPU for a streamed token, over the pass-through's",
-                      Math.round(100 * token / theirToken),
+                      token.over(theirToken).times(100),
                       350,
                       "%")
                   : Goal.atMost(
                       "CPU for a short request, over LiteLLM's",
-                      Math.round(100 * request / theirRequest),
+                      request.over(theirRequest).times(100),
                       15,
                       "%"));
     }
-  }
-
-  private double perToken(String name, Meter cpu, Load load) {
-    return report(
-        name,
-        cpu.aboveIdle(() -> load.run(STREAMS, CLIENTS, SHORT_PROMPT, LONG_ANSWER)),
-        STREAMS * LONG_ANSWER);
   }
 
   /** Microsoft's trace of a chat service, at four times its speed. */
@@ -228,17 +205,5 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
       total += megabytes;
     }
     return total;
-  }
-
-  private double report(String name, Map<String, Double> used, int count) {
-    used.forEach((role, time) ->
-        results.figures().put(name + ", " + role + ", µs", Math.round(time / count)));
-    results.figures().put(name + ", all roles, µs", Math.round(sum(used) / count));
-    progress.say(name + ": " + Math.round(sum(used) / count) + " µs");
-    return sum(used) / count;
-  }
-
-  private static double sum(Map<String, Double> parts) {
-    return parts.values().stream().mapToDouble(Double::doubleValue).sum();
   }
 }

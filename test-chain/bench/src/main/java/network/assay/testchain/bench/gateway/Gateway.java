@@ -99,7 +99,7 @@ final class Gateway implements AutoCloseable {
 
   /** The stand-in takes longer prompts than the model, so the roles get a store of their own. */
   private static Manifest withLongContext(LocalModel model, Path folder) throws IOException {
-    Manifest manifest = model.manifest().named(FAST).withContextTokens(32_768);
+    Manifest manifest = model.manifest().named(FAST).withContextTokens(262_144);
     Path files = Files.createDirectory(folder.resolve("files"));
     for (String role : manifest.files().keySet()) {
       Files.createSymbolicLink(files.resolve(role), model.path(role));
@@ -135,6 +135,8 @@ final class Gateway implements AutoCloseable {
               models,
               "inputPrice",
               100_000,
+              "cachedPrice",
+              10_000,
               "outputPrice",
               400_000,
               "slots",
@@ -340,6 +342,16 @@ final class Gateway implements AutoCloseable {
       difference = paid() - costs.values().stream().mapToLong(Long::longValue).sum();
     }
     return difference;
+  }
+
+  /** The receipts that the first proxy has so far. */
+  List<InferenceReceipt> receipts() throws IOException {
+    try (Stream<Path> files = Files.list(devnet.layout().folder().resolve("proxy/receipts"))) {
+      return files
+          .filter(file -> file.toString().endsWith(".json"))
+          .map(file -> InferenceReceipt.parse(JsonMapper.shared().readTree(file)))
+          .toList();
+    }
   }
 
   long paid() {

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetLogging;
 import network.assay.testchain.devnet.HubModels;
@@ -101,7 +102,7 @@ public final class GatewayBenchCommand extends BenchmarkCommand {
         .add(
             Goal.atLeast(
                 "throughput of eight devices over one",
-                800 * one / paced(new Load(proxy, Gateway.SHARED), 8),
+                Estimate.timed((double) (800 * one / paced(new Load(proxy, Gateway.SHARED), 8))),
                 750,
                 "%"));
     gateway.stop("proxy");

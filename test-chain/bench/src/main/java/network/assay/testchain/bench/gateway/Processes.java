@@ -179,6 +179,11 @@ final class Processes implements AutoCloseable {
     return port;
   }
 
+  /** Reads one process's CPU time. */
+  Meter meter(String name) {
+    return new Meter(() -> Map.of(name, cpuUs(get(name).toHandle())));
+  }
+
   Process get(String name) {
     return Objects.requireNonNull(all.get(name));
   }

@@ -22,6 +22,7 @@ import network.assay.testchain.bench.inference.CheckpointTrials.Signer;
 import network.assay.testchain.bench.inference.CheckpointTrials.Trial;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetCheckpoint;
 import network.assay.testchain.devnet.DevnetLogging;
@@ -233,11 +234,12 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
         IntFunction<Call> requests =
             number ->
                 tools ? CheckpointRequests.toolCall(number, "auto") : cheated(64).apply(number);
-        long perMille =
+        Estimate perMille =
             ServingSpeed.perMille(
                 number -> network.proxy().greedy(GRANITE, requests.apply(number)),
                 number -> bare.greedy("model", requests.apply(number)),
-                count(2, 4));
+                count(4, 10));
+        results.figure((tools ? "tool calls" : "text") + ": throughput, per mille", perMille);
         results
             .goals()
             .add(

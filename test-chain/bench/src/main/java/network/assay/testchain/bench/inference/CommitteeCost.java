@@ -7,6 +7,7 @@ import java.util.function.LongSupplier;
 import network.assay.testchain.bench.inference.OpenAiLoad.Round;
 import network.assay.testchain.bench.inference.OpenAiLoad.Sample;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Waiting;
@@ -41,7 +42,7 @@ final class CommitteeCost {
   }
 
   void singleChats(int count) throws IOException, InterruptedException {
-    long ppm = measure("single chats", count, 1, network.proxy()::chat, network::engineCpuNs);
+    Estimate ppm = measure("single chats", count, 1, network.proxy()::chat, network::engineCpuNs);
     results
         .goals()
         .add(
@@ -84,7 +85,7 @@ final class CommitteeCost {
   }
 
   /** The idle rate is the lower of two quiet periods, because late re-runs can run into either. */
-  private long measure(
+  private Estimate measure(
       String load, int count, int concurrency, IntFunction<Sample> request, LongSupplier provider)
       throws IOException, InterruptedException {
     Waiting.pause(IDLE); // Re-runs of earlier requests outlast their first result.
@@ -127,8 +128,11 @@ final class CommitteeCost {
           name
               + "the idle periods cost more than the load. Repeat on a quiet machine, or raise --chats.");
     }
-    long ppm = Math.round(1e6 * committeeNs / providerNs);
-    results.figures().put(name + "committee over provider, ppm", ppm);
+    // The idle rate varies, and so does the number of re-runs, by twice its square root.
+    double idleNoiseNs = idleShare * (double) Math.abs(before.committeeNs() - after.committeeNs());
+    double noiseNs = idleNoiseNs + 2 * committeeNs / Math.sqrt((double) Math.max(1, reRuns));
+    Estimate ppm = new Estimate(committeeNs, noiseNs).times(1e6 / providerNs);
+    results.figure(name + "committee over provider, ppm", ppm);
     return ppm;
   }
 }

@@ -197,11 +197,9 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
                   ? llama.baseUrl()
                   : URI.create(serving.vllm().orElseThrow().url()).resolve("/v1"));
       results.add(ServingSpeed.measure(name + ", ", network.proxy(), bare, rounds));
-      results
-          .figures()
-          .put(
-              name + ", tool calls: throughput beside the bare engine, per mille",
-              ServingSpeed.toolCallsPerMille(network.proxy(), bare, rounds));
+      results.figure(
+          name + ", tool calls: throughput beside the bare engine, per mille",
+          ServingSpeed.toolCallsPerMille(network.proxy(), bare, rounds));
     }
   }
 }

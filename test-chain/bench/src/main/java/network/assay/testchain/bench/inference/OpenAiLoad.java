@@ -64,7 +64,7 @@ final class OpenAiLoad {
   }
 
   /** With the chat template it is 64 tokens, and it asks for more than 96. */
-  private static String story(int number) {
+  static String story(int number) {
     return ("%s stories are my favorite. Please write a very long one, with many details and several chapters, about a %s who moves to a"
             + " distant %s in winter.")
         .formatted(

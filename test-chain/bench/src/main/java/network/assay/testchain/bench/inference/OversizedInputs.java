@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.HubModels;
 
@@ -67,7 +68,10 @@ final class OversizedInputs {
                 .goals()
                 .add(
                     Goal.atMost(
-                        name + ": CPU time", (cpuNs(network) - before) / 1_000_000, 1_000, "ms"));
+                        name + ": CPU time",
+                        Estimate.timed((double) ((cpuNs(network) - before) / 1_000_000)),
+                        1_000,
+                        "ms"));
           });
     }
     return results;

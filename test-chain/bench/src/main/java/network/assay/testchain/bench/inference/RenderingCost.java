@@ -17,6 +17,7 @@ import network.assay.oracle.models.chat.PromptCodec;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.verify.Finding;
 import network.assay.testchain.bench.report.BenchReport;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetException;
 
@@ -87,7 +88,7 @@ record RenderingCost(RenderingCodec codec, Results results) {
         .add(
             BenchReport.Goal.atMost(
                 name + ": CPU for a token, beside a text a quarter as long",
-                Math.round(1_000 * whole / quarter),
+                Estimate.timed((double) (Math.round(1_000 * whole / quarter))),
                 GROWTH_MAX_PER_MILLE,
                 "per mille"));
   }

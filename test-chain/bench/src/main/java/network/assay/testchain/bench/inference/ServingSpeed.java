@@ -3,9 +3,11 @@ package network.assay.testchain.bench.inference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import network.assay.testchain.bench.inference.OpenAiLoad.Round;
 import network.assay.testchain.bench.inference.OpenAiLoad.Sample;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 
 /**
@@ -29,13 +31,13 @@ final class ServingSpeed {
   }
 
   /** Requests with a grammar and a narrow sampler, for which llama-server must sort all logits. */
-  static long toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare, int rounds)
+  static Estimate toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare, int rounds)
       throws InterruptedException {
     return perMille(network::toolCall, bare::toolCall, rounds);
   }
 
   /** The throughput of single requests, which take turns. */
-  static long perMille(IntFunction<Sample> network, IntFunction<Sample> bare, int rounds)
+  static Estimate perMille(IntFunction<Sample> network, IntFunction<Sample> bare, int rounds)
       throws InterruptedException {
     List<Round> ours = new ArrayList<>();
     List<Round> theirs = new ArrayList<>();
@@ -43,7 +45,16 @@ final class ServingSpeed {
       ours.add(OpenAiLoad.run(round, 1, 1, network));
       theirs.add(OpenAiLoad.run(round, 1, 1, bare));
     }
-    return (long) (1_000 * tokensPerS(ours) / tokensPerS(theirs));
+    return perMille(ours, theirs);
+  }
+
+  /** Compares the times for a token, of rounds that had the same prompts. */
+  private static Estimate perMille(List<Round> ours, List<Round> theirs) {
+    return Estimate.ratio(timesPerToken(theirs), timesPerToken(ours)).times(1_000);
+  }
+
+  private static double[] timesPerToken(List<Round> rounds) {
+    return rounds.stream().mapToDouble(round -> 1 / tokensPerS(List.of(round))).toArray();
   }
 
   private static void compare(
@@ -63,6 +74,14 @@ final class ServingSpeed {
       (bareNext ? theirs : ours)
           .add(OpenAiLoad.run(first, perRound, concurrency, bareNext ? bare::chat : network::chat));
     }
+    Estimate later =
+        Estimate.mean(
+            IntStream.range(0, rounds)
+                .mapToDouble(round ->
+                    (double)
+                        (firstTokenMs(List.of(ours.get(round)))
+                            - firstTokenMs(List.of(theirs.get(round)))))
+                .toArray());
     String load = prefix + concurrency + " concurrent: ";
     results.figures().put(load + "tokens a minute", Math.round(60 * tokensPerS(ours)));
     results.figures().put(load + "first token, median ms", firstTokenMs(ours));
@@ -79,7 +98,7 @@ final class ServingSpeed {
         .add(
             Goal.atLeast(
                 load + "throughput beside the bare engine",
-                (long) (1_000 * tokensPerS(ours) / tokensPerS(theirs)),
+                perMille(ours, theirs),
                 970,
                 "per mille"));
     results
@@ -87,7 +106,7 @@ final class ServingSpeed {
         .add(
             Goal.atMost(
                 load + "first token later than the bare engine's",
-                firstTokenMs(ours) - firstTokenMs(theirs),
+                new Estimate(Math.max(0, later.value()), later.noise()),
                 50,
                 "ms"));
   }

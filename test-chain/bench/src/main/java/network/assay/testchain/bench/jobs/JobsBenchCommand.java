@@ -12,6 +12,7 @@ import java.util.Set;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
 import picocli.CommandLine.Command;
@@ -76,12 +77,22 @@ public final class JobsBenchCommand extends BenchmarkCommand {
       figures.put("transitions_ms", m.nanos() / 1_000_000);
       figures.put("transitions_per_s", m.perSecond());
       figures.put("fsync_us", m.fsyncUs());
-      goals.add(Goal.atLeast("durable job transitions, fsync on", m.perSecond(), 3_000, "per s"));
+      goals.add(
+          Goal.atLeast(
+              "durable job transitions, fsync on",
+              Estimate.timed((double) m.perSecond()),
+              3_000,
+              "per s"));
     }
     if (parts.contains(Part.WARM)) {
       List<Long> ms = LiveJobs.warmMs(Files.createDirectory(folder.resolve("w")), starts, progress);
       spread("submit_to_running_builtin", ms);
-      goals.add(Goal.atMost("warm submit → running, built in, p50", median(ms), 300, "ms"));
+      goals.add(
+          Goal.atMost(
+              "warm submit → running, built in, p50",
+              Estimate.timed((double) median(ms)),
+              300,
+              "ms"));
     }
     if (parts.contains(Part.CONTAINER)) {
       container(folder, progress);
@@ -105,7 +116,7 @@ public final class JobsBenchCommand extends BenchmarkCommand {
       goals.add(
           Goal.atMost(
               "warm submit → the container's first instruction, p50",
-              median(ms.begun()),
+              Estimate.timed((double) (median(ms.begun()))),
               1_000,
               "ms"));
     } catch (InterruptedException e) {
@@ -130,7 +141,7 @@ public final class JobsBenchCommand extends BenchmarkCommand {
                 goals.add(
                     Goal.atMost(
                         "cached image of " + largeMib + " MiB, submit → first instruction, p50",
-                        median(ms),
+                        Estimate.timed((double) median(ms)),
                         2_000,
                         "ms"));
                 return LargeInput.transfer(consumer, image, folder.resolve("input"), bytes);
@@ -163,7 +174,7 @@ public final class JobsBenchCommand extends BenchmarkCommand {
 
   private void goal(String name, String figure, List<Long> ms) {
     spread(figure + "_to_running_elsewhere", ms);
-    goals.add(Goal.atMost(name, ms.getLast(), 15_000, "ms"));
+    goals.add(Goal.atMost(name, Estimate.timed((double) ms.getLast()), 15_000, "ms"));
   }
 
   private static long median(List<Long> sorted) {

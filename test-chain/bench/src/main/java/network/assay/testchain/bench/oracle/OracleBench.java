@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.CurveLibrary;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Sleep;
 import network.assay.testchain.devnet.DevnetException;
 
@@ -125,9 +126,16 @@ final class OracleBench {
       Load.Result whole = new Load(committee, jobs.subList(0, full), 0).full();
       String name = n + "_nodes_";
       put(name, whole);
-      goals.add(Goal.atLeast(name + "verdicts", whole.perSecond(), goalPerSecond, "1/s"));
+      goals.add(
+          Goal.atLeast(
+              name + "verdicts", Estimate.timed((double) whole.perSecond()), goalPerSecond, "1/s"));
       if (n != 31) {
-        goals.add(Goal.atMost(name + "cpu_a_verdict_and_node", whole.nodeCpuUs(), 300, "us"));
+        goals.add(
+            Goal.atMost(
+                name + "cpu_a_verdict_and_node",
+                Estimate.timed((double) whole.nodeCpuUs()),
+                300,
+                "us"));
       }
       if (paced > 0) {
         Load.Result calm =
@@ -136,7 +144,10 @@ final class OracleBench {
         figures.put(name + "calm_last_observation_to_block_p99_ms", calm.latencyMs(99));
         goals.add(
             Goal.atMost(
-                name + "last_observation_to_block_p50", calm.latencyMs(50), BLOCK_MS + 500, "ms"));
+                name + "last_observation_to_block_p50",
+                Estimate.timed((double) calm.latencyMs(50)),
+                BLOCK_MS + 500,
+                "ms"));
       }
       if (withFaults) {
         int f = (n - 1) / 3;
@@ -206,7 +217,8 @@ final class OracleBench {
     Load.Result some = load.full();
     put(name, some);
     long percentLeft = some.perSecond() * 100 / Math.max(1, all.perSecond());
-    goals.add(Goal.atLeast(name + "throughput_left", percentLeft, 60, "%"));
+    goals.add(
+        Goal.atLeast(name + "throughput_left", Estimate.timed((double) percentLeft), 60, "%"));
   }
 
   private void put(String name, Load.Result result) {

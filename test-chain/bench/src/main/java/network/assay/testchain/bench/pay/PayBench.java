@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import network.assay.contracts.protocol.Address;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.Progress;
@@ -193,12 +194,12 @@ final class PayBench {
         List.of(
             Goal.atMost(
                 "a payment's part of a request, p50",
-                figures.getOrDefault("payment.p50.us", Long.MAX_VALUE),
+                Estimate.timed((double) figures.getOrDefault("payment.p50.us", Long.MAX_VALUE)),
                 2_000,
                 "µs"),
             Goal.atLeast(
                 "paid requests a second, trivial model",
-                figures.getOrDefault("requests.perSecond", 0L),
+                Estimate.timed((double) figures.getOrDefault("requests.perSecond", 0L)),
                 1_000,
                 "1/s"),
             Goal.atMost(

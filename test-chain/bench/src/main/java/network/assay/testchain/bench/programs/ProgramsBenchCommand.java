@@ -33,6 +33,7 @@ import network.assay.oracle.verify.work.UnitBands;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.BenchmarkCommand;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetException;
 import network.assay.testchain.devnet.DevnetPrograms;
@@ -182,7 +183,12 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
     results.peers().put("plain peft", plainMs + " CPU ms for the same unit, in this run");
     results
         .goals()
-        .add(Goal.atMost("training's CPU time over plain peft's", 100 * ownMs / plainMs, 110, "%"));
+        .add(
+            Goal.atMost(
+                "training's CPU time over plain peft's",
+                Estimate.timed((double) (100 * ownMs / plainMs)),
+                110,
+                "%"));
     long rerunsMs = reruns(runner, program, rows.findPath("data").asString(), files);
     results.figures().put("four re-runs with their start, CPU ms", rerunsMs);
     results
@@ -190,7 +196,7 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
         .add(
             Goal.atMost(
                 "their share of 256 such units",
-                1_000 * rerunsMs / (UNITS * ownMs),
+                Estimate.timed((double) (1_000 * rerunsMs / (UNITS * ownMs))),
                 20,
                 "per mille"));
   }

@@ -22,7 +22,7 @@ public record BenchReport(
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
-  /** One goal; {@code met} only where the value was measured. */
+  /** One goal. It is met only by a value that was measured, and by more than its noise. */
   public record Goal(String name, long value, long goal, String unit, boolean met) {
     public static Goal atLeast(String name, long value, long goal, String unit) {
       return new Goal(name, value, goal, unit, value >= goal);
@@ -30,6 +30,17 @@ public record BenchReport(
 
     public static Goal atMost(String name, long value, long goal, String unit) {
       return new Goal(name, value, goal, unit, value <= goal);
+    }
+
+    public static Goal atLeast(String name, Estimate found, long goal, String unit) {
+      return new Goal(
+          name, Math.round(found.value()), goal, unit, found.value() - found.noise() >= goal);
+    }
+
+    /** A cost that is below zero even with its noise was measured wrongly. */
+    public static Goal atMost(String name, Estimate cost, long goal, String unit) {
+      double most = cost.value() + cost.noise();
+      return new Goal(name, Math.round(cost.value()), goal, unit, most >= 0 && most <= goal);
     }
   }
 

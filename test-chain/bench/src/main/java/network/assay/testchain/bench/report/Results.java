@@ -12,6 +12,12 @@ public record Results(
     return new Results(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
   }
 
+  /** Reports a figure with its noise. */
+  public void figure(String name, Estimate found) {
+    figures.put(name, Math.round(found.value()));
+    figures.put(name + ", noise", Math.round(found.noise()));
+  }
+
   public void add(Results part) {
     figures.putAll(part.figures);
     peers.putAll(part.peers);

@@ -10,6 +10,7 @@ import network.assay.coordinator.match.OfferView;
 import network.assay.coordinator.match.Request;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 
 /** One run of everything, and what it came to beside the goals. */
 final class SchedulerBench {
@@ -33,20 +34,20 @@ final class SchedulerBench {
     goals.add(
         Goal.atLeast(
             "placements with GPU constraints, 5,000 nodes",
-            small.placedPerCpuSecond(),
+            Estimate.timed((double) small.placedPerCpuSecond()),
             10_000,
             "per s"));
     goals.add(
         Goal.atMost(
             "the same, p99 of one placement or refusal, wall clock",
-            small.samples().percentileUs(99),
+            Estimate.timed((double) small.samples().percentileUs(99)),
             20_000,
             "µs"));
     Steady.Result large = steady(100_000);
     goals.add(
         Goal.atLeast(
             "placements with GPU constraints, 100,000 nodes",
-            large.placedPerCpuSecond(),
+            Estimate.timed((double) large.placedPerCpuSecond()),
             5_000,
             "per s"));
     traces();

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.work.MatrixDraw;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.gemm.GemmCheck;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 
 /** What an oracle pays to check the opened rows of a GPU challenge: processor time and memory. */
 final class CheckTimes {
@@ -61,7 +62,9 @@ final class CheckTimes {
     figures.put("check_n" + n + "_live_kib", liveKib);
     figures.put("opening_n" + n + "_bytes", (long) work.opening().length);
     String what = "check of a GPU challenge, n = " + n;
-    goals.add(Goal.atMost(what + ", one core", cpuMs[repeats / 2], goalMs, "ms"));
+    goals.add(
+        Goal.atMost(
+            what + ", one core", Estimate.timed((double) (cpuMs[repeats / 2])), goalMs, "ms"));
     long rowsKib = (long) MatrixDraw.ROWS * n * Integer.BYTES / 1_024;
     goals.add(Goal.atMost(what + ", memory beside a round's opened rows", liveKib, rowsKib, "KiB"));
   }

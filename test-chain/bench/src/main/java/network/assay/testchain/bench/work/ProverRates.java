@@ -11,6 +11,7 @@ import network.assay.agent.gpu.matrix.MatrixEngine;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 
 /** What a round of matrix work takes on each engine that this machine has. */
 final class ProverRates {
@@ -86,7 +87,9 @@ final class ProverRates {
       long share = round * 100 / library;
       figures.put("prove_" + engine + "_percent_of_cublas", share);
       if (engine.equals("cublas")) {
-        goals.add(Goal.atLeast("a round over cuBLASLt's product", share, 70, "%"));
+        goals.add(
+            Goal.atLeast(
+                "a round over cuBLASLt's product", Estimate.timed((double) share), 70, "%"));
       }
     }
   }
@@ -107,7 +110,12 @@ final class ProverRates {
       figures.put(
           ours + "_round_percent_of_peer",
           figures.getOrDefault(ours + "_mops", 0L) * 100 / peerMops);
-      goals.add(Goal.atLeast("the challenge's product over ONNX Runtime's", share, 70, "%"));
+      goals.add(
+          Goal.atLeast(
+              "the challenge's product over ONNX Runtime's",
+              Estimate.timed((double) share),
+              70,
+              "%"));
       peers.put(
           OnnxProduct.NAME,
           "measured in this run, on all processors: 8-bit integers, with operands and result in place;"

@@ -30,6 +30,12 @@ function engine() {
     const body = JSON.parse((await text(request)) || "{}");
     paceMs = body.paceMs ?? paceMs;
     if (!body.max_tokens) return response.end(JSON.stringify({ data: [{ id: "stand-in" }] }));
+    if (body.messages && !body.stream) {
+      const choices = [{ index: 0, message: { role: "assistant", content: recording[0].text }, finish_reason: "length" }];
+      const usage = { prompt_tokens: 1, completion_tokens: 1, total_tokens: 2 };
+      response.writeHead(200, { "content-type": "application/json" });
+      return response.end(JSON.stringify({ id: "a", created: 1, model: "stand-in", object: "chat.completion", choices, usage }));
+    }
     const events = body.messages ? chunks : body.ignore_eos ? certain : completions;
     response.writeHead(200, { "content-type": "text/event-stream" });
     for (let at = 0; at < body.max_tokens && !response.destroyed; at++) {

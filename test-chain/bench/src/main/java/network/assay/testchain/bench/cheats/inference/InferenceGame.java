@@ -93,7 +93,7 @@ final class InferenceGame {
     try {
       RerunQueue.Turn turn = queue.take();
       queue.finish(turn, 1);
-      return turn.leaf();
+      return turn.leaves().getFirst();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);
@@ -196,7 +196,7 @@ final class InferenceGame {
             .count();
   }
 
-  private static InferenceResponse response(Bytes32 request) {
+  static InferenceResponse response(Bytes32 request) {
     return new InferenceResponse(
         request,
         Bytes32.ZERO,

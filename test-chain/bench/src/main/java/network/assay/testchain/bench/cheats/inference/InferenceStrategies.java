@@ -82,6 +82,7 @@ public final class InferenceStrategies {
             effort.candidates() / 4,
             effort.searchSeed())
         .forEach(policy -> measured.add(measure("found by search: ", policy)));
+    measured.addAll(new ConversationGame(committee, ledger).measure(effort.searchSeed()));
     measured.add(consumer());
     return measured;
   }

@@ -15,6 +15,7 @@ import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.telemetry.Intake;
 import network.assay.oracle.node.telemetry.TelemetryStore;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.devnet.Progress;
 
@@ -44,7 +45,7 @@ public final class IntakeBench {
     results.goal(
         Goal.atMost(
             "intake: CPU time for a batch with ten times the devices",
-            100 * large.cpuNanos() / small.cpuNanos(),
+            Estimate.timed((double) (100 * large.cpuNanos() / small.cpuNanos())),
             125,
             "%"));
   }
@@ -59,7 +60,7 @@ public final class IntakeBench {
     results.goal(
         Goal.atLeast(
             name + "verified and stored on one core",
-            cost.batches() * NANOS_PER_S / cost.cpuNanos(),
+            Estimate.timed((double) (cost.batches() * NANOS_PER_S / cost.cpuNanos())),
             2_000,
             "batches/s"));
     return cost;

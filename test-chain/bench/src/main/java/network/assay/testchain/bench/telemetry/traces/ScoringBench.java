@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.telemetry.score.HourScorer;
 import network.assay.contracts.protocol.telemetry.score.HourScores;
 import network.assay.contracts.protocol.telemetry.score.ProofJudge;
 import network.assay.testchain.bench.report.BenchReport.Goal;
+import network.assay.testchain.bench.report.Estimate;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.devnet.Progress;
 
@@ -52,7 +53,10 @@ public final class ScoringBench {
         Goal.atLeast("simulated honest devices scored active", active, devices, "devices"));
     results.goal(
         Goal.atMost(
-            "scoring, for each 10,000 device-hours", elapsedMs * 10_000 / devices, 60_000, "ms"));
+            "scoring, for each 10,000 device-hours",
+            Estimate.timed((double) (elapsedMs * 10_000 / devices)),
+            60_000,
+            "ms"));
   }
 
   private HourScorer add(long hour, int devices, List<HourMemory> lookBack) {
