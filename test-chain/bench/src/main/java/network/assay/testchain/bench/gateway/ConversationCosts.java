@@ -155,8 +155,10 @@ public final class ConversationCosts {
   }
 
   private Conversation started(int port, int historyTokens) {
+    // A request may have at most 1,024 messages, so a longer history has longer ones.
+    int messageTokens = historyTokens > 100_000 ? 1_000 : 200;
     Conversation conversation =
-        new Conversation(port, seeds++).withHistory(historyTokens / 200, 200);
+        new Conversation(port, seeds++).withHistory(historyTokens / messageTokens, messageTokens);
     conversation.turn(QUESTION_TOKENS, ANSWER_TOKENS);
     return conversation;
   }
