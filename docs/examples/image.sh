@@ -4,7 +4,8 @@
 #
 #   docs/examples/image.sh images/povray /usr/bin/povray /etc/povray
 #
-# With $IMAGE_ROOT, the image starts from that scratch folder, which is then deleted.
+# With $IMAGE_ROOT, the image starts from that scratch folder, which is then deleted. With $IMAGE_COMPLETE too, that
+# folder is a whole system: it gets no busybox, and its files keep their owners.
 # A provider who names the folder "images" in agent.json runs it; a consumer orders it by the digest.
 set -eu
 [ $# -ge 1 ] || { echo "usage: $0 FOLDER [PROGRAM-OR-FOLDER...]" >&2; exit 2; }
@@ -21,12 +22,16 @@ copy() {
   if [ -d "$1" ]; then cp -R "$1" "$root$1"; else cp -L "$1" "$root$1"; fi
 }
 
-mkdir -p "$root/bin" "$root/tmp" "$root/etc"
-echo 'root:x:0:0:root:/tmp:/bin/sh' >"$root/etc/passwd"
-cp /bin/busybox "$root/bin/busybox"
-for applet in $(/bin/busybox --list); do
-  [ "$applet" = busybox ] || ln -s busybox "$root/bin/$applet"
-done
+search=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin owners=''
+if [ -z "${IMAGE_COMPLETE:-}" ]; then
+  search=/usr/bin:/bin owners='--owner=0 --group=0'
+  mkdir -p "$root/bin" "$root/tmp" "$root/etc"
+  echo 'root:x:0:0:root:/tmp:/bin/sh' >"$root/etc/passwd"
+  cp /bin/busybox "$root/bin/busybox"
+  for applet in $(/bin/busybox --list); do
+    [ "$applet" = busybox ] || ln -s busybox "$root/bin/$applet"
+  done
+fi
 for path in "$@"; do
   copy "$path"
   # ldd says "name => /path (address)", or "/path (address)" of the loader.
@@ -52,11 +57,12 @@ size() { stat -c %s "$blobs/$1"; }
 oci=application/vnd.oci.image
 
 # No times, names or order of this machine: the same files give the same digest.
-tar --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner -C "$root" -cf "$into/layer" .
+# shellcheck disable=SC2086 # two options, or none
+tar --sort=name --mtime=@0 $owners --numeric-owner -C "$root" -cf "$into/layer" .
 layer=$(keep "$into/layer")
 architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
-printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=/usr/bin:/bin"],"Cmd":["/bin/sh"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
-  "$architecture" "$layer" >"$into/config"
+printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=%s"],"Cmd":["/bin/sh"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
+  "$architecture" "$search" "$layer" >"$into/config"
 config=$(keep "$into/config")
 printf '{"schemaVersion":2,"mediaType":"%s.manifest.v1+json","config":{"mediaType":"%s.config.v1+json","digest":"sha256:%s","size":%s},"layers":[{"mediaType":"%s.layer.v1.tar","digest":"sha256:%s","size":%s}]}' \
   "$oci" "$oci" "$config" "$(size "$config")" "$oci" "$layer" "$(size "$layer")" >"$into/manifest"

@@ -20,6 +20,14 @@ if [[ $1 != build ]]; then
   has runc || packages+=(runc)
   has bwrap || packages+=(bubblewrap)
   [[ -x /bin/busybox ]] || packages+=(busybox-static)
+  # Outgoing traffic, and rentals with their volumes.
+  has slirp4netns || packages+=(slirp4netns)
+  [[ -x /usr/sbin/nft ]] || packages+=(nftables)
+  has ip || packages+=(iproute2)
+  [[ -x /usr/sbin/sshd ]] || packages+=(openssh-server)
+  compgen -G '/usr/lib/*/libnss_wrapper.so' >/dev/null || packages+=(libnss-wrapper)
+  has rsync || packages+=(rsync)
+  has restic || packages+=(restic)
   has docker-registry || packages+=(docker-registry)
   has softhsm2-util || packages+=(softhsm2)
   # Device readings travel through a real MQTT broker.
@@ -38,7 +46,8 @@ fi
 if [[ $1 == deep ]]; then
   # The testnet story has a network namespace for each role, and a TLS proxy.
   [[ -x /usr/sbin/nginx ]] || packages+=(nginx)
-  has ip || packages+=(iproute2)
+  # Ordinary containers and rentals run on a Debian image.
+  [[ -x /usr/sbin/debootstrap ]] || packages+=(debootstrap)
   # A container job trains a model with real PyTorch.
   [[ -d /usr/lib/python3/dist-packages/torch ]] || packages+=(python3-torch python3-numpy)
 fi

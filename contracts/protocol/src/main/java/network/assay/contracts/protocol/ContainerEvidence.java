@@ -159,7 +159,7 @@ public record ContainerEvidence(
 
   /** The exit code that this evidence must have for the job to be paid. */
   public int payableExitCode(ContainerJob job, boolean metered) {
-    return job.has(ContainerFeature.PAID_ON_DELIVERY) || (metered && wasEnded()) ? exitCode : 0;
+    return job.paysForFailure() || (metered && wasEnded()) ? exitCode : 0;
   }
 
   /** What the WorkCommit names as its workRoot. */
@@ -249,7 +249,7 @@ public record ContainerEvidence(
         }
         bytes += file.bytes();
       }
-      boolean failed = exitCode != 0 && job.has(ContainerFeature.PAID_ON_DELIVERY);
+      boolean failed = exitCode != 0 && job.paysForFailure();
       boolean required = !wasEnded() && !failed && !job.has(ContainerFeature.OPTIONAL_OUTPUTS);
       if ((held.isEmpty() && required) || held.size() > output.filesMax()) {
         return Optional.of(

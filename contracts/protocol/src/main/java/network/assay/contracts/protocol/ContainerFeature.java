@@ -25,7 +25,23 @@ public enum ContainerFeature {
   /** The consumer pays by the second with vouchers, while the container runs. */
   VOUCHERS,
   /** The container is a listed program, and oracles re-run a sample of its units. */
-  REPLAYED;
+  REPLAYED,
+  /**
+   * The log rotates instead of ending the job, outputs that do not fit the list of files become an
+   * archive, and a failed job that is paid for its usage returns what it wrote.
+   */
+  FULL_RESULT,
+  /** The root file system is writable, and the container has Docker's usual capabilities. */
+  WRITABLE_ROOT,
+  /** The container may connect to public addresses. */
+  OPEN_NETWORK,
+  /** A machine with a shell, which runs until its consumer stops it or its escrow runs out. */
+  RENTAL;
+
+  /** Whether only some providers offer it. Replicas, programs and attested jobs never use it. */
+  public boolean isOptIn() {
+    return compareTo(FULL_RESULT) >= 0;
+  }
 
   /** The name in a specification, such as {@code file-names}. */
   public String text() {

@@ -207,6 +207,7 @@ public record ContainerJob(
         serve);
     require(gpus >= 0 && gpus <= GPUS_MAX, "gpus", "0 to " + GPUS_MAX, gpus);
     requireOutputs(outputs, features);
+    requireOptIns(features, egress);
     require(
         !features.contains(ContainerFeature.REPLAYED)
             || (env.getOrDefault(PROGRAM, "").matches("0x[0-9a-f]{64}")
@@ -214,6 +215,27 @@ public record ContainerJob(
                     .containsAll(features)),
         "features",
         "replayed with " + PROGRAM + " and no other feature than file-names",
+        features);
+  }
+
+  private static void requireOptIns(Set<ContainerFeature> features, List<String> egress) {
+    require(
+        !features.contains(ContainerFeature.ATTESTED)
+            || features.stream().noneMatch(ContainerFeature::isOptIn),
+        "features",
+        "an attested job in the strict sandbox",
+        features);
+    require(
+        egress.isEmpty() || !features.contains(ContainerFeature.OPEN_NETWORK),
+        "egress",
+        "none with an open network",
+        egress);
+    require(
+        !features.contains(ContainerFeature.RENTAL)
+            || features.containsAll(
+                Set.of(ContainerFeature.VOUCHERS, ContainerFeature.WRITABLE_ROOT)),
+        "features",
+        "rental with vouchers and writable-root",
         features);
   }
 
@@ -290,6 +312,12 @@ public record ContainerJob(
   /** Whether the provider is paid for the run, whatever the consumer thinks of the result. */
   public boolean paysForUsage() {
     return has(ContainerFeature.PAID_ON_DELIVERY) || has(ContainerFeature.VOUCHERS);
+  }
+
+  /** Whether a run that fails has a result too, for which the provider is paid. */
+  public boolean paysForFailure() {
+    return has(ContainerFeature.PAID_ON_DELIVERY)
+        || (has(ContainerFeature.VOUCHERS) && has(ContainerFeature.FULL_RESULT));
   }
 
   /** The same beginning in this folder. */

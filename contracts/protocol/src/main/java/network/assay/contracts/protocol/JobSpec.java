@@ -168,6 +168,11 @@ public record JobSpec(
     require(!job.has(ContainerFeature.REPLAYED), FEATURES, "replicas or replayed", "both");
     require(!job.paysForUsage(), FEATURES, "replicas or payment for usage", "both");
     require(
+        job.features().stream().noneMatch(ContainerFeature::isOptIn),
+        FEATURES,
+        "replicas in the strict sandbox",
+        job.features());
+    require(
         replicas.pictures().isEmpty() || resultBytesMax <= Replicas.SHOWN_BYTES_MAX,
         "resultBytesMax",
         "at most " + Replicas.SHOWN_BYTES_MAX + " where pictures are compared",

@@ -50,6 +50,7 @@ public final class CoordinatorNode implements AutoCloseable {
     PaymentConfiguration.class,
     InferenceConfiguration.class,
     AgentConfiguration.class,
+    RentalConfiguration.class,
     HttpConfiguration.class,
     MetricsConfiguration.class
   };

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceLeaf;
@@ -84,7 +85,7 @@ public record DecryptedResult(
   public Optional<Integer> failure() {
     return container
         .map(ran -> ran.evidence().exitCode())
-        .filter(code -> code != 0 && !JobIds.isMetered(jobId));
+        .filter(code -> code != 0 && !(JobIds.isMetered(jobId) && code == ContainerEvidence.ENDED));
   }
 
   /** Large files that belong to it. */

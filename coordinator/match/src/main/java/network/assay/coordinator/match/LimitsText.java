@@ -29,14 +29,21 @@ final class LimitsText {
       return "no single device offers all of " + needs(needs);
     }
     return lacking.stream()
-        .map(resource ->
-            resource == Resource.TRUST
-                ? "the providers require " + AdmissionRules.USAGE_REQUIRED
-                : "the most %s on offer is %s, and the job asks for %s"
-                    .formatted(
-                        resource.label(),
-                        resource.format(largest.limit(resource)),
-                        resource.format(needs.get(resource).orElseThrow())))
+        .map(resource -> shortfall(resource, needs, largest))
         .collect(Collectors.joining("; "));
+  }
+
+  private static String shortfall(Resource resource, Resources needs, Resources largest) {
+    if (resource == Resource.TRUST) {
+      return "the providers require " + AdmissionRules.USAGE_REQUIRED;
+    }
+    if (resource.isFeature()) {
+      return "no provider offers " + resource.label();
+    }
+    return "the most %s on offer is %s, and the job asks for %s"
+        .formatted(
+            resource.label(),
+            resource.format(largest.limit(resource)),
+            resource.format(needs.get(resource).orElseThrow()));
   }
 }

@@ -272,7 +272,10 @@ class AgentConfiguration {
   @Bean
   GrpcCoordinator coordinator(LoadedAgent config, Channels channels, DeviceSigner signer) {
     return new GrpcCoordinator(
-        config.openCoordinator(channels), signer, new SystemClock(), config.settings().name());
+        () -> config.openCoordinator(channels),
+        signer,
+        new SystemClock(),
+        config.settings().name());
   }
 
   @Bean

@@ -1,6 +1,7 @@
 package network.assay.agent.app;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.container.Cdi;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.KubernetesSettings;
+import network.assay.agent.runtime.container.OptIns;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.agent.runtime.image.PullRules;
 import network.assay.agent.runtime.proxy.EgressPolicy;
@@ -50,6 +52,9 @@ final class AgentContainers {
    * @param serve ports by which consumers reach what their containers serve; empty for none
    * @param kubernetes the cluster of that engine
    * @param programs the manifests of the programs that are sold
+   * @param writableRoot whether jobs may write to their image, with Docker's usual capabilities
+   * @param openNetwork lets jobs connect to public addresses; empty for not at all
+   * @param rent rents out machines; empty for none
    */
   record Choice(
       String engine,
@@ -61,11 +66,41 @@ final class AgentContainers {
       Optional<Egress> egress,
       Optional<PublicPorts> serve,
       Optional<KubernetesSettings> kubernetes,
-      @DefaultValue List<Path> programs) {
+      @DefaultValue List<Path> programs,
+      @DefaultValue("false") boolean writableRoot,
+      Optional<OpenNetwork> openNetwork,
+      Optional<Rent> rent) {
+    OptIns optIns() {
+      try {
+        return new OptIns(writableRoot, openNetwork.map(OpenNetwork::rules), rent.map(Rent::store));
+      } catch (IllegalArgumentException e) {
+        throw new ConfigProblem("containers: " + e.getMessage(), e);
+      }
+    }
+
     Path state(Path dataFolder) {
       return stateFolder.orElse(dataFolder.resolve("containers"));
     }
   }
+
+  /** The rules for outgoing traffic; see {@link OptIns.Network}. */
+  record OpenNetwork(
+      @DefaultValue("125000000") long bytesPerS,
+      @DefaultValue("false") boolean mail,
+      @DefaultValue List<String> blocked,
+      @DefaultValue List<String> dns,
+      Optional<Path> namespace) {
+    OptIns.Network rules() {
+      return new OptIns.Network(bytesPerS, mail, blocked, dns, namespace);
+    }
+  }
+
+  /**
+   * Rentals.
+   *
+   * @param store the coordinator's URL, where volumes are kept
+   */
+  record Rent(URI store) {}
 
   /** Limits on outgoing connections; see {@link EgressPolicy}. */
   record Egress(
@@ -95,6 +130,10 @@ final class AgentContainers {
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {
         throw new ConfigProblem("containers: " + unfit.get());
+      }
+      if (!sandbox.optIns().containsAll(choice.optIns().features())) {
+        throw new ConfigProblem(
+            "containers: writableRoot, openNetwork and rent need the engine \"podman\".");
       }
       Set<RunId> gone = sandbox.sweep(wanted(journal));
       if (choice.kubernetes().isPresent()) {
@@ -126,7 +165,8 @@ final class AgentContainers {
                 choice.imageFolders(),
                 choice.imageBytesMax(),
                 choice.cacheBytesMax().orElse(4 * choice.imageBytesMax()))
-            .pulling(pulls);
+            .pulling(pulls)
+            .offering(choice.optIns());
     Optional<EgressPolicy> egress = choice.egress().map(Egress::policy);
     if (choice.kubernetes().isEmpty()) {
       return Sandboxes.byName(choice.engine(), home, egress);

@@ -19,6 +19,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.agent.app.AgentSettings.OracleAt;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Amounts;
@@ -71,6 +75,8 @@ final class InitCommand implements Callable<Integer> {
 
   @Mixin private InitialSale selling = new InitialSale();
 
+  @Mixin private InitialContainers containers = new InitialContainers();
+
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
@@ -82,16 +88,29 @@ final class InitCommand implements Callable<Integer> {
     }
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
     Optional<InitialSale.Sale> sale = selling.check(checked);
-    BigInteger stake = sale.map(each -> JOB_STAKE.add(each.bond())).orElse(JOB_STAKE);
+    BigInteger stake =
+        sale.map(each -> JOB_STAKE.add(each.bond())).orElse(JOB_STAKE).add(containers.stake());
+    Map<String, String> hosting =
+        containers.values(
+            folder,
+            checked.flatMap(each -> each.description().coordinator()),
+            () -> windowMaxS(checked.orElseThrow()));
     Address device = key("device.key");
     Address provider = key("provider.key");
     if (checked.isPresent()) {
-      checked.get().write(file, config(device, checked.get(), sale, stake));
+      checked.get().write(file, config(device, checked.get(), sale, stake, hosting));
     } else {
-      NewFiles.create(file, template().getBytes(UTF_8));
+      NewFiles.create(file, template(hosting).getBytes(UTF_8));
     }
     print(file, device, provider, stake, checked.map(CheckedNetwork::description));
     return 0;
+  }
+
+  private static long windowMaxS(CheckedNetwork checked) {
+    Deployment at = checked.description().deployment();
+    try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(checked.rpc(), at.chainId()))) {
+      return new AssayContracts(rpc, at).market().params().windowMaxS();
+    }
   }
 
   private Address key(String name) {
@@ -135,7 +154,11 @@ final class InitCommand implements Callable<Integer> {
   }
 
   private String config(
-      Address device, CheckedNetwork checked, Optional<InitialSale.Sale> sale, BigInteger stake)
+      Address device,
+      CheckedNetwork checked,
+      Optional<InitialSale.Sale> sale,
+      BigInteger stake,
+      Map<String, String> hosting)
       throws IOException {
     List<OracleAt> oracles =
         checked.description().oracles().stream()
@@ -146,6 +169,7 @@ final class InitCommand implements Callable<Integer> {
         checked.rpc(),
         checked.description().agentEndpoint().orElseThrow(),
         oracles,
+        hosting,
         Map.of(
             "network",
             "\"network\": " + Json.write(followed(checked.description())),
@@ -155,12 +179,13 @@ final class InitCommand implements Callable<Integer> {
             stake.toString()));
   }
 
-  private String template() throws IOException {
+  private String template(Map<String, String> hosting) throws IOException {
     return fill(
         "my-first-agent",
         rpc.isEmpty() ? List.of(URI.create("http://127.0.0.1:8545")) : rpc,
         new AgentEndpoint("127.0.0.1:8481", Bytes32.ZERO),
         List.of(new OracleAt(Address.ZERO, "127.0.0.1:7701")),
+        hosting,
         Map.of(
             "network",
             "// \"network\": \"https://assay.example#…\"",
@@ -176,6 +201,7 @@ final class InitCommand implements Callable<Integer> {
       List<URI> urls,
       AgentEndpoint coordinator,
       List<OracleAt> oracles,
+      Map<String, String> hosting,
       Map<String, String> more)
       throws IOException {
     Map<String, String> values =
@@ -192,7 +218,9 @@ final class InitCommand implements Callable<Integer> {
           .replaceAll(found ->
               Matcher.quoteReplacement(
                   Objects.requireNonNull(
-                      values.getOrDefault(found.group(1), more.get(found.group(1))))));
+                      values.getOrDefault(
+                          found.group(1),
+                          more.getOrDefault(found.group(1), hosting.get(found.group(1)))))));
     }
   }
 

@@ -73,6 +73,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
   private static Resources limits(Containers here) {
     ContainerLimits most = here.most();
     return Resources.NONE
+        .with(here.sandbox().optIns())
         .with(Resource.CPU, most.cpuMillis())
         .with(Resource.MEMORY, most.memoryBytes())
         .with(Resource.PROCESSES, most.pidsMax())

@@ -97,6 +97,11 @@ public interface Coordinator {
     return new byte[0];
   }
 
+  /** Opens the connection of a rental. */
+  default RentalLink rental(long jobId, Bytes32 orderHash) throws PortException {
+    throw new PortException("this coordinator has no rentals");
+  }
+
   /** Hints for the consumer: at most {@link LogLine#AT_ONCE_MAX} lines at once. */
   default void log(long jobId, List<LogLine> lines) throws PortException {}
 

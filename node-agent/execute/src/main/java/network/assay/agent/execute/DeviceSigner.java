@@ -12,10 +12,12 @@ import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Opening;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TelemetryBatch;
 import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.content.InputKey;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.payment.Sessions;
 
 /**
@@ -70,6 +72,11 @@ public final class DeviceSigner {
   /** Openings may grow as more draws are revealed, so there may be several. */
   public Signed<Opening> opening(Opening message) {
     return sign(message);
+  }
+
+  /** Vouches for the SSH host key of a rental. */
+  public Signature hostKey(Bytes32 orderHash, String hostKey) {
+    return key.sign(RentalTerms.hostKeyDigest(orderHash, hostKey));
   }
 
   public Signed<Offer> offer(Offer message) {

@@ -283,7 +283,35 @@ final class DevnetFiles {
     write(layout.agentConfig(provider.name()), config);
   }
 
-  private static Map<String, Object> containers(ProviderSetup.ContainerSetup setup) {
+  private Map<String, Object> containers(ProviderSetup.ContainerSetup setup) {
+    Map<String, Object> section = new LinkedHashMap<>(strictContainers(setup));
+    if (!setup.optIns().isEmpty()) {
+      section.putAll(setup.optIns());
+      section.put(
+          "most",
+          Map.of(
+              "cpuMillis",
+              4_000,
+              "memoryBytes",
+              8L << 30,
+              "pidsMax",
+              32_768,
+              "diskBytes",
+              8L << 30,
+              "filesMax",
+              4_000_000,
+              "timeMs",
+              3_600_000,
+              "logBytesMax",
+              64 << 20));
+    }
+    if (setup.optIns().containsKey("openNetwork")) {
+      section.put("rent", Map.of("store", coordinatorUrl().toString()));
+    }
+    return section;
+  }
+
+  private static Map<String, Object> strictContainers(ProviderSetup.ContainerSetup setup) {
     Map<String, Object> most = new LinkedHashMap<>();
     most.put("cpuMillis", 2_000);
     most.put("memoryBytes", 1L << 30);

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.agent.runtime.container.ContainerHome;
@@ -41,9 +42,13 @@ record DevnetProviders(Path folder) {
   }
 
   private ProviderSetup containerHost(String name, Path images) {
-    return priced(name, 900_000)
-        .withContainers(
-            new ProviderSetup.ContainerSetup("auto", state(name), images, Optional.of(PER_SECOND)));
+    var strict =
+        new ProviderSetup.ContainerSetup("auto", state(name), images, Optional.of(PER_SECOND));
+    ProviderSetup.ContainerSetup setup = strict;
+    if (Sandboxes.hasPodman()) {
+      setup = Sandboxes.rentalsUnfit().isEmpty() ? strict.renting(Map.of()) : strict.writable();
+    }
+    return priced(name, 900_000).withContainers(setup);
   }
 
   private static ProviderSetup priced(String name, long price) {

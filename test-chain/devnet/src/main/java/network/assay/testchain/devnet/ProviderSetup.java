@@ -2,6 +2,7 @@ package network.assay.testchain.devnet;
 
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import network.assay.agent.execute.Ports;
@@ -46,7 +47,34 @@ public record ProviderSetup(
       Path state,
       Path images,
       Optional<BigInteger> pricePerSecond,
-      boolean trustConsumers) {
+      boolean trustConsumers,
+      Map<String, Object> optIns) {
+    /** With the strict sandbox alone. */
+    public ContainerSetup(
+        String engine,
+        Path state,
+        Path images,
+        Optional<BigInteger> pricePerSecond,
+        boolean trustConsumers) {
+      this(engine, state, images, pricePerSecond, trustConsumers, Map.of());
+    }
+
+    /**
+     * With podman, a writable root, outgoing traffic and rentals.
+     *
+     * @param openNetwork the section of that name in agent.json
+     */
+    public ContainerSetup renting(Map<String, Object> openNetwork) {
+      Map<String, Object> all = Map.of("writableRoot", true, "openNetwork", openNetwork);
+      return new ContainerSetup("podman", state, images, pricePerSecond, trustConsumers, all);
+    }
+
+    /** With podman and a writable root. */
+    public ContainerSetup writable() {
+      return new ContainerSetup(
+          "podman", state, images, pricePerSecond, trustConsumers, Map.of("writableRoot", true));
+    }
+
     /** Of a provider that also takes payment on acceptance. */
     public ContainerSetup(
         String engine, Path state, Path images, Optional<BigInteger> pricePerSecond) {

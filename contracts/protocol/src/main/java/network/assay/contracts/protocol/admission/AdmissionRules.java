@@ -69,14 +69,21 @@ public final class AdmissionRules {
         .or(() ->
             needs.exceeding(limits).stream()
                 .findFirst()
-                .flatMap(resource ->
-                    resource == Resource.TRUST
-                        ? refuse("OVER_DEVICE_LIMIT", "This device requires %s.", USAGE_REQUIRED)
-                        : refuse(
-                            "OVER_DEVICE_LIMIT",
-                            "The job asks for %s, but this device gives at most %s.",
-                            resource.describe(needs.get(resource).orElseThrow()),
-                            resource.format(limits.limit(resource)))));
+                .flatMap(resource -> overLimit(resource, needs, limits)));
+  }
+
+  private static Optional<Refusal> overLimit(Resource resource, Resources needs, Resources limits) {
+    if (resource == Resource.TRUST) {
+      return refuse("OVER_DEVICE_LIMIT", "This device requires %s.", USAGE_REQUIRED);
+    }
+    if (resource.isFeature()) {
+      return refuse("OVER_DEVICE_LIMIT", "This device does not offer %s.", resource.label());
+    }
+    return refuse(
+        "OVER_DEVICE_LIMIT",
+        "The job asks for %s, but this device gives at most %s.",
+        resource.describe(needs.get(resource).orElseThrow()),
+        resource.format(limits.limit(resource)));
   }
 
   /** Why the job's way of paying cannot work with an offer of this unit. */

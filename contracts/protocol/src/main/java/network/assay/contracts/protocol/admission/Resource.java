@@ -24,7 +24,12 @@ public enum Resource {
   /**
    * 1 for a container that its consumer could use without paying, and for a device that runs one.
    */
-  TRUST("trustsConsumers", "trust in the consumer");
+  TRUST("trustsConsumers", "trust in the consumer"),
+  /** This and the following are 1 for a job that needs the feature, and a device that has it. */
+  FULL_RESULT("fullResult", "a rotating log and results of any number of files"),
+  WRITABLE_ROOT("writableRoot", "a writable root (--root, volumes, several services)"),
+  OPEN_NETWORK("openNetwork", "outgoing traffic (--network open)"),
+  RENTAL("rental", "rentals");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -43,7 +48,15 @@ public enum Resource {
 
   /** The limit of an offer that declares none. */
   long defaultLimit() {
+    if (isFeature()) {
+      return 0;
+    }
     return this == PASSAGE ? Passages.PASSAGE_CODE_POINTS_MAX : Long.MAX_VALUE;
+  }
+
+  /** Whether it stands for a container feature that a provider must offer. */
+  public boolean isFeature() {
+    return compareTo(FULL_RESULT) >= 0;
   }
 
   /** Its name in a sentence. */
@@ -59,12 +72,13 @@ public enum Resource {
       case TIME -> thousandths(amount) + " s";
       case PASSAGE -> amount + " characters";
       case GPUS, PROCESSES, FILES, PORTS, TRUST -> Long.toString(amount);
+      case FULL_RESULT, WRITABLE_ROOT, OPEN_NETWORK, RENTAL -> amount > 0 ? "yes" : "no";
     };
   }
 
   /** An amount with the resource's name, such as "2 GiB of memory" or "64 processes". */
   public String describe(long amount) {
-    return format(amount) + (isCounted() ? " " : " of ") + label;
+    return isFeature() ? label : format(amount) + (isCounted() ? " " : " of ") + label;
   }
 
   private boolean isCounted() {

@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
@@ -40,6 +42,7 @@ public record Resources(Map<Resource, Long> amounts) {
     return spec.container()
         .map(job ->
             of(job.limits())
+                .with(job.features())
                 .with(Resource.GPUS, job.gpus())
                 .with(Resource.PORTS, job.serve().size())
                 .with(Resource.TRUST, job.paysForUsage() || spec.isDeliveredOncePaid() ? 0 : 1))
@@ -110,6 +113,15 @@ public record Resources(Map<Resource, Long> amounts) {
   public Resources with(Resource resource, long amount) {
     Map<Resource, Long> changed = new HashMap<>(amounts);
     changed.put(resource, amount);
+    return new Resources(changed);
+  }
+
+  /** The same with 1 for each of these features that a provider must offer. */
+  public Resources with(Set<ContainerFeature> features) {
+    Map<Resource, Long> changed = new HashMap<>(amounts);
+    features.stream()
+        .filter(ContainerFeature::isOptIn)
+        .forEach(feature -> changed.put(Resource.valueOf(feature.name()), 1L));
     return new Resources(changed);
   }
 

@@ -58,7 +58,7 @@ public final class AgentAuthenticator {
   }
 
   /** The attempt, which must be this device's. */
-  Attempt own(long jobId, Address device) {
+  public Attempt own(long jobId, Address device) {
     Attempt attempt =
         database
             .transaction(tx -> Jobs.attempt(tx, jobId))

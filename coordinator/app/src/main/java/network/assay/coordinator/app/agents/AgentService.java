@@ -66,6 +66,10 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   private static final int CHUNK_BYTES = 256 * 1024;
   private static final int MESSAGE_CHARS_MAX = 512;
   private static final int LINES_AT_ONCE_MAX = 500;
+
+  /** Browsers read a line's number exactly up to here. */
+  private static final long LOG_SEQ_MAX = 1L << 53;
+
   private static final Set<String> LOG_KINDS = Set.of("stdout", "stderr", "metric");
   private static final Set<String> PHASES =
       Set.of(
@@ -353,12 +357,12 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
     boolean known = LOG_KINDS.contains(line.getKind());
     if (!known
         || line.getSeq() < 0
-        || line.getSeq() >= JobLogs.LINES_MAX
+        || line.getSeq() >= LOG_SEQ_MAX
         || line.getText().length() > JobLogs.LINE_CHARS_MAX) {
       throw new ProtocolException(
           "MALFORMED_LOG",
           "a kind of %s, a number below %d and at most %d characters"
-              .formatted(LOG_KINDS, JobLogs.LINES_MAX, JobLogs.LINE_CHARS_MAX),
+              .formatted(LOG_KINDS, LOG_SEQ_MAX, JobLogs.LINE_CHARS_MAX),
           "line " + line.getSeq() + " with " + line.getText().length() + " characters");
     }
     return new Line(line.getSeq(), line.getAtMs(), line.getKind(), printable(line.getText()));

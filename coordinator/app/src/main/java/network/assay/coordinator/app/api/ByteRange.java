@@ -14,10 +14,10 @@ import java.util.regex.Pattern;
  * @param from the first byte
  * @param to the last one, inclusive
  */
-record ByteRange(long from, long to) {
+public record ByteRange(long from, long to) {
   private static final Pattern ONE = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
 
-  long length() {
+  public long length() {
     return to - from + 1;
   }
 
@@ -26,7 +26,7 @@ record ByteRange(long from, long to) {
    *
    * @throws Unsatisfiable where nothing of {@code total} lies in it
    */
-  static Optional<ByteRange> parse(String header, long total) throws Unsatisfiable {
+  public static Optional<ByteRange> parse(String header, long total) throws Unsatisfiable {
     Matcher parts = ONE.matcher(header.replace(" ", ""));
     if (!parts.matches() || (parts.group(1).isEmpty() && parts.group(2).isEmpty())) {
       return Optional.empty();
@@ -52,7 +52,7 @@ record ByteRange(long from, long to) {
   }
 
   /** Nothing that there is lies in the range. */
-  static final class Unsatisfiable extends Exception {
+  public static final class Unsatisfiable extends Exception {
     private static final long serialVersionUID = 1L;
   }
 

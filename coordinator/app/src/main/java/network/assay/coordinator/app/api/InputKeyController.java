@@ -99,16 +99,24 @@ public class InputKeyController {
       content = @Content(mediaType = "application/octet-stream"))
   @GetMapping("/v1/input-keys/{digest}/evidence")
   ResponseEntity<byte[]> evidence(@PathVariable("digest") String digest) {
-    Bytes32 wanted = Bytes32.fromHex(digest);
-    Published published =
-        database
-            .transaction(tx -> InputKeys.find(tx, wanted))
-            .orElseThrow(() ->
-                RefusedException.notFound(
-                    "UNKNOWN_INPUT_KEY",
-                    "The device has rotated its key. Request the current one."));
     return ResponseEntity.ok()
         .contentType(MediaType.APPLICATION_OCTET_STREAM)
-        .body(published.evidence());
+        .body(find(digest).evidence());
+  }
+
+  @Operation(summary = "A device's key, by its digest")
+  @GetMapping("/v1/input-keys/{digest}")
+  InputKeyResponse inputKey(@PathVariable("digest") String digest) {
+    Published key = find(digest);
+    return new InputKeyResponse(key.digest(), key.key(), key.signature(), key.evidence().length);
+  }
+
+  private Published find(String digest) {
+    Bytes32 wanted = Bytes32.fromHex(digest);
+    return database
+        .transaction(tx -> InputKeys.find(tx, wanted))
+        .orElseThrow(() ->
+            RefusedException.notFound(
+                "UNKNOWN_INPUT_KEY", "The device has rotated its key. Request the current one."));
   }
 }

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.coordinator.app.api.model.JobResponse;
 import network.assay.coordinator.app.api.model.JobResponse.AttemptResponse;
 import network.assay.coordinator.app.api.model.JobResponse.JobSummary;
+import network.assay.coordinator.app.api.model.JobResponse.Metered;
 import network.assay.coordinator.app.api.model.JobResponse.State;
 import network.assay.coordinator.app.api.model.JobResponse.StateEvent;
 import network.assay.coordinator.app.api.model.JobResponse.TimelineLine;
@@ -29,6 +30,7 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Deletions;
 import network.assay.coordinator.app.store.JobEvent;
 import network.assay.coordinator.app.store.JobLogs;
+import network.assay.coordinator.app.store.JobVouchers;
 import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Jobs.Attempt;
 import network.assay.coordinator.app.store.Jobs.Job;
@@ -36,7 +38,9 @@ import network.assay.coordinator.app.store.Notes;
 import network.assay.coordinator.app.store.Notes.Note;
 import network.assay.coordinator.app.store.QueuePositions;
 import network.assay.coordinator.app.store.QueuePositions.Place;
+import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.Results;
+import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /** Jobs as JSON: where they stand, since when and why. */
@@ -185,11 +189,17 @@ public final class JobQueryService {
           Objects.toString(attempt.reportTx(), ""),
           Objects.toString(attempt.unplaced(), ""),
           queue,
-          JobIds.isMetered(jobId) ? MeteredView.of(events, nowS) : null,
+          JobIds.isMetered(jobId) ? metered(tx, jobId, events, nowS) : null,
           Results.has(tx, jobId),
           Results.receipt(tx, jobId).isPresent(),
           timeline(events, Notes.of(tx, jobId)));
     });
+  }
+
+  private static Metered metered(Transaction tx, long jobId, List<Dated> events, long nowS) {
+    return Rentals.find(tx, jobId).isPresent()
+        ? MeteredView.ofRental(events, JobVouchers.amount(tx, jobId))
+        : MeteredView.of(events, nowS);
   }
 
   /** Chain events (proved) and notes (hints) in order of time. */

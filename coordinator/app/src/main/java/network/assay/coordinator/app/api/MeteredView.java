@@ -26,6 +26,14 @@ final class MeteredView {
     return new Metered(view.price, view.funded, view.spent(nowS), view.runUntilS, view.stopping);
   }
 
+  /** A rental costs what its vouchers say, which leaves out its outages. */
+  static Metered ofRental(List<Dated> events, BigInteger released) {
+    MeteredView view = new MeteredView();
+    events.forEach(view::take);
+    BigInteger spent = view.over ? view.paid : released.min(view.funded).max(view.paid);
+    return new Metered(view.price, view.funded, spent, view.runUntilS, view.stopping);
+  }
+
   private void take(Dated dated) {
     JobEvent event = dated.event();
     switch (event.name()) {

@@ -90,9 +90,7 @@ public class VoucherController {
           Address.fromHex(opened.value("provider")),
           new BigInteger(opened.value("price"))
               .multiply(BigInteger.valueOf(JobVouchers.runS(tx, jobId))),
-          JobVouchers.highest(tx, jobId)
-              .map(signed -> signed.voucher().cumulative())
-              .orElse(BigInteger.ZERO));
+          JobVouchers.amount(tx, jobId));
     });
   }
 }

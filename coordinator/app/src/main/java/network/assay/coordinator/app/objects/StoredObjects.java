@@ -3,6 +3,7 @@ package network.assay.coordinator.app.objects;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +33,7 @@ public final class StoredObjects implements AutoCloseable {
 
   private final Database database;
   private final ObjectStore store;
+  private final Path folder;
   private final Staging staging;
   private final Limits limits;
   private final Set<Bytes32> writing = ConcurrentHashMap.newKeySet();
@@ -54,6 +56,7 @@ public final class StoredObjects implements AutoCloseable {
       throws IOException {
     this.database = database;
     this.store = store;
+    this.folder = folder;
     this.staging = new Staging(folder);
     this.limits = limits;
   }
@@ -180,6 +183,20 @@ public final class StoredObjects implements AutoCloseable {
     store.put(root, staging.whole(claim.stagingName()));
     staging.drop(claim.stagingName());
     database.run(tx -> Holdings.markWhole(tx, root));
+  }
+
+  /** A new file in the folder of unfinished uploads, for {@link #keep}. */
+  public Path newUpload() throws IOException {
+    return Files.createTempFile(folder, "upload-", "");
+  }
+
+  /** Stores a whole file whose content root the caller has computed, and takes the file over. */
+  public void keep(Claim claim, Path file, Duration keep) throws IOException {
+    reserve(claim);
+    // It expires even if storing it fails.
+    database.run(tx -> Holdings.put(tx, claim, keep));
+    store.put(claim.root(), file);
+    database.run(tx -> Holdings.markWhole(tx, claim.root()));
   }
 
   /** Refuses an order with an object that its consumer did not send whole. */

@@ -62,6 +62,9 @@ public final class HistoryRetention {
     delete("job_logs", OLD_JOB, beforeS);
     delete("notes", OLD_JOB, beforeS);
     delete("job_vouchers", OLD_JOB, beforeS);
+    delete("rentals", OLD_JOB, beforeS);
+    delete("rental_vouchers", OLD_JOB, beforeS);
+    delete("rental_tranches", OLD_JOB, beforeS);
     delete("deliveries", "state <> 'DUE' AND " + OLD_ORDER, beforeS);
     delete("outbox", OLD_OUTBOX_ROW, beforeMs);
     repeat(OLD_TRANSACTIONS, beforeMs);

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** What jobs say while they run: their agents' word, bounded, kept after the end. */
 public final class JobLogs {
-  /** Of one job; an agent that says more is not heard. */
+  /** Of one job. The oldest lines make room for newer ones. */
   public static final int LINES_MAX = 20_000;
 
   public static final int LINE_CHARS_MAX = 4_096;
@@ -32,6 +32,15 @@ public final class JobLogs {
             + " ON CONFLICT DO NOTHING",
         lines,
         line -> new Object[] {jobId, line.seq(), line.atMs(), line.kind(), line.text()});
+    if (lines.stream().anyMatch(line -> line.seq() >= LINES_MAX)) {
+      tx.sql(
+              "DELETE FROM job_logs WHERE job_id=? AND seq <= (SELECT seq FROM job_logs"
+                  + " WHERE job_id=? ORDER BY seq DESC OFFSET ? LIMIT 1)",
+              jobId,
+              jobId,
+              LINES_MAX)
+          .update();
+    }
   }
 
   /** Lines from a number on, in order. */

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.store;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.Voucher;
@@ -47,5 +48,10 @@ public final class JobVouchers {
         .query((row, _) ->
             new SignedVoucher(Voucher.fromWords(row.getBytes(1)), Signature.of(row.getBytes(2))))
         .optional();
+  }
+
+  /** The amount of the highest voucher, or 0. */
+  public static BigInteger amount(Transaction tx, long jobId) {
+    return highest(tx, jobId).map(signed -> signed.voucher().cumulative()).orElse(BigInteger.ZERO);
   }
 }

@@ -1,8 +1,11 @@
 package network.assay.coordinator.app.web;
 
 import jakarta.servlet.http.HttpServletResponse;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.problem.RefusedException;
 import org.springframework.stereotype.Controller;
@@ -36,10 +39,27 @@ public class MarketPage {
     response.setHeader("Cache-Control", "no-store");
     model.addAttribute("filter", filter);
     model.addAttribute("gpus", gpuModels(all));
+    model.addAttribute("rentals", rentals(all));
     model.addAttribute("total", all.size());
     model.addAttribute("matching", matching.size());
     model.addAttribute("rows", matching.stream().limit(ROWS_MAX).toList());
     return "market";
+  }
+
+  /** The cheapest device of each GPU model that is for rent, and how many there are. */
+  public record RentalRow(MarketRow cheapest, int devices) {}
+
+  private static List<RentalRow> rentals(List<MarketRow> rows) {
+    Comparator<MarketRow> byPrice = Comparator.comparing(row -> row.perHour().orElseThrow());
+    return rows.stream()
+        .filter(MarketRow::rents)
+        .collect(Collectors.groupingBy(row -> row.hardware().gpuModel()))
+        .values()
+        .stream()
+        .map(devices -> new RentalRow(Collections.min(devices, byPrice), devices.size()))
+        .sorted(Comparator.comparing(RentalRow::cheapest, byPrice))
+        .limit(ROWS_MAX)
+        .toList();
   }
 
   private static List<String> gpuModels(List<MarketRow> rows) {

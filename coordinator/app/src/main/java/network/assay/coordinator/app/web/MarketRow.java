@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.web;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
@@ -150,5 +151,20 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
             node().deviceClass(),
             jobPrice(),
             hardware().limits().limit(Resource.TRUST) == 0 ? "&payment=usage" : "");
+  }
+
+  /** Whether {@code assay rent} can start a machine here. */
+  boolean rents() {
+    return perSecond.isPresent() && limit(Resource.RENTAL) > 0;
+  }
+
+  /** The command that rents this device at its price. */
+  public String rentCommand() {
+    String model = hardware().gpuModel();
+    // The model is the provider's own text, and a visitor pastes this into a shell.
+    String gpu = model.matches("[a-z0-9][a-z0-9-]{0,39}") ? " --gpu " + model + " --gpus 1" : "";
+    BigDecimal dollars = new BigDecimal(perHour().orElseThrow(), 6).stripTrailingZeros();
+    return "./assay rent --image ubuntu:24.04%s --max-price %s/h --time 1h"
+        .formatted(limit(Resource.GPUS) > 0 ? gpu : "", dollars.toPlainString());
   }
 }

@@ -5,11 +5,13 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -54,14 +56,16 @@ final class ClientOptions {
   private static final Pattern IMAGE =
       Pattern.compile("([a-z0-9][a-z0-9._:/-]{0,199}@)?sha256:[0-9a-f]{64}");
 
+  private static final Set<String> TRAFFIC = Set.of("open", "none");
   private static final URI LOCAL_COORDINATOR = URI.create("http://127.0.0.1:8480");
 
   @Option(
       names = "--network",
       paramLabel = "URL|FILE",
-      defaultValue = "${ASSAY_NETWORK}",
-      description = NetworkAddress.HELP + " Default: $ASSAY_NETWORK.")
-  private @Nullable String network;
+      description =
+          NetworkAddress.HELP
+              + " Default: $ASSAY_NETWORK. For a container, --network open asks for outgoing traffic, and --network none rules it out.")
+  private List<String> networks = new ArrayList<>();
 
   private @Nullable NetworkDescription described;
 
@@ -127,7 +131,27 @@ final class ClientOptions {
         .orElse(LOCAL_COORDINATOR);
   }
 
+  /** The address of the network. The same option also takes a container's traffic rule. */
+  private @Nullable String network() {
+    return only(networks.stream().filter(value -> !TRAFFIC.contains(value)).toList())
+        .orElseGet(() -> System.getProperty("ASSAY_NETWORK", System.getenv("ASSAY_NETWORK")));
+  }
+
+  SandboxWish.Traffic traffic() {
+    return only(networks.stream().filter(TRAFFIC::contains).toList())
+        .map(value -> SandboxWish.Traffic.valueOf(value.toUpperCase(Locale.ROOT)))
+        .orElse(SandboxWish.Traffic.DEFAULT);
+  }
+
+  private static Optional<String> only(List<String> values) {
+    if (values.size() > 1) {
+      throw new ConsumerException("BAD_NETWORK", "Give --network only one of " + values + ".");
+    }
+    return values.stream().findFirst();
+  }
+
   private Optional<NetworkDescription> description() {
+    String network = network();
     if (described == null && network != null) {
       try {
         NetworkDescription loaded = NetworkAddress.parse(network).loadCached();
@@ -201,7 +225,7 @@ final class ClientOptions {
 
   /** The option with which another command names the same contracts. */
   String networkOption() {
-    return deployment == null ? "--network '" + network + "'" : "--deployment " + deployment;
+    return deployment == null ? "--network '" + network() + "'" : "--deployment " + deployment;
   }
 
   Deployment addressBook() {

@@ -36,6 +36,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       JobCommands.class,
       RunCommand.class,
+      RentCommand.class,
       ModelCommands.class,
       ProxyCommand.class,
       FinetuneCommand.class,

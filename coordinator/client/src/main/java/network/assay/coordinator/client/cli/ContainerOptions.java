@@ -96,6 +96,34 @@ final class ContainerOptions {
       description = "Run time limit, such as 1h30m. Default: 60s.")
   private @Nullable String time;
 
+  @Option(
+      names = "--processes",
+      paramLabel = "COUNT",
+      description = "Limit on processes and threads. Default: two for each MiB of memory.")
+  private @Nullable Integer processes;
+
+  @Option(
+      names = "--files",
+      paramLabel = "COUNT",
+      description = "Limit on files and folders. Default: one for each 4 KiB of disk.")
+  private @Nullable Integer files;
+
+  @Option(
+      names = "--log",
+      paramLabel = "SIZE",
+      description = "How much of the log's end the provider keeps. Default: 1MiB.")
+  private @Nullable String log;
+
+  @Option(
+      names = "--root",
+      description =
+          "Require a writable root with Docker's usual capabilities. Default: where it is offered.")
+  private boolean root;
+
+  SandboxWish wish(boolean online) {
+    return new SandboxWish(online, processes == null, files == null);
+  }
+
   Optional<String> image() {
     return Optional.ofNullable(image);
   }
@@ -135,7 +163,7 @@ final class ContainerOptions {
 
   /** The files of the sealed input that carry secrets. */
   SortedMap<String, byte[]> secrets(ImageChoice pinned, Map<String, String> environment) {
-    SortedMap<String, byte[]> files = new TreeMap<>();
+    SortedMap<String, byte[]> sealed = new TreeMap<>();
     for (String name : secrets) {
       if (name.equals(ContainerSecrets.REGISTRY_LOGIN)) { // the device would send it to any host
         throw new ConsumerException(
@@ -147,18 +175,18 @@ final class ContainerOptions {
             "MISSING_OPTION",
             "--secret takes the name of an environment variable that is set. Export it first.");
       }
-      files.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, value));
+      sealed.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, value));
     }
     if (registryLogin) {
       String name = ContainerSecrets.REGISTRY_LOGIN;
-      files.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, pinned.login()));
+      sealed.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, pinned.login()));
     } else if (pinned.isPrivate()) {
       throw new ConsumerException(
           "MISSING_OPTION",
           pinned.name()
               + " is private. Add --registry-login to seal your login to the device that pulls it.");
     }
-    return files;
+    return sealed;
   }
 
   /** A container with this command and the default limits. */
@@ -193,21 +221,45 @@ final class ContainerOptions {
               ? job.outputs()
               : List.of(new ContainerJob.Output("result", 1, limits.diskBytes()));
     }
-    ContainerJob changed = copy(job, variables, taken, limits);
+    ContainerJob changed = copy(job, variables, taken, limits, job.egress());
+    if (root) {
+      changed = changed.with(ContainerFeature.WRITABLE_ROOT);
+    }
     return keepEntrypoint ? changed.with(ContainerFeature.KEEP_ENTRYPOINT) : changed;
+  }
+
+  /** The job with the traffic that {@code --network} asks for, instead of its list of hosts. */
+  static ContainerJob withTraffic(ContainerJob job, SandboxWish.Traffic traffic) {
+    if (traffic == SandboxWish.Traffic.DEFAULT) {
+      return job;
+    }
+    ContainerJob offline = copy(job, job.env(), job.outputs(), job.limits(), List.of());
+    return traffic == SandboxWish.Traffic.OPEN
+        ? offline.with(ContainerFeature.OPEN_NETWORK)
+        : offline;
+  }
+
+  static ContainerJob withLimits(ContainerJob job, ContainerJob.Limits limits) {
+    return copy(job, job.env(), job.outputs(), limits, job.egress());
+  }
+
+  static ContainerJob withVariables(ContainerJob job, Map<String, String> more) {
+    SortedMap<String, String> env = new TreeMap<>(job.env());
+    env.putAll(more);
+    return copy(job, env, job.outputs(), job.limits(), job.egress());
   }
 
   /** The job with whatever it writes to /assay/out as its output, which may be nothing. */
   static ContainerJob withAnyOutput(ContainerJob job) {
     ContainerJob.Output everything = output(ContainerJob.Output.EVERYTHING, job.limits());
-    return copy(job, job.env(), List.of(everything), job.limits())
+    return copy(job, job.env(), List.of(everything), job.limits(), job.egress())
         .with(ContainerFeature.OPTIONAL_OUTPUTS);
   }
 
   /** For files of other networks, where a container has no limits unless it sets them. */
   static String describeLimits(ContainerJob job) {
     ContainerJob.Limits limits = job.limits();
-    return "The job has %s CPU, %s of memory, %s of disk, %d s and no outgoing network. Use --cpu, --memory, --disk and --time to change its limits."
+    return "The job has %s CPU, %s of memory, %s of disk and %d s. Use --cpu, --memory, --disk and --time to change its limits."
         .formatted(
             BigDecimal.valueOf(limits.cpuMillis(), 3).stripTrailingZeros().toPlainString(),
             Inputs.size(limits.memoryBytes()),
@@ -223,18 +275,21 @@ final class ContainerOptions {
     return new ContainerJob.Limits(
         cpu == null ? given.cpuMillis() : cpu.movePointRight(3).intValue(),
         memory == null ? given.memoryBytes() : RunnableSpec.size(memory),
-        given.pidsMax(),
+        processes == null ? given.pidsMax() : processes,
         disk == null ? given.diskBytes() : RunnableSpec.size(disk),
-        given.filesMax(),
+        files == null ? given.filesMax() : files,
         time == null ? given.timeMs() : RunnableSpec.timeMs(time),
-        given.logBytesMax());
+        log == null
+            ? given.logBytesMax()
+            : (int) Math.min(Integer.MAX_VALUE, RunnableSpec.size(log)));
   }
 
   private static ContainerJob copy(
       ContainerJob job,
       SortedMap<String, String> env,
       List<ContainerJob.Output> outputs,
-      ContainerJob.Limits limits) {
+      ContainerJob.Limits limits,
+      List<String> egress) {
     ContainerJob copy =
         new ContainerJob(
             job.image(),
@@ -242,7 +297,7 @@ final class ContainerOptions {
             job.argv(),
             env,
             outputs,
-            job.egress(),
+            egress,
             limits,
             job.gpus(),
             job.serve(),

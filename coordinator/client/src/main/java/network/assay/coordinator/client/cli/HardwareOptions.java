@@ -100,9 +100,24 @@ final class HardwareOptions {
   }
 
   HardwareWish toWish() {
+    return toWish(cards);
+  }
+
+  /** A rental that describes a GPU gets a whole one. */
+  HardwareWish toRentalWish() {
+    boolean describesGpu =
+        !cardWords.isEmpty()
+            || vramMinGib > 0
+            || vramMaxGib > 0
+            || !capability.isEmpty()
+            || confirmed;
+    return toWish(describesGpu ? Math.max(1, cards) : cards);
+  }
+
+  private HardwareWish toWish(int count) {
     return new HardwareWish(
         cardWords.stream().filter(word -> !word.matches("[<>=].*")).toList(),
-        cards,
+        count,
         Math.max(vramMinGib * GIB, memory(">=").max().orElse(0)),
         Math.min(
             vramMaxGib == 0 ? Long.MAX_VALUE : vramMaxGib * GIB,

@@ -312,8 +312,13 @@ final class OrderAndWait {
     return status -> err.println(RunCommand.line(status));
   }
 
+  /** The verdict OK says only that the provider did its part, so a failure is shown instead. */
   private static String lines(Map<String, Object> summary) {
-    return summary.entrySet().stream()
+    Map<String, Object> shown = new LinkedHashMap<>(summary);
+    if (summary.containsKey("exitCode")) {
+      shown.put("verdict", "FAILED: the container ran and was paid, but did not succeed");
+    }
+    return shown.entrySet().stream()
         .map(entry -> "%-10s %s".formatted(entry.getKey(), entry.getValue()))
         .collect(Collectors.joining(System.lineSeparator()));
   }

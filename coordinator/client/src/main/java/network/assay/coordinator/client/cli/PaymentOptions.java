@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
@@ -109,7 +111,9 @@ final class PaymentOptions {
   }
 
   private Quoted forUsage(ConsumerClient client, ClientOptions options, Work work) {
-    Quoted quoted = quote(client, options, work.lenient(work.single()).payingForUsage());
+    Quoted quoted =
+        first(
+            client, options, work, work.forms().stream().map(JobRequest::payingForUsage).toList());
     spec.commandLine()
         .getErr()
         .println(
@@ -119,23 +123,40 @@ final class PaymentOptions {
     return quoted;
   }
 
-  /** Quotes the lenient form of the work, or its strict form on a network that lacks the other. */
+  /** The last form is the strict one, which networks of the first release take. */
   private Quoted onAcceptance(ConsumerClient client, ClientOptions options, Work work) {
     JobRequest strict = work.single();
-    try {
-      return quote(client, options, work.lenient(strict));
-    } catch (ConsumerException e) {
-      if (e.reason().equals("INTERRUPTED") || e.reason().endsWith("_UNREACHABLE")) {
-        throw e;
+    Quoted quoted =
+        first(
+            client,
+            options,
+            work,
+            Stream.concat(work.forms().stream(), Stream.of(strict)).toList());
+    if (!work.declaresOutputs() && quoted.quote().asked().container().equals(strict.container())) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "This device has no optional outputs: the container must write /assay/out/result.");
+    }
+    return quoted;
+  }
+
+  /** Quotes the first form that the network takes, and says what that form lacks. */
+  private Quoted first(
+      ConsumerClient client, ClientOptions options, Work work, List<JobRequest> forms) {
+    for (int i = 0; ; i++) {
+      try {
+        Quoted quoted = quote(client, options, forms.get(i));
+        ContainerJob ordered = forms.get(i).container().orElseThrow();
+        work.sandbox().notices(ordered).forEach(spec.commandLine().getErr()::println);
+        return quoted;
+      } catch (ConsumerException e) {
+        if (i == forms.size() - 1
+            || e.reason().equals("INTERRUPTED")
+            || e.reason().endsWith("_UNREACHABLE")) {
+          throw e;
+        }
       }
-      Quoted quoted = quote(client, options, strict);
-      if (!work.declaresOutputs()) {
-        spec.commandLine()
-            .getErr()
-            .println(
-                "This device has no optional outputs: the container must write /assay/out/result.");
-      }
-      return quoted;
     }
   }
 

@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,7 @@ import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.JobRequest;
@@ -53,9 +55,11 @@ final class RequestOptions {
 
   @Option(
       names = "--with-image",
-      paramLabel = "IMAGE",
-      description = "Override the image of the specification's container.")
-  private @Nullable String otherImage;
+      paramLabel = "[SERVICE=]IMAGE",
+      description = "Override the image of the file's container, or of one of its services.")
+  private List<String> otherImages = new ArrayList<>();
+
+  private SandboxWish.Traffic traffic = SandboxWish.Traffic.DEFAULT;
 
   @Option(
       names = "--model",
@@ -131,6 +135,7 @@ final class RequestOptions {
   }
 
   Work toWork(ClientOptions options) {
+    traffic = options.traffic();
     return toWork(
         Optional.ofNullable(System.getenv("ASSAY_IMAGE")),
         options::proposedImage,
@@ -207,13 +212,22 @@ final class RequestOptions {
         container.uploads()
             ? ContainerArguments.of(words, container.inputs(), Path.of(""))
             : new ContainerArguments(words, new TreeMap<>(container.inputs()));
-    ContainerJob job = container.applyTo(ContainerOptions.defaultJob(image, sent.argv()), false);
+    ContainerJob job = applyTo(ContainerOptions.defaultJob(image, sent.argv()), false);
     JobRequest request =
-        priced(job, price -> packer.pack(job, image, sent.files(), seal.toWish(false), price));
+        priced(
+            job,
+            price ->
+                packer.pack(
+                    job, image, sent.files(), seal.toWish(false), ContainerSetup.NONE, price));
     if (!sent.argv().equals(words)) {
       say("Arguments that name these files now name their copies. --no-upload turns this off.");
     }
-    return finish(request.on(hardware.toWish()), container.hasOutputs());
+    return finish(request.on(hardware.toWish()), container.hasOutputs())
+        .wishing(container.wish(false));
+  }
+
+  private ContainerJob applyTo(ContainerJob job, boolean declaresOutputs) {
+    return ContainerOptions.withTraffic(container.applyTo(job, declaresOutputs), traffic);
   }
 
   private Work finish(JobRequest request, boolean declaresOutputs) {
@@ -329,24 +343,35 @@ final class RequestOptions {
   }
 
   private Work fromContainerFile(JobFile file, ContainerRequest packer) {
+    Map<String, String> images = ServiceFiles.images(otherImages, file.group());
     ImageChoice image =
         ImageChoice.of(
-            otherImage == null ? file.spec().path("image").asString() : otherImage, this::say);
+            images.getOrDefault(file.group().setup().name(), file.spec().path("image").asString()),
+            this::say);
+    ServiceFiles services =
+        ServiceFiles.of(file.group(), Path.of(words.getFirst()), images, this::say);
     RunnableSpec spec =
         RunnableSpec.of(file.spec().deepCopy().put("image", image.reference()), this::content);
     boolean declares = !file.spec().path("outputs").isEmpty();
-    ContainerJob job = container.applyTo(spec.container().orElseThrow(), declares);
-    Map<String, Path> files = file.translated() ? container.inputs() : spec.files();
+    ContainerJob job = applyTo(spec.container().orElseThrow(), declares);
+    Map<String, Path> files = new LinkedHashMap<>(services.inputs());
+    files.putAll(file.translated() ? container.inputs() : spec.files());
     Function<BigInteger, JobRequest> at =
         price ->
-            packer.pack(job, image, files, seal.toWish(spec.sealInputs()), price).on(wish(spec));
+            packer
+                .pack(job, image, files, seal.toWish(spec.sealInputs()), services.needed(), price)
+                .on(wish(spec));
     if (file.translated()) {
       file.notes().forEach(this::say);
       say(ContainerOptions.describeLimits(job));
-      return finish(priced(job, at), container.hasOutputs());
+      boolean online = file.group().online() && traffic == SandboxWish.Traffic.DEFAULT;
+      return finish(priced(job, at), container.hasOutputs()).wishing(container.wish(online));
     }
     return new Work(
-        List.of(asSpecified(spec, job, at)), Optional.empty(), declares || container.hasOutputs());
+        List.of(asSpecified(spec, job, at)),
+        Optional.empty(),
+        declares || container.hasOutputs(),
+        container.wish(false));
   }
 
   private JobRequest asSpecified(

@@ -3,6 +3,7 @@ package network.assay.coordinator.client.cli;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
@@ -14,7 +15,12 @@ import network.assay.coordinator.client.text.TextInput;
  * @param jobs one, or the parts of a large text
  * @param declaresOutputs whether a container must write certain files
  */
-record Work(List<JobRequest> jobs, Optional<TextInput> text, boolean declaresOutputs) {
+record Work(
+    List<JobRequest> jobs, Optional<TextInput> text, boolean declaresOutputs, SandboxWish sandbox) {
+  Work(List<JobRequest> jobs, Optional<TextInput> text, boolean declaresOutputs) {
+    this(jobs, text, declaresOutputs, SandboxWish.DEFAULT);
+  }
+
   static Work of(JobRequest job) {
     return new Work(List.of(job), Optional.empty(), true);
   }
@@ -30,7 +36,19 @@ record Work(List<JobRequest> jobs, Optional<TextInput> text, boolean declaresOut
   }
 
   Work map(UnaryOperator<JobRequest> change) {
-    return new Work(jobs.stream().map(change).toList(), text, declaresOutputs);
+    return new Work(jobs.stream().map(change).toList(), text, declaresOutputs, sandbox);
+  }
+
+  Work wishing(SandboxWish wish) {
+    return new Work(jobs, text, declaresOutputs, wish);
+  }
+
+  /** The forms in which a container can be ordered, the best one first. */
+  List<JobRequest> forms() {
+    JobRequest lenient = lenient(single());
+    Stream<JobRequest> better =
+        sandbox.forms(lenient.container().orElseThrow()).stream().map(lenient::running);
+    return Stream.concat(better, Stream.of(lenient)).toList();
   }
 
   /**

@@ -5,14 +5,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import tools.jackson.databind.JsonNode;
 
-/** Translates the service of a deployment in Akash's Stack Definition Language. */
+/** Translates one service of a deployment in Akash's Stack Definition Language. */
 final class AkashSdl {
   private static final Set<String> TOP_LEVEL =
       Set.of("version", "services", "profiles", "deployment");
   private static final Set<String> CARRIED =
-      Set.of("image", "command", "args", "env", "expose", "params");
+      Set.of("image", "command", "args", "env", "expose", "params", "dependencies", "depends_on");
   private static final Map<String, String> HINTS = Map.of("credentials", "use --registry-login");
 
   private final ForeignService job = new ForeignService();
@@ -29,7 +30,9 @@ final class AkashSdl {
     job.command(service.path("command"), service.path("args"));
     job.environment(service.path("env"));
     service.path("expose").forEach(sdl::expose);
-    sdl.mounts(service.path("params"));
+    sdl.mounts(name, service.path("params"));
+    job.dependsOn(service.path("dependencies"));
+    job.dependsOn(service.path("depends_on"));
     sdl.deployment(file, file.path("deployment").path(name));
     if (file.path("profiles").has("placement")) {
       job.note("Akash's placement and pricing are ignored. Use --max-price and --owner.");
@@ -41,17 +44,27 @@ final class AkashSdl {
     if (port.path("to").valueStream().anyMatch(to -> to.path("global").asBoolean(false))) {
       job.serve(port.path("port").asString(""), port.path("proto").asString("tcp"));
     }
+    String number = port.path("port").asString("");
+    job.listens().add(number);
+    boolean internal = port.path("to").valueStream().anyMatch(to -> to.has("service"));
+    if (internal && !port.path("as").asString(number).equals(number)) {
+      job.note(
+          "Other services reach the port %s under that number, not as %s."
+              .formatted(number, port.path("as").asString("")));
+    }
     if (port.has("accept")) {
       job.refuse("expose.accept (a job has no host name)");
     }
   }
 
-  private void mounts(JsonNode params) {
+  /** In SDL a volume belongs to one service. */
+  private void mounts(String service, JsonNode params) {
     job.refuseOthers(params, "params.", Set.of("storage"), Map.of());
-    for (JsonNode volume : params.path("storage")) {
-      String mount = volume.path("mount").asString("");
-      if (!mount.equals("/dev/shm")) {
-        job.refuse("the volume at " + mount + " (use --input and --output)");
+    for (Map.Entry<String, JsonNode> volume : params.path("storage").properties()) {
+      String mount = volume.getValue().path("mount").asString("");
+      if (!mount.matches("/dev/shm/?")) {
+        boolean readOnly = volume.getValue().path("readOnly").asBoolean(false);
+        job.mount(ContainerSetup.Source.VOLUME, service + "-" + volume.getKey(), mount, readOnly);
       }
     }
   }
@@ -80,8 +93,9 @@ final class AkashSdl {
     long disk = 0;
     for (JsonNode volume : storage.isArray() ? storage : List.of(storage)) {
       if (volume.at("/attributes/persistent").asBoolean(false)) {
-        job.refuse("persistent storage");
-      } else if (!volume.at("/attributes/class").asString("").equals("ram")) {
+        job.note("Persistent storage outlives a machine only with assay rent --volume NAME.");
+      }
+      if (!volume.at("/attributes/class").asString("").equals("ram")) {
         disk = Math.min(Quantities.BYTES_MAX, disk + bytes(volume.path("size")));
       }
     }

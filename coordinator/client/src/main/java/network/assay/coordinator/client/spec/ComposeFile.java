@@ -6,20 +6,21 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Translates the service of a Compose file. */
+/** Translates one service of a Compose file. */
 final class ComposeFile {
   private static final Set<String> TOP_LEVEL =
       Set.of("services", "version", "name", "volumes", "networks", "configs", "secrets");
   private static final Set<String> CARRIED =
       Set.of(
           ("image command entrypoint environment working_dir ports expose cpus mem_limit"
-                  + " mem_reservation shm_size gpus runtime deploy restart platform network_mode")
+                  + " mem_reservation shm_size gpus runtime deploy restart platform network_mode volumes depends_on")
               .split(" "));
 
   /** These change nothing in what a single job computes. */
@@ -31,7 +32,6 @@ final class ComposeFile {
 
   private static final Map<String, String> HINTS =
       Map.of(
-          "volumes", "use --input and --output",
           "env_file", "use --env or --secret",
           "secrets", "use --secret");
   private static final Pattern VARIABLE =
@@ -39,10 +39,15 @@ final class ComposeFile {
 
   private final ForeignService job = new ForeignService();
 
-  private ComposeFile() {}
+  private final String name;
 
-  static ForeignService translate(JsonNode file, JsonNode service) {
-    ComposeFile compose = new ComposeFile();
+  private ComposeFile(String name) {
+    this.name = name;
+  }
+
+  static ForeignService translate(JsonNode file, String name) {
+    JsonNode service = file.path("services").path(name);
+    ComposeFile compose = new ComposeFile(name);
     compose.job.refuseOthers(file, "", TOP_LEVEL, Map.of());
     ObjectNode used = JsonNodeFactory.instance.objectNode();
     service.properties().forEach(field -> used.set(field.getKey(), field.getValue()));
@@ -60,6 +65,17 @@ final class ComposeFile {
       job.spec().set("workingDirectory", service.get("working_dir"));
     }
     service.path("ports").forEach(this::port);
+    service.path("expose").forEach(port -> job.listens().add(port.asString("").split("/", 2)[0]));
+    service.path("volumes").forEach(this::volume);
+    job.dependsOn(service.path("depends_on"));
+    if (!service.path("depends_on").findValuesAsString("condition").stream()
+        .allMatch("service_started"::equals)) {
+      job.note(
+          "depends_on sets only the order of starting: a service must retry until another is ready.");
+    }
+    if (service.path("network_mode").asString("").equals("none")) {
+      job.offline();
+    }
     resources(service);
     gpus(service);
     if (!service.path("restart").asString("no").matches("no|false")) {
@@ -70,6 +86,33 @@ final class ComposeFile {
     only(service, "runtime", "nvidia|runc");
     only(service.path("deploy"), "replicas", "1");
     job.refuseOthers(service.path("deploy"), "deploy.", Set.of("resources", "replicas"), Map.of());
+  }
+
+  /** Takes {@code [SOURCE:]TARGET[:MODE]}, or the long form. */
+  private void volume(JsonNode volume) {
+    if (volume.isObject()) {
+      only(volume, "type", "volume|bind");
+      volume(
+          volume.path("source").asString(""),
+          volume.path("target").asString(""),
+          volume.path("read_only").asBoolean(false));
+      return;
+    }
+    String[] parts = volume.asString("").split(":", 3);
+    if (parts.length > 1) {
+      volume(parts[0], parts[1], parts.length == 3 && parts[2].matches("(.*,)?ro(,.*)?"));
+    } else {
+      volume("", parts[0], false);
+    }
+  }
+
+  private void volume(String source, String target, boolean readOnly) {
+    if (source.matches("[./~].*")) {
+      job.mountLocal(source, target, readOnly);
+      return;
+    }
+    String volume = source.isEmpty() ? name + target.replaceAll("[^A-Za-z0-9]", "-") : source;
+    job.mount(ContainerSetup.Source.VOLUME, volume, target, readOnly);
   }
 
   private void only(JsonNode parent, String field, String allowed) {
@@ -151,11 +194,11 @@ final class ComposeFile {
         VARIABLE
             .matcher(node.asString())
             .replaceAll(found -> {
-              String name = found.group(1) == null ? found.group(2) : found.group(1);
-              if (name != null) {
-                job.refuse("$" + name + " (write its value, or use --secret)");
+              String variable = found.group(1) == null ? found.group(2) : found.group(1);
+              if (variable != null) {
+                job.refuse("$" + variable + " (write its value, or use --secret)");
               }
-              return Matcher.quoteReplacement(name == null ? "$" : found.group());
+              return Matcher.quoteReplacement(variable == null ? "$" : found.group());
             });
     return JsonNodeFactory.instance.stringNode(text);
   }

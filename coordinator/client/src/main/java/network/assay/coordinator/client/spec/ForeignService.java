@@ -2,23 +2,32 @@ package network.assay.coordinator.client.spec;
 
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Collects the one service of a Compose file or an Akash SDL as a job specification. */
+/** Collects one service of a Compose file or an Akash SDL as a job specification. */
 final class ForeignService {
   private final ObjectNode spec = JsonNodeFactory.instance.objectNode();
   private final Set<String> refused = new LinkedHashSet<>();
-  private final List<String> notes = new ArrayList<>();
+  private final Set<String> notes = new LinkedHashSet<>();
   private final Set<Integer> ports = new TreeSet<>();
+  private final Set<String> listens = new TreeSet<>();
+  private final Set<String> dependencies = new LinkedHashSet<>();
+  private final List<ContainerSetup.Mount> mounts = new ArrayList<>();
+  private final Map<String, String> localPaths = new LinkedHashMap<>();
+  private boolean online = true;
 
   /** These files have no time limit and no price, so the command line supplies both. */
   ForeignService() {
@@ -44,6 +53,67 @@ final class ForeignService {
   /** The settings that are carried over with a difference. */
   List<String> notes() {
     return List.copyOf(notes);
+  }
+
+  Set<Integer> servedPorts() {
+    return ports;
+  }
+
+  /** The ports on which it says that it listens, whether or not they are public. */
+  Set<String> listens() {
+    return listens;
+  }
+
+  Set<String> dependencies() {
+    return dependencies;
+  }
+
+  List<ContainerSetup.Mount> mounts() {
+    return mounts;
+  }
+
+  Map<String, String> localPaths() {
+    return localPaths;
+  }
+
+  boolean isOnline() {
+    return online;
+  }
+
+  void offline() {
+    online = false;
+  }
+
+  /** Takes a list of names, a map by name, or a list of objects with a {@code service}. */
+  void dependsOn(JsonNode services) {
+    dependencies.addAll(services.propertyNames());
+    if (services.isArray()) {
+      services.forEach(each -> dependencies.add(each.path("service").asString(each.asString(""))));
+    }
+  }
+
+  void mount(ContainerSetup.Source source, String name, String target, boolean readOnly) {
+    try {
+      mounts.add(
+          new ContainerSetup.Mount(source, name, target.replaceFirst("(.)/+$", "$1"), readOnly));
+    } catch (ProtocolException _) {
+      refuse("the volume " + name + " at " + target);
+    }
+  }
+
+  /** Mounts a path that is relative to the file. Nothing outside the file's folder is sent. */
+  void mountLocal(String path, String target, boolean readOnly) {
+    List<String> parts =
+        Stream.of(path.split("/", -1)).filter(part -> !part.matches("\\.?")).toList();
+    if (!path.startsWith(".") || parts.contains("..") || path.indexOf(0) >= 0) {
+      refuse("the host path " + path + " (use a path below the file's folder, or --input)");
+      return;
+    }
+    String name =
+        String.join("-", parts).replaceAll("[^A-Za-z0-9._-]", "_").replaceFirst("^[._-]+", "");
+    name = name.isEmpty() ? "project" : name;
+    localPaths.put(name, parts.isEmpty() ? "." : String.join("/", parts));
+    mount(ContainerSetup.Source.INPUT, name, target, readOnly);
   }
 
   void refuse(String setting) {
@@ -112,6 +182,7 @@ final class ForeignService {
   }
 
   void serve(String port, String protocol) {
+    listens.add(port);
     if (!port.matches("[1-9][0-9]{0,4}") || !protocol.equalsIgnoreCase("tcp")) {
       refuse("the port " + port + "/" + protocol + " (only single TCP ports are served)");
     } else if (ports.add(Integer.parseInt(port))) {

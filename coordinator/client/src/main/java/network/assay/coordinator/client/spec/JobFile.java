@@ -3,8 +3,12 @@ package network.assay.coordinator.client.spec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -18,7 +22,16 @@ import tools.jackson.databind.node.ObjectNode;
  * @param notes sentences on what differs from the file's own format
  */
 public record JobFile(
-    ObjectNode spec, boolean translated, List<SpecProblem> problems, List<String> notes) {
+    ObjectNode spec,
+    boolean translated,
+    List<SpecProblem> problems,
+    List<String> notes,
+    ServiceGroup group) {
+  /** A file with a single container. */
+  public JobFile(
+      ObjectNode spec, boolean translated, List<SpecProblem> problems, List<String> notes) {
+    this(spec, translated, problems, notes, ServiceGroup.NONE);
+  }
 
   /** Reads, translates and validates the file. */
   public static JobFile read(Path file) {
@@ -49,21 +62,33 @@ public record JobFile(
     JsonNode services = file.path("services");
     boolean akash = file.has("profiles") || file.has("deployment");
     String format = akash ? "Akash SDL" : "Compose file";
-    if (!services.isObject() || services.size() != 1) {
-      return refused(text, format, "%d services (a job runs one)".formatted(services.size()));
+    if (!services.isObject() || services.isEmpty()) {
+      return refused(text, format, "a file without services");
     }
-    String name = services.propertyNames().iterator().next();
-    ForeignService job =
-        akash ? AkashSdl.translate(file, name) : ComposeFile.translate(file, services.path(name));
-    if (!job.refused().isEmpty()) {
-      return refused(text, format, String.join(", ", job.refused()));
+    Map<String, ForeignService> byName = new LinkedHashMap<>();
+    for (String name : services.propertyNames()) {
+      byName.put(name, akash ? AkashSdl.translate(file, name) : ComposeFile.translate(file, name));
     }
-    List<SpecProblem> problems = new SpecValidator().problems(new SpecText(job.spec()));
-    if (!problems.isEmpty()) {
-      SpecProblem first = problems.getFirst();
-      return refused(text, format, first.field().substring(1) + " (" + first.message() + ")");
+    List<String> refusals = byName.values().stream().flatMap(JobFile::refusals).distinct().toList();
+    if (!refusals.isEmpty()) {
+      return refused(text, format, String.join(", ", refusals));
     }
-    return new JobFile(job.spec(), true, List.of(), job.notes());
+    ForeignServices all = new ForeignServices(byName);
+    ServiceGroup group = all.join();
+    refusals = refusals(all.main()).toList();
+    return refusals.isEmpty()
+        ? new JobFile(all.main().spec(), true, List.of(), all.main().notes(), group)
+        : refused(text, format, String.join(", ", refusals));
+  }
+
+  private static Stream<String> refusals(ForeignService service) {
+    if (!service.refused().isEmpty()) {
+      return service.refused().stream();
+    }
+    return new SpecValidator()
+        .problems(new SpecText(service.spec())).stream()
+            .limit(1)
+            .map(first -> first.field().substring(1) + " (" + first.message() + ")");
   }
 
   private static JobFile refused(SpecText text, String format, String settings) {

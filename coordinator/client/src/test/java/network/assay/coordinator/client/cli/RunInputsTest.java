@@ -28,6 +28,7 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.image.ImageManifest;
 import network.assay.contracts.protocol.image.ImagePlatform;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.coordinator.client.FakeCoordinator;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OrderStore;
@@ -260,6 +261,7 @@ class RunInputsTest {
                 image,
                 Map.of(),
                 Optional.empty(),
+                ContainerSetup.NONE,
                 BigInteger.ONE);
     assertThat(request.seal()).contains(SealWish.TO_DEVICE);
     assertThat(request.container().orElseThrow().env()).isEmpty();

@@ -29,6 +29,7 @@ import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.execute.container.VolumeAccess;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -41,13 +42,14 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.ResultSealing;
 import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.WorkCommit;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a job's container and keeps what came of it as the journal's unit 0: the evidence as its
  * rows, the result's plaintext as its result. A run that an earlier life began is taken up.
  */
-sealed class ContainerWork implements JobWork permits ProgramWork {
+sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   /** A sandbox that fails so often for one job will not do it at all. */
   private static final int SANDBOX_TRIES_MAX = 5;
 
@@ -68,7 +70,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork {
   private volatile @Nullable StoredUnit witnessed;
 
   /** What it was lent: the cards, and the ports outside that lead to those that it serves. */
-  private record Lent(List<GpuPool.Card> cards, SortedMap<Integer, Integer> ports) {}
+  record Lent(List<GpuPool.Card> cards, SortedMap<Integer, Integer> ports) {}
 
   ContainerWork(Ticket ticket, Ports ports) {
     this.ticket = ticket;
@@ -122,7 +124,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork {
     }
     // A consumer could read a replica's answer in its log, and make the replicas disagree.
     boolean sendsLog = !isReplicated() || here.payment().trustConsumers();
-    try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log, ticket.spec().isReplayed()) : null;
+    try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log, job) : null;
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
       ContainerOutcome outcome = sandbox.run(spec(files, lent), input -> content(files, input));
@@ -138,8 +140,11 @@ sealed class ContainerWork implements JobWork permits ProgramWork {
    * The consumer has read the log by now, so a job that is paid on delivery is paid for a failure
    * too.
    */
-  private void finish(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
+  void finish(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
       throws WorkRefusedException, IOException {
+    if (job.has(ContainerFeature.FULL_RESULT)) {
+      outcome.limitsHit().forEach(sentence -> log.endWith("assay: " + sentence));
+    }
     try {
       if (!outcome.delivered()) {
         String exit = outcome.exitCode().isPresent() ? " " + outcome.exitCode().getAsInt() : "";
@@ -149,12 +154,26 @@ sealed class ContainerWork implements JobWork permits ProgramWork {
       }
       keep(sandbox, result(outcome), lent);
     } catch (WorkRefusedException e) {
-      if (!job.has(ContainerFeature.PAID_ON_DELIVERY) || !outcome.ran()) {
+      if (!job.paysForFailure() || !outcome.ran()) {
         throw e;
       }
-      keep(sandbox, outcome.withoutOutputs(), lent);
       log.endWith("assay: " + e.getMessage());
+      keepFailure(sandbox, outcome, lent, log);
     }
+  }
+
+  /** Keeps what a failed run wrote, if that fits a result. */
+  private void keepFailure(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log)
+      throws WorkRefusedException, IOException {
+    if (!outcome.delivered()) {
+      try {
+        keep(sandbox, outcome, lent);
+        return;
+      } catch (WorkRefusedException e) {
+        log.endWith("assay: " + e.getMessage());
+      }
+    }
+    keep(sandbox, outcome.withoutOutputs(), lent);
   }
 
   /** An attested job is checked again, since the journal or the settings may have changed. */
@@ -207,6 +226,10 @@ sealed class ContainerWork implements JobWork permits ProgramWork {
     return "serves at " + here.ports().orElseThrow().host() + ": " + places;
   }
 
+  VolumeAccess volume() {
+    return VolumeAccess.NONE;
+  }
+
   /** The container to run. */
   ContainerJob container() {
     return job;
@@ -244,12 +267,16 @@ sealed class ContainerWork implements JobWork permits ProgramWork {
     files
         .stored()
         .forEach((path, file) -> inputs.add(new InputFile(path, file.bytes(), file.root())));
+    ContainerSetup setup = GivenFiles.setup(job, given);
+    if (!setup.equals(ContainerSetup.NONE)) {
+      inputs.removeIf(input -> input.path().equals(ContainerSetup.PATH));
+    }
     ContainerSpec plain = Containers.of(run, container());
     return plain
         .withFiles(inputs, plain.outputs())
         .withDevices(lent.cards().stream().map(GpuPool.Card::device).toList())
         .withServe(lent.ports())
-        .withOptions(new RunOptions(job.features(), secrets));
+        .withOptions(new RunOptions(job.features(), secrets, setup, volume()));
   }
 
   private void keep(Sandbox sandbox, ContainerOutcome outcome, Lent lent)

@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.ContainerSecrets;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.InputSealing;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /** What a consumer sent for his container. */
 final class GivenFiles {
@@ -23,7 +24,9 @@ final class GivenFiles {
   static FilePackage.Input of(Ticket ticket, InputKeys keys, byte[] input) {
     ContainerJob job = ticket.spec().container().orElseThrow();
     if (!job.isSealed()) {
-      return FilePackage.readInput(input, job);
+      FilePackage.Input files = FilePackage.readInput(input, job);
+      ContainerSetup _ = setup(job, files);
+      return files;
     }
     InputSealing.Purpose purpose =
         new InputSealing.Purpose(
@@ -34,6 +37,7 @@ final class GivenFiles {
     try {
       FilePackage.Input files = FilePackage.readInput(open, job);
       var _ = secrets(job, files);
+      ContainerSetup _ = setup(job, files);
       return files;
     } catch (ProtocolException e) {
       throw new ProtocolException(e.reason(), "files in the sealed input", "something else");
@@ -43,5 +47,9 @@ final class GivenFiles {
   /** The secrets among the files, by name. */
   static Map<String, String> secrets(ContainerJob job, FilePackage.Input files) {
     return job.has(ContainerFeature.SECRETS) ? ContainerSecrets.of(files) : Map.of();
+  }
+
+  static ContainerSetup setup(ContainerJob job, FilePackage.Input files) {
+    return job.has(ContainerFeature.WRITABLE_ROOT) ? ContainerSetup.of(files) : ContainerSetup.NONE;
   }
 }

@@ -18,6 +18,7 @@ import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.WorkloadRuntime.WorkRefusedException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContentRoot;
 import network.assay.contracts.protocol.EvidenceBundle.SignedBatch;
 import network.assay.contracts.protocol.Fail;
@@ -80,6 +81,9 @@ final class JobEffects {
       case Effect.Execute _ -> Optional.of(execute(job));
       case Effect.EndRun _ -> {
         work.end();
+        if (ticket.spec().has(ContainerFeature.RENTAL)) {
+          vouchers.redeem(0); // Its last snapshot may take longer than the market waits.
+        }
         yield Optional.empty();
       }
       case Effect.CollectVoucher _ -> {

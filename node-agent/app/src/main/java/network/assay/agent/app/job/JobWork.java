@@ -7,6 +7,7 @@ import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.WorkloadRuntime.WorkRefusedException;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.WorkCommit;
 import network.assay.contracts.protocol.matrix.EntryOpening;
 
@@ -20,9 +21,11 @@ interface JobWork {
     return switch (ticket.spec().kind()) {
       case EMBEDDINGS -> new BuiltInEmbeddingsWork(ticket, ports);
       case CONTAINER ->
-          ticket.spec().isReplayed()
-              ? new ProgramWork(ticket, ports)
-              : new ContainerWork(ticket, ports);
+          ticket.spec().has(ContainerFeature.RENTAL)
+              ? new RentalWork(ticket, ports)
+              : ticket.spec().isReplayed()
+                  ? new ProgramWork(ticket, ports)
+                  : new ContainerWork(ticket, ports);
       case MATRIX -> new BuiltInMatrixWork(ticket, ports);
       case TRAINING -> new BuiltInTrainingWork(ticket, ports);
       case CHAT -> new BuiltInChatWork(ticket, ports);

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,6 +32,12 @@ final class LiveLog implements AutoCloseable {
   private static final int ATTEMPTS_AFTER_END = 300;
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
+  /** The end of a rotating log can be thousands of lines behind. */
+  private static final Duration BACKLOG_TIMEOUT = Duration.ofSeconds(6);
+
+  private static final String TOO_FAST =
+      "assay: Lines are missing here. The log was too fast to send.";
+
   /** Sealed, even of three bytes each, they fit {@link LogLine#CHARS_MAX}. */
   private static final int SEALED_CHARS_MAX = 1_000;
 
@@ -42,8 +49,10 @@ final class LiveLog implements AutoCloseable {
   private final Deque<LogLine> waiting = new ArrayDeque<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private final Thread teller;
-  private volatile int nextSeq;
-  private volatile Optional<String> lastLine = Optional.empty();
+  private final List<String> lastLines = new CopyOnWriteArrayList<>();
+  private volatile long nextSeq;
+  private volatile boolean rotates;
+  private volatile boolean reachable;
 
   /**
    * @param seal where the coordinator must not read what the job says
@@ -56,24 +65,49 @@ final class LiveLog implements AutoCloseable {
     this.teller = Thread.ofVirtual().name("agent-log-" + JobIds.text(jobId)).start(this::tell);
   }
 
+  /** From now on the oldest unsent lines are dropped at the limit, instead of the newest. */
+  void rotate() {
+    rotates = true;
+  }
+
   /** Takes a line to be told; beyond the bound it is dropped. */
-  void say(int seq, String kind, String text) {
-    if (seq >= LogLine.LINES_MAX) {
+  void say(long seq, String kind, String text) {
+    if (seq >= LogLine.LINES_MAX && !rotates) {
       return;
     }
     nextSeq = seq + 1;
     int charsMax = seal.isPresent() ? SEALED_CHARS_MAX : LogLine.CHARS_MAX;
     String cut = text.length() <= charsMax ? text : text.substring(0, charsMax);
-    String told =
-        seal.filter(_ -> !kind.equals("metric")).map(sealed -> sealed.apply(cut)).orElse(cut);
     synchronized (waiting) {
-      waiting.add(new LogLine(seq, clock.wallMs(), kind, told));
+      waiting.add(new LogLine(seq, clock.wallMs(), kind, cut));
+      keepNewest(LogLine.LINES_MAX);
     }
   }
 
-  /** Sets a line that follows all of the job's own lines. */
+  /** Drops the oldest unsent lines, and puts a notice in the place of the last of them. */
+  private void keepNewest(int count) {
+    synchronized (waiting) {
+      LogLine dropped = null;
+      while (waiting.size() > count || (dropped != null && waiting.size() == count)) {
+        dropped = waiting.remove();
+      }
+      if (dropped != null) {
+        waiting.addFirst(new LogLine(dropped.seq(), dropped.atMs(), "stderr", TOO_FAST));
+      }
+    }
+  }
+
+  /** Only lines that are sent are sealed, so a flood costs little. */
+  private LogLine sealed(LogLine line) {
+    return seal.filter(_ -> !line.kind().equals("metric"))
+        .map(sealing ->
+            new LogLine(line.seq(), line.atMs(), line.kind(), sealing.apply(line.text())))
+        .orElse(line);
+  }
+
+  /** Adds a line that follows all of the job's own lines. */
   void endWith(String text) {
-    lastLine = Optional.of(text);
+    lastLines.add(text);
   }
 
   /** Takes what the job used so far; only the newest is told. */
@@ -110,12 +144,14 @@ final class LiveLog implements AutoCloseable {
         coordinator.uses(jobId, newest);
       }
       if (!lines.isEmpty()) {
-        coordinator.log(jobId, lines);
-        told(lines.size());
+        coordinator.log(jobId, lines.stream().map(this::sealed).toList());
+        told(lines.getLast().seq());
       }
+      reachable = true;
       return true;
     } catch (PortException e) {
       LOG.debug("log of {}: {}", JobIds.text(jobId), e.getMessage());
+      reachable = false;
       return false;
     }
   }
@@ -126,9 +162,9 @@ final class LiveLog implements AutoCloseable {
     }
   }
 
-  private void told(int lines) {
+  private void told(long lastSeq) {
     synchronized (waiting) {
-      for (int i = 0; i < lines; i++) {
+      while (!waiting.isEmpty() && waiting.element().seq() <= lastSeq) {
         LogLine _ = waiting.remove();
       }
     }
@@ -137,9 +173,12 @@ final class LiveLog implements AutoCloseable {
   /** Waits briefly for the last lines, so that they usually arrive before the result. */
   @Override
   public void close() {
-    lastLine.ifPresent(text -> say(nextSeq, "stderr", text));
+    lastLines.forEach(text -> say(nextSeq, "stderr", text));
     ended.countDown();
     try {
+      if (rotates && !teller.join(BACKLOG_TIMEOUT) && reachable) {
+        keepNewest(LogLine.AT_ONCE_MAX);
+      }
       boolean _ = teller.join(FLUSH_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

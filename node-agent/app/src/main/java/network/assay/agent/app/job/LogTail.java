@@ -8,6 +8,8 @@ import java.time.Duration;
 import network.assay.agent.execute.LogLine;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.program.ProgramJob;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,20 +28,30 @@ final class LogTail implements AutoCloseable {
   private static final int COUNT_EVERY = 10;
 
   private static final int CHUNK_BYTES = 64 * 1024;
+  private static final byte[] CUT = "…".getBytes(StandardCharsets.UTF_8);
+  private static final int PARTS_PER_LOOK = 2;
+  private static final long REDRAW_NS = 5_000_000_000L;
   private static final long LAST_LOOK_MS = 5_000;
 
   private final Sandbox sandbox;
   private final RunId run;
   private final LiveLog log;
   private final boolean hasMetrics;
+  private final boolean rotates;
   private final Thread follower;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private volatile boolean over;
   private long read;
   private int lines;
+  private boolean redrawn;
+  private long redrawnNs = System.nanoTime();
 
-  LogTail(Sandbox sandbox, RunId run, LiveLog log, boolean hasMetrics) {
-    this.hasMetrics = hasMetrics;
+  LogTail(Sandbox sandbox, RunId run, LiveLog log, ContainerJob job) {
+    this.hasMetrics = job.has(ContainerFeature.REPLAYED);
+    this.rotates = job.has(ContainerFeature.FULL_RESULT);
+    if (rotates) {
+      log.rotate();
+    }
     this.sandbox = sandbox;
     this.run = run;
     this.log = log;
@@ -67,13 +79,11 @@ final class LogTail implements AutoCloseable {
 
   /** Reads on from where the last look ended. */
   private void look() {
-    try (InputStream in = sandbox.log(run)) {
-      in.skipNBytes(read);
-      byte[] chunk = in.readNBytes(CHUNK_BYTES);
-      while (chunk.length > 0 && lines < LogLine.LINES_MAX) {
-        read += chunk.length;
-        take(chunk);
-        chunk = in.readNBytes(CHUNK_BYTES);
+    try {
+      if (rotates) {
+        readRotating();
+      } else {
+        readWhole();
       }
     } catch (IOException e) {
       // Not there yet, cut to its limit, or gone already: the log's root tells what was kept.
@@ -81,20 +91,69 @@ final class LogTail implements AutoCloseable {
     }
   }
 
+  private void readWhole() throws IOException {
+    try (InputStream in = sandbox.log(run)) {
+      in.skipNBytes(read);
+      byte[] chunk = in.readNBytes(CHUNK_BYTES);
+      while (chunk.length > 0 && lines < LogLine.LINES_MAX) {
+        take(chunk);
+        chunk = in.readNBytes(CHUNK_BYTES);
+      }
+    }
+  }
+
+  /** While the job runs, one look reads a bounded part, so that a flood costs little CPU. */
+  private void readRotating() throws IOException {
+    for (int parts = 0; parts < PARTS_PER_LOOK || over; parts++) {
+      Sandbox.LogPart part = sandbox.log(run, read);
+      if (part.bytes().length == 0) {
+        return;
+      }
+      read = part.offset();
+      if (part.afterGap()) {
+        line.reset();
+        line.writeBytes(CUT);
+        log.say(read, "stderr", "assay: Lines are missing here. Raise the log's size with --log.");
+      }
+      take(part.bytes());
+    }
+  }
+
   private void take(byte[] chunk) {
     for (byte b : chunk) {
+      read++;
       if (b == '\n') {
         endLine();
-      } else if (line.size() < LogLine.CHARS_MAX) {
-        line.write(b);
+      } else if (rotates && b == '\r') {
+        redrawn = true;
+      } else {
+        add(b);
       }
+    }
+  }
+
+  /** A progress bar redraws its line without ending it, so one state in a while is sent. */
+  private void add(byte b) {
+    if (redrawn) {
+      if (line.size() > 0 && System.nanoTime() - redrawnNs > REDRAW_NS) {
+        redrawnNs = System.nanoTime();
+        endLine();
+      }
+      line.reset();
+      redrawn = false;
+    }
+    if (line.size() < LogLine.CHARS_MAX) {
+      line.write(b);
     }
   }
 
   private void endLine() {
     String text = line.toString(StandardCharsets.UTF_8);
-    log.say(lines++, hasMetrics && !ProgramJob.figures(text).isEmpty() ? "metric" : "stdout", text);
+    // In a rotating log the offset is the only number that survives a restart.
+    long seq = rotates ? read : lines++;
+    log.say(seq, hasMetrics && !ProgramJob.figures(text).isEmpty() ? "metric" : "stdout", text);
     line.reset();
+    redrawn = false;
   }
 
   /** Takes what is there, and ends. */

@@ -127,7 +127,8 @@ final class ProgramWork extends ContainerWork {
         job.results().mapToObj(unit -> units.get(unit - job.first())).toList(),
         outcome.log(),
         outcome.wallMs(),
-        outcome.assignedGpus());
+        outcome.assignedGpus(),
+        outcome.limitsHit());
   }
 
   @Override

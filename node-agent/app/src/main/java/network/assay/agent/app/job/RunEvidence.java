@@ -9,6 +9,7 @@ import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerEvidence;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 
 /** What this device says of a container that ended. */
@@ -35,7 +36,7 @@ final class RunEvidence {
     }
     return new ContainerEvidence(
         Bytes32.fromHex("0x" + job.image().substring("sha256:".length())),
-        exitCode(outcome),
+        exitCode(job, outcome),
         outcome.wallMs(),
         new ContainerEvidence.Counters(
             outcome.counters().cpuNs(),
@@ -51,12 +52,14 @@ final class RunEvidence {
         ticket.spec().replicas().map(_ -> new ContainerEvidence.Blind(ticket.jobId(), salt())));
   }
 
-  private static int exitCode(ContainerOutcome outcome) {
+  private static int exitCode(ContainerJob job, ContainerOutcome outcome) {
     if (outcome.delivered()) {
       return outcome.succeeded() ? 0 : ContainerEvidence.ENDED;
     }
     int own = outcome.exitCode().orElse(0);
-    return own > 0 ? own : RULE_BROKEN;
+    // By the second, that code would say that the paid time ran out.
+    boolean ambiguous = own == ContainerEvidence.ENDED && job.has(ContainerFeature.VOUCHERS);
+    return own > 0 && !ambiguous ? own : RULE_BROKEN;
   }
 
   private static Bytes32 salt() {

@@ -11,6 +11,7 @@ import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.container.Containers;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ByteReader;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Markets;
 import network.assay.contracts.protocol.ProtocolException;
@@ -26,6 +27,9 @@ final class VoucherCollector {
 
   /** The unpaid time that is added while the coordinator is unreachable. */
   private static final long OUTAGE_S = 300;
+
+  /** A rental's outages may also add up to a tenth of its run time. */
+  private static final long RENTAL_OUTAGE_DIVISOR = 10;
 
   private final Ticket ticket;
   private final Ports ports;
@@ -61,6 +65,11 @@ final class VoucherCollector {
       reachableSinceMs = OptionalLong.empty();
     }
     long limitS = here.payment().unpaidMaxS();
+    if (ticket.spec().has(ContainerFeature.RENTAL)) {
+      // Outages are never paid later. The coordinator ends an unpaid rental; this limits the loss
+      // if it does not.
+      return runS - paidS() > limitS + OUTAGE_S + runS / RENTAL_OUTAGE_DIVISOR;
+    }
     boolean couldPay = nowMs - reachableSinceMs.orElse(nowMs) >= limitS * 1_000;
     return runS - paidS() > (couldPay ? limitS : limitS + OUTAGE_S);
   }

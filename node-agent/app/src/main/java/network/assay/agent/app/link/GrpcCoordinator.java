@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import network.assay.agent.execute.Assignment;
 import network.assay.agent.execute.Clock;
 import network.assay.agent.execute.Coordinator;
@@ -22,6 +23,7 @@ import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.LogLine;
 import network.assay.agent.execute.NodeHardware;
 import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.RentalLink;
 import network.assay.agent.execute.Signed;
 import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.container.Counters;
@@ -69,6 +71,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   private static final int VERSION_CHARS_MAX = 32;
   private static final int ENGINES_MAX = 8;
 
+  private final Supplier<ManagedChannel> channels;
   private final ManagedChannel channel;
   private final DeviceSigner signer;
   private final Clock clock;
@@ -77,8 +80,9 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   private final GrpcObjects objects;
 
   public GrpcCoordinator(
-      ManagedChannel channel, DeviceSigner signer, Clock clock, String deviceName) {
-    this.channel = channel;
+      Supplier<ManagedChannel> channels, DeviceSigner signer, Clock clock, String deviceName) {
+    this.channels = channels;
+    this.channel = channels.get();
     this.signer = signer;
     this.clock = clock;
     this.objects = new GrpcObjects(channel, () -> Wire.signed(hello()));
@@ -347,6 +351,12 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
     } catch (StatusException e) {
       throw Wire.failed("coordinator", e);
     }
+  }
+
+  @Override
+  public RentalLink rental(long jobId, Bytes32 orderHash) {
+    return new GrpcRental(
+        channels.get(), jobId, () -> Wire.signed(hello()), key -> signer.hostKey(orderHash, key));
   }
 
   /** Tells what oracles found of this device's class; refused where that confirms nothing now. */

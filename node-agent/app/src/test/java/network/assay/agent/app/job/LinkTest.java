@@ -61,7 +61,10 @@ class LinkTest {
 
   private GrpcCoordinator coordinator(Bytes32 pin) {
     return new GrpcCoordinator(
-        new PinnedChannels().open(servers.coordinator, pin), signer, new SystemClock(), "a test");
+        () -> new PinnedChannels().open(servers.coordinator, pin),
+        signer,
+        new SystemClock(),
+        "a test");
   }
 
   private GrpcOracles oracles(Map<Address, Endpoint> at) {

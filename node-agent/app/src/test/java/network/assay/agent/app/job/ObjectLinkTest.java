@@ -125,8 +125,9 @@ class ObjectLinkTest {
             (slot, digest) -> {});
     coordinator =
         new GrpcCoordinator(
-            new PinnedChannels()
-                .open(new Endpoint("127.0.0.1", server.getPort()), certificate.pin()),
+            () ->
+                new PinnedChannels()
+                    .open(new Endpoint("127.0.0.1", server.getPort()), certificate.pin()),
             signer,
             new SystemClock(),
             "a test");

@@ -77,7 +77,8 @@ final class PaperSandbox implements Sandbox {
                     spec.outputs().getFirst().path(), OUTPUT.length, ContentRoot.of(OUTPUT))),
             ContainerOutcome.Log.empty(),
             1,
-            assignedGpus));
+            assignedGpus,
+            List.of()));
   }
 
   @Override

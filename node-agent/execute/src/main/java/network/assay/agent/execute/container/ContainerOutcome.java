@@ -10,8 +10,10 @@ import network.assay.contracts.protocol.ContentRoot;
  *
  * @param exitCode of its first process; 128 + n where signal n ended it; empty where nothing ran
  * @param detail a sentence for people
- * @param outputs by path, ascending; empty unless it {@linkplain #delivered() delivered}
+ * @param outputs by path, ascending; empty unless it {@linkplain #delivered() delivered}, or its
+ *     consumer pays for a failure
  * @param assignedGpus the identifiers of its GPUs if a cluster chose them; otherwise empty
+ * @param limitsHit a sentence for each limit that it met, whether or not that ended it
  */
 public record ContainerOutcome(
     EndReason reason,
@@ -21,7 +23,8 @@ public record ContainerOutcome(
     List<OutputFile> outputs,
     Log log,
     long wallMs,
-    List<String> assignedGpus) {
+    List<String> assignedGpus,
+    List<String> limitsHit) {
 
   /**
    * What it wrote to stdout and stderr, as it came.
@@ -40,6 +43,7 @@ public record ContainerOutcome(
   public ContainerOutcome {
     outputs = List.copyOf(outputs);
     assignedGpus = List.copyOf(assignedGpus);
+    limitsHit = List.copyOf(limitsHit);
   }
 
   /** Of a container that had exactly the devices of its specification. */
@@ -51,7 +55,7 @@ public record ContainerOutcome(
       List<OutputFile> outputs,
       Log log,
       long wallMs) {
-    this(reason, exitCode, detail, counters, outputs, log, wallMs, List.of());
+    this(reason, exitCode, detail, counters, outputs, log, wallMs, List.of(), List.of());
   }
 
   /** Nothing ran, for this reason. */
@@ -84,6 +88,7 @@ public record ContainerOutcome(
         List.of(),
         log,
         wallMs,
-        assignedGpus);
+        assignedGpus,
+        limitsHit);
   }
 }

@@ -8,14 +8,17 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.admission.ContainerRules;
 import network.assay.contracts.protocol.image.ImageReference;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /**
  * A container to run. Its files are: the image, read-only; {@code /assay/in}, read-only; {@code
  * /assay/out} and {@code /tmp}, which share the disk limit. It has no capabilities, gains no
- * privileges, and its root is nobody on the host.
+ * privileges, and its root is nobody on the host. With {@link ContainerFeature#WRITABLE_ROOT} it
+ * can also write to its image, within the disk limit, and has Docker's usual capabilities.
  *
  * @param image what must run, by what it is
  * @param imageName where a registry has it, such as {@code docker.io/library/busybox}; empty where
@@ -194,7 +197,11 @@ public record ContainerSpec(
 
   /** Whether something must be done between its making and its first instruction. */
   public boolean waitsForUs() {
-    return !devices.isEmpty() || !serve.isEmpty() || network instanceof NetworkRule.Egress;
+    return !devices.isEmpty()
+        || !serve.isEmpty()
+        || network instanceof NetworkRule.Egress
+        || options.has(ContainerFeature.WRITABLE_ROOT)
+        || options.has(ContainerFeature.OPEN_NETWORK);
   }
 
   public ContainerSpec withEnv(SortedMap<String, String> variables) {
@@ -223,6 +230,32 @@ public record ContainerSpec(
     return new ContainerSpec(
         run, image, imageName, argv, env, inputs, outputs, limits, network, devices, folder, serve,
         options);
+  }
+
+  /** One of its further services, with the same limits and devices. */
+  public ContainerSpec of(ContainerSetup.Service service) {
+    int at = service.image().lastIndexOf('@');
+    Set<ContainerFeature> features = new HashSet<>(options.features());
+    features.removeAll(Set.of(ContainerFeature.KEEP_ENTRYPOINT, ContainerFeature.RENTAL));
+    if (service.keepEntrypoint()) {
+      features.add(ContainerFeature.KEEP_ENTRYPOINT);
+    }
+    // The login belongs to the registry of the job's own image.
+    RunOptions own = new RunOptions(features, options.secretEnv());
+    return new ContainerSpec(
+        run,
+        new ImageDigest(service.image().substring(at + 1)),
+        at > 0 ? Optional.of(service.image().substring(0, at)) : Optional.empty(),
+        service.argv(),
+        service.env(),
+        List.of(),
+        List.of(),
+        limits,
+        network,
+        devices,
+        service.workingDirectory(),
+        new TreeMap<>(),
+        own);
   }
 
   public ContainerSpec withOptions(RunOptions other) {

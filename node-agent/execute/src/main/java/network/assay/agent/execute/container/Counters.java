@@ -27,11 +27,11 @@ public record Counters(
     return new Counters(none, none, none, none, none, none);
   }
 
-  boolean oom() {
+  public boolean oom() {
     return oomKills.orElse(0) > 0;
   }
 
-  boolean pidsHit() {
+  public boolean pidsHit() {
     return pidsRefused.orElse(0) > 0;
   }
 }

@@ -9,13 +9,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerSecrets;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /**
  * The optional features of a run, and its secrets.
  *
  * @param secrets by name; they must never appear in a command line, a log or a message
  */
-public record RunOptions(Set<ContainerFeature> features, Map<String, String> secrets) {
+public record RunOptions(
+    Set<ContainerFeature> features,
+    Map<String, String> secrets,
+    ContainerSetup setup,
+    VolumeAccess volume) {
   public static final RunOptions NONE = new RunOptions(Set.of(), Map.of());
 
   public RunOptions {
@@ -26,6 +31,10 @@ public record RunOptions(Set<ContainerFeature> features, Map<String, String> sec
       String _ = ContainerSecrets.path(name);
       byte[] _ = ContainerSecrets.encode(name, value);
     });
+  }
+
+  public RunOptions(Set<ContainerFeature> features, Map<String, String> secrets) {
+    this(features, secrets, ContainerSetup.NONE, VolumeAccess.NONE);
   }
 
   public boolean has(ContainerFeature feature) {
@@ -46,6 +55,7 @@ public record RunOptions(Set<ContainerFeature> features, Map<String, String> sec
 
   @Override
   public String toString() {
-    return features + " with " + secrets.size() + " secrets";
+    String text = features + " with " + secrets.size() + " secrets";
+    return setup.equals(ContainerSetup.NONE) ? text : text + " and " + setup;
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.Set;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /**
  * Where containers of strangers run. Assumed: the kernel and the engine keep their promises. What
@@ -19,6 +20,11 @@ public interface Sandbox {
 
   /** Why nothing may be sold here, in a sentence; empty where it is fit. */
   Optional<String> unfit();
+
+  /** The features that a provider must opt in to, as far as they work here. */
+  default Set<ContainerFeature> optIns() {
+    return Set.of();
+  }
 
   /** Why this container cannot be kept within what it asks for; empty where it can. */
   Optional<String> refusal(ContainerSpec spec);
@@ -59,6 +65,36 @@ public interface Sandbox {
 
   /** Opens what a run wrote to stdout and stderr so far. */
   InputStream log(RunId run) throws IOException;
+
+  /** The next bytes of a rotating log: from this offset, or from the oldest one that is kept. */
+  default LogPart log(RunId run, long offset) throws IOException {
+    throw new IOException("This sandbox has no rotating logs.");
+  }
+
+  /**
+   * A part of a rotating log.
+   *
+   * @param afterGap whether the bytes before it were dropped before they were read
+   */
+  @SuppressWarnings("ArrayRecordComponent")
+  record LogPart(long offset, byte[] bytes, boolean afterGap) {}
+
+  /** The shell of a rental, while its container runs. */
+  default Optional<Shell> shell(RunId run) {
+    return Optional.empty();
+  }
+
+  /** The SSH server of a rental. */
+  interface Shell {
+    /** Its public key, as {@code TYPE BASE64}. */
+    String hostKey() throws IOException;
+
+    /** Starts a server for one connection, which is its standard input and output. */
+    Process connect() throws IOException;
+
+    /** What became of the volume's last snapshot, in a sentence; empty before the first. */
+    String snapshots() throws IOException;
+  }
 
   /** Drops all that is kept of a finished run. */
   void forget(RunId run) throws SandboxException;

@@ -150,6 +150,11 @@ final class BubblewrapEngine implements Engine {
   }
 
   @Override
+  public Set<ContainerFeature> optIns() {
+    return Set.of(ContainerFeature.FULL_RESULT);
+  }
+
+  @Override
   public int owner() {
     return OWNER;
   }
@@ -246,7 +251,7 @@ final class BubblewrapEngine implements Engine {
     inner.add(program.get());
     inner.addAll(argv.subList(1, argv.size()));
     Process _ =
-        new ProcessBuilder(Commands.inUtf8(Logs.piped(folder, spec.limits().logBytesMax(), inner)))
+        new ProcessBuilder(Commands.inUtf8(Logs.piped(folder, spec, 0, inner)))
             .redirectInput(new java.io.File("/dev/null"))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD)

@@ -27,7 +27,8 @@ public record ContainerHome(
     List<Path> imageFolders,
     long imageBytesMax,
     long cacheBytesMax,
-    PullRules pulls) {
+    PullRules pulls,
+    OptIns optIns) {
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
   public ContainerHome {
@@ -49,11 +50,17 @@ public record ContainerHome(
       List<Path> imageFolders,
       long imageBytesMax,
       long cacheBytesMax) {
-    this(state, journalId, imageFolders, imageBytesMax, cacheBytesMax, PullRules.ANY);
+    this(state, journalId, imageFolders, imageBytesMax, cacheBytesMax, PullRules.ANY, OptIns.NONE);
   }
 
   public ContainerHome pulling(PullRules rules) {
-    return new ContainerHome(state, journalId, imageFolders, imageBytesMax, cacheBytesMax, rules);
+    return new ContainerHome(
+        state, journalId, imageFolders, imageBytesMax, cacheBytesMax, rules, optIns);
+  }
+
+  public ContainerHome offering(OptIns more) {
+    return new ContainerHome(
+        state, journalId, imageFolders, imageBytesMax, cacheBytesMax, pulls, more);
   }
 
   /** Opens or makes the folder, with its id. */

@@ -11,7 +11,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,7 +19,6 @@ import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
-import network.assay.agent.execute.container.EndFacts;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
@@ -32,6 +30,7 @@ import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /**
  * The life of a run, the same for every engine: lay out, start, watch, judge, take the outputs,
@@ -44,6 +43,7 @@ public final class ContainerRuns implements Sandbox {
   private final ImageSource images;
   private final Map<RunId, StagingProgress> staging = new ConcurrentHashMap<>();
   private final Map<RunId, Watch> watches = new ConcurrentHashMap<>();
+  private final Map<RunId, ContainerSpec> specs = new ConcurrentHashMap<>();
   private final Set<RunId> busy = ConcurrentHashMap.newKeySet();
   private final Map<RunId, List<Path>> groups = new ConcurrentHashMap<>();
 
@@ -77,8 +77,21 @@ public final class ContainerRuns implements Sandbox {
   public Optional<String> refusal(ContainerSpec spec) {
     return engine
         .unfit()
-        .or(() -> new NetworkAccess(spec, egress).refusal())
+        .or(() -> new NetworkAccess(spec, egress, home).refusal())
+        .or(() -> notOffered(spec))
         .or(() -> engine.refusal(spec));
+  }
+
+  @Override
+  public Set<ContainerFeature> optIns() {
+    return engine.optIns();
+  }
+
+  private Optional<String> notOffered(ContainerSpec spec) {
+    return spec.options().features().stream()
+        .filter(feature -> feature.isOptIn() && !optIns().contains(feature))
+        .map(feature -> "This provider does not offer the feature " + feature.text() + ".")
+        .findFirst();
   }
 
   private RunFolder folder(RunId run) {
@@ -91,6 +104,7 @@ public final class ContainerRuns implements Sandbox {
     if (!busy.add(spec.run())) {
       throw new SandboxException("Run " + spec.run() + " is already in progress.");
     }
+    specs.put(spec.run(), spec);
     try {
       return run(spec, inputs, folder(spec.run()));
     } catch (IOException e) {
@@ -116,7 +130,7 @@ public final class ContainerRuns implements Sandbox {
       return known.get();
     }
     if (begun.isPresent() && !(engine.state(folder, true) instanceof Engine.State.Absent)) {
-      try (NetworkAccess doors = new NetworkAccess(spec, egress)) {
+      try (NetworkAccess doors = new NetworkAccess(spec, egress, home)) {
         doors.reopen(engine.pid(folder));
         return end(spec, folder, Watch.resumed(begun.get().wallMs()), doors);
       }
@@ -138,6 +152,9 @@ public final class ContainerRuns implements Sandbox {
     staging.put(spec.run(), progress);
     String image;
     try {
+      for (ContainerSetup.Service service : spec.options().setup().services()) {
+        String _ = images.prepare(spec.of(service), engine, progress);
+      }
       image = images.prepare(spec, engine, progress);
       folder.make();
       Begun.write(folder, mark);
@@ -169,10 +186,14 @@ public final class ContainerRuns implements Sandbox {
       return notRun(folder, EndReason.KILLED, "It was stopped before its inputs were ready.");
     }
     Disk.mount(folder, spec.limits(), engine.owner());
+    Optional<String> unprepared = prepareDisk(spec, folder);
+    if (unprepared.isPresent()) {
+      return notRun(folder, EndReason.NOT_STARTED, unprepared.get());
+    }
     // The run time starts here, also for an agent that resumes the run.
     Begun.write(folder, mark(spec));
     Watch watch = Watch.begun();
-    try (NetworkAccess doors = new NetworkAccess(spec, egress)) {
+    try (NetworkAccess doors = new NetworkAccess(spec, egress, home)) {
       doors.lay(folder);
       return switch (started(spec, image, folder, doors)) {
         case Engine.Launch.Started _ -> end(spec, folder, afterStart(spec, folder, watch), doors);
@@ -180,6 +201,25 @@ public final class ContainerRuns implements Sandbox {
         case Engine.Launch.DeviceMissing no -> notRun(folder, EndReason.DEVICE_MISSING, no.why());
       };
     }
+  }
+
+  /** Restores a rental's volume and creates the mounts. Returns why that failed, if it did. */
+  private Optional<String> prepareDisk(ContainerSpec spec, RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    if (spec.options().has(ContainerFeature.RENTAL)) {
+      Files.createDirectories(folder.access());
+      Disk.share(folder.volumes(), engine.owner());
+    }
+    Optional<Volume> volume = volume(spec, folder);
+    Optional<String> failure = volume.isPresent() ? volume.get().restore() : Optional.empty();
+    return failure.isPresent() ? failure : RunMounts.lay(spec, folder, home.optIns());
+  }
+
+  private Optional<Volume> volume(ContainerSpec spec, RunFolder folder) {
+    return engine
+        .machines()
+        .filter(_ -> spec.options().has(ContainerFeature.RENTAL))
+        .flatMap(machines -> machines.volume(spec, folder));
   }
 
   private Watch afterStart(ContainerSpec spec, RunFolder folder, Watch watch) throws IOException {
@@ -218,73 +258,29 @@ public final class ContainerRuns implements Sandbox {
       ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
     Engine.State.Ended ended;
+    Optional<Volume> volume = volume(spec, folder);
+    volume.ifPresent(Volume::follow);
     watches.put(spec.run(), watch);
     try {
-      ended = watch.untilEnd(engine, folder, spec.limits());
+      ended = watch.untilEnd(engine, folder, spec);
     } finally {
       watches.remove(spec.run());
+      volume.ifPresent(Volume::close);
     }
-    ContainerOutcome outcome = judge(spec, folder, ended, watch.elapsedMs(), doors);
+    long wallMs = watch.elapsedMs();
+    // After a reboot the disk is not mounted, and an empty snapshot would hide the last good one.
+    Optional<String> unsaved =
+        volume.isPresent() && Disk.isMounted(folder.disk())
+            ? volume.get().snapshot()
+            : Optional.empty();
+    RunMounts.gatherResults(spec, folder);
+    ContainerOutcome outcome = RunResults.judge(spec, folder, ended, wallMs, doors, unsaved);
     Outcomes.write(folder.outcome(), outcome);
     engine.remove(folder);
+    OpenNetwork.remove(folder);
     Disk.unmount(folder);
     StateFiles.removeAll(folder.inputs());
     return outcome;
-  }
-
-  private static ContainerOutcome judge(
-      ContainerSpec spec,
-      RunFolder folder,
-      Engine.State.Ended ended,
-      long wallMs,
-      NetworkAccess doors)
-      throws SandboxException, IOException, InterruptedException {
-    ContainerOutcome.Log log = Logs.keep(folder.log(), spec.limits().logBytesMax());
-    Optional<EndReason> stopped = StateFiles.read(folder.stopped()).map(EndReason::valueOf);
-    EndFacts facts =
-        new EndFacts(
-            ended.exitCode(),
-            stopped,
-            ended.counters(),
-            log.cut(),
-            (ended.exitCode() != 0 || stopped.isPresent()) && Disk.isFull(folder));
-    EndReason reason = facts.reason();
-    // KILLED is refunded, and a program can exit with that signal's code by itself.
-    if (reason == EndReason.KILLED
-        && stopped.isEmpty()
-        && spec.options().features().contains(ContainerFeature.PAID_ON_DELIVERY)) {
-      reason = EndReason.EXITED;
-    }
-    List<OutputFile> outputs = List.of();
-    String detail = EndMessages.of(reason, ended.exitCode(), spec.limits());
-    if ((reason == EndReason.EXITED && ended.exitCode() == 0) || reason == EndReason.ENDED) {
-      try {
-        outputs =
-            Outputs.collect(folder.out(), spec.outputs(), features(spec, reason), folder.kept());
-      } catch (Outputs.RefusedException e) {
-        reason = EndReason.OUTPUT_REFUSED;
-        detail = String.valueOf(e.getMessage());
-        StateFiles.removeAll(folder.kept());
-      }
-    }
-    return new ContainerOutcome(
-        reason,
-        OptionalInt.of(ended.exitCode()),
-        doors.told(detail),
-        ended.counters(),
-        outputs,
-        log,
-        wallMs,
-        StateFiles.read(folder.assignedGpus()).orElse("").lines().toList());
-  }
-
-  /** A container whose paid time ran out need not have left every output. */
-  private static Set<ContainerFeature> features(ContainerSpec spec, EndReason reason) {
-    Set<ContainerFeature> features = new TreeSet<>(spec.options().features());
-    if (reason == EndReason.ENDED) {
-      features.add(ContainerFeature.OPTIONAL_OUTPUTS);
-    }
-    return features;
   }
 
   @Override
@@ -367,12 +363,29 @@ public final class ContainerRuns implements Sandbox {
   }
 
   @Override
+  public LogPart log(RunId run, long offset) throws IOException {
+    return Optional.ofNullable(specs.get(run))
+        .flatMap(spec -> Logs.rotating(folder(run), spec))
+        .orElseThrow(() -> new NoSuchFileException("Run " + run + " has no rotating log."))
+        .read(offset);
+  }
+
+  @Override
+  public Optional<Shell> shell(RunId run) {
+    return engine
+        .machines()
+        .filter(_ -> watches.containsKey(run))
+        .map(machines -> machines.shell(folder(run)));
+  }
+
+  @Override
   public void forget(RunId run) throws SandboxException {
     try {
       if (busy.contains(run)) {
         throw new SandboxException("Run " + run + " is in progress. Stop it first.");
       }
       discard(folder(run));
+      specs.remove(run);
     } catch (IOException e) {
       throw new SandboxException("Cannot remove run " + run + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -385,6 +398,7 @@ public final class ContainerRuns implements Sandbox {
       throws SandboxException, IOException, InterruptedException {
     engine.kill(folder);
     engine.remove(folder);
+    OpenNetwork.remove(folder);
     Disk.unmount(folder);
     StateFiles.removeAll(folder.path());
   }

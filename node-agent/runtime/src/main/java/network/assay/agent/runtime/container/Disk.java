@@ -1,5 +1,6 @@
 package network.assay.agent.runtime.container;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.files.StateFiles;
 
 /**
  * A run's disk: a file of exactly its size, taken from the host when the run begins, with a file
@@ -41,10 +43,7 @@ final class Disk {
               PATIENCE, "mount", "-t", "tmpfs", "-o", options, "assay", folder.disk().toString());
     }
     for (Path inner : List.of(folder.out(), folder.tmp())) {
-      Files.createDirectories(inner);
-      Files.setAttribute(inner, "unix:uid", owner);
-      Files.setAttribute(inner, "unix:gid", owner);
-      Files.setPosixFilePermissions(inner, PosixFilePermissions.fromString("rwxrwxrwx"));
+      share(inner, owner);
     }
   }
 
@@ -84,7 +83,7 @@ final class Disk {
   }
 
   static boolean isMounted(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
+    if (!Files.exists(folder)) {
       return false;
     }
     String real = folder.toRealPath().toString();
@@ -106,17 +105,45 @@ final class Disk {
     return freeBytes < FULL_BELOW_BYTES || Long.parseLong(parts[2]) == 0;
   }
 
+  /** Notes a disk without free bytes, since the job may delete files before it ends. */
+  static void noteIfFull(RunFolder folder) throws IOException {
+    File disk = folder.disk().toFile();
+    // ext4 refuses a large write while up to 2 MiB are still free.
+    if (disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 32, 2 << 20)
+        && !Files.exists(folder.diskWasFull())) {
+      StateFiles.write(folder.diskWasFull(), "");
+    }
+  }
+
+  /** Creates a folder that belongs to the container's root, and that all its users can write. */
+  static void share(Path folder, int owner) throws IOException {
+    Files.createDirectories(folder);
+    own(folder, owner, "rwxrwxrwx");
+  }
+
+  static void own(Path path, int owner, String permissions) throws IOException {
+    Files.setAttribute(path, "unix:uid", owner);
+    Files.setAttribute(path, "unix:gid", owner);
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+  }
+
   private static final long FULL_BELOW_BYTES = 16 * 1024;
 
   static void unmount(RunFolder folder) throws SandboxException, InterruptedException, IOException {
-    if (isMounted(folder.disk())) {
-      Commands.Answer answer =
-          Commands.run(Map.of(), PATIENCE, List.of("umount", folder.disk().toString()));
-      if (!answer.ok()) {
-        String _ = Commands.must(PATIENCE, "umount", "-l", folder.disk().toString());
-      }
-    }
+    unmount(folder.disk());
     Files.deleteIfExists(folder.disk());
     Files.deleteIfExists(folder.diskImage());
+  }
+
+  /** Unmounts whatever is mounted at this path. */
+  static void unmount(Path path) throws SandboxException, InterruptedException, IOException {
+    if (isMounted(path)
+        && !Commands.run(Map.of(), PATIENCE, List.of("umount", path.toString())).ok()) {
+      String _ = Commands.must(PATIENCE, "umount", "-l", path.toString());
+    }
+  }
+
+  static void bind(Path source, Path target) throws SandboxException, InterruptedException {
+    String _ = Commands.must(PATIENCE, "mount", "--bind", source.toString(), target.toString());
   }
 }

@@ -11,6 +11,7 @@ import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /**
  * What differs between the container engines. A container, once started, lives without us: its log
@@ -23,6 +24,16 @@ interface Engine {
   Optional<String> unfit();
 
   Optional<String> refusal(ContainerSpec spec);
+
+  /** The features that a provider must opt in to, as far as this engine has them. */
+  default Set<ContainerFeature> optIns() {
+    return Set.of();
+  }
+
+  /** Present if the provider rents out machines. */
+  default Optional<RentedMachines> machines() {
+    return Optional.empty();
+  }
 
   /** The user, outside, that a container's root is. */
   int owner();
@@ -74,7 +85,7 @@ interface Engine {
   /** Where a container waits when it is made, before anything of the stranger runs. */
   @FunctionalInterface
   interface Gate {
-    void made(long pid) throws IOException, InterruptedException;
+    void made(long pid) throws SandboxException, IOException, InterruptedException;
   }
 
   /** What came of starting. */

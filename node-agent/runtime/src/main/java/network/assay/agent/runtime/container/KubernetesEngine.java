@@ -187,7 +187,7 @@ final class KubernetesEngine implements Engine {
   }
 
   private Launch release(ContainerSpec spec, RunFolder folder, PodProcess process, Gate gate)
-      throws IOException, InterruptedException {
+      throws SandboxException, IOException, InterruptedException {
     gate.made(process.pid());
     PodRun run = PodRun.begin(folder, process, spec.limits());
     synchronized (this) {

@@ -7,38 +7,60 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerOutcome;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.content.ContentHasher;
 
-/** The log of a run: a pipe into a file that ends one byte after the limit. */
+/** The log of a run: a pipe into a file that ends one byte after the limit, or that rotates. */
 final class Logs {
   private static final long DROP_PATIENCE_NS = 20_000_000_000L;
+
+  /** Conmon leaves files in the folder that it was started in. */
+  private static final String START = "cd \"${pipe%/*}\" && exec \"$@\" >\"$pipe\" 2>&1 </dev/null";
 
   private Logs() {}
 
   /**
    * A command that starts {@code inner} with stdout and stderr going to the run's log. It works on
-   * when we are gone; whoever writes beyond the limit writes into a closed pipe.
+   * when we are gone. Unless the log rotates, whoever writes beyond the limit finds a closed pipe.
+   *
+   * @param engineBytes what the engine itself writes first
    */
-  static List<String> piped(RunFolder folder, int logBytesMax, List<String> inner) {
+  static List<String> piped(
+      RunFolder folder, ContainerSpec spec, int engineBytes, List<String> inner) {
+    Optional<RotatingLog> rotating = rotating(folder, spec);
+    String writer = rotating.isPresent() ? RotatingLog.WRITER : "stdbuf -o0 head -c \"$2\"";
+    int bytes =
+        rotating
+            .map(RotatingLog::segmentBytes)
+            .orElse(spec.limits().logBytesMax() + engineBytes + 1);
     String script =
-        "rm -f \"$1\" && mkfifo -m 600 \"$1\" || exit 125; pipe=$1;"
-            + " stdbuf -o0 head -c \"$2\" <\"$1\" >>\"$3\" 2>/dev/null & shift 3;"
-            // Conmon leaves files in the folder that it was started in.
-            + " cd \"${pipe%/*}\" && exec \"$@\" >\"$pipe\" 2>&1 </dev/null";
-    List<String> command =
-        new java.util.ArrayList<>(
-            List.of(
-                "setsid",
-                "sh",
-                "-c",
-                script,
-                "sh",
-                folder.logPipe().toString(),
-                Integer.toString(logBytesMax + 1),
-                folder.log().toString()));
-    command.addAll(inner);
-    return command;
+        "rm -f \"$1\" && mkfifo -m 600 \"$1\" || exit 125; pipe=$1; "
+            + writer
+            + " <\"$1\" >>\"$3\" 2>/dev/null & shift 3; "
+            + START;
+    String pipe = folder.logPipe().toString();
+    return shell(script, List.of(pipe, Integer.toString(bytes), folder.log().toString()), inner);
+  }
+
+  /** A command that starts {@code inner} on the log of a container that is already there. */
+  static List<String> joined(RunFolder folder, List<String> inner) {
+    return shell("pipe=$1; shift; " + START, List.of(folder.logPipe().toString()), inner);
+  }
+
+  private static List<String> shell(String script, List<String> arguments, List<String> inner) {
+    return Stream.of(List.of("setsid", "sh", "-c", script, "sh"), arguments, inner)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  static Optional<RotatingLog> rotating(RunFolder folder, ContainerSpec spec) {
+    return spec.options().has(ContainerFeature.FULL_RESULT)
+        ? Optional.of(new RotatingLog(folder.log(), spec.limits().logBytesMax()))
+        : Optional.empty();
   }
 
   /** Takes away what the engine itself said, so many bytes, before the container is started. */

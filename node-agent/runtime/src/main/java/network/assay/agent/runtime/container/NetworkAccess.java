@@ -1,16 +1,19 @@
 package network.assay.agent.runtime.container;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.NetworkRule;
+import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.EgressPlan;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.agent.runtime.proxy.EgressProxy;
 import network.assay.agent.runtime.proxy.ServedPorts;
+import network.assay.contracts.protocol.ContainerFeature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ final class NetworkAccess implements AutoCloseable {
   private final NetworkRule rule;
   private final Optional<EgressPolicy> policy;
   private final SortedMap<Integer, Integer> serve;
+  private final Optional<OpenNetwork> open;
   private @Nullable EgressProxy proxy;
   private @Nullable ServedPorts served;
 
@@ -29,7 +33,12 @@ final class NetworkAccess implements AutoCloseable {
    *
    * @param policy empty where the operator lets nobody out
    */
-  NetworkAccess(ContainerSpec spec, Optional<EgressPolicy> policy) {
+  NetworkAccess(ContainerSpec spec, Optional<EgressPolicy> policy, ContainerHome home) {
+    this.open =
+        home.optIns()
+            .network()
+            .filter(_ -> spec.options().has(ContainerFeature.OPEN_NETWORK))
+            .map(rules -> new OpenNetwork(RunFolder.of(home.runs(), spec.run()), rules));
     this.rule = spec.network();
     this.serve = spec.serve();
     this.policy = policy;
@@ -49,7 +58,14 @@ final class NetworkAccess implements AutoCloseable {
   }
 
   /** Opens them in the network namespace of the container's first process. */
-  void open(long pid) throws IOException, InterruptedException {
+  void open(long pid) throws SandboxException, IOException, InterruptedException {
+    if (open.isPresent()) {
+      open.get().open(pid);
+    }
+    listen(pid);
+  }
+
+  private void listen(long pid) throws IOException, InterruptedException {
     if (rule instanceof NetworkRule.Egress egress) {
       proxy = EgressProxy.open(egress, policy.orElseThrow(), pid);
     }
@@ -62,7 +78,8 @@ final class NetworkAccess implements AutoCloseable {
   void reopen(OptionalLong pid) throws InterruptedException {
     try {
       if (pid.isPresent() && refusal().isEmpty()) {
-        open(pid.getAsLong());
+        open.ifPresent(OpenNetwork::follow);
+        listen(pid.getAsLong());
       }
     } catch (IOException e) {
       // It ended meanwhile; and if not, it goes on behind its wall, and says so by failing.
@@ -76,8 +93,13 @@ final class NetworkAccess implements AutoCloseable {
     return complaint.isEmpty() ? detail : detail + "; " + complaint;
   }
 
+  List<String> limitsHit() throws SandboxException, IOException, InterruptedException {
+    return open.isPresent() ? open.get().limitsHit() : List.of();
+  }
+
   @Override
   public void close() {
+    open.ifPresent(OpenNetwork::close);
     EgressProxy known = proxy;
     if (known != null) {
       known.close();

@@ -40,7 +40,8 @@ final class Outcomes {
       boolean logCut,
       String logRoot,
       long wallMs,
-      @Nullable List<String> assignedGpus) {}
+      @Nullable List<String> assignedGpus,
+      @Nullable List<String> limitsHit) {}
 
   static void write(Path file, ContainerOutcome outcome) throws IOException {
     Counters counters = outcome.counters();
@@ -62,7 +63,8 @@ final class Outcomes {
             outcome.log().cut(),
             outcome.log().root().toString(),
             outcome.wallMs(),
-            outcome.assignedGpus());
+            outcome.assignedGpus(),
+            outcome.limitsHit());
     StateFiles.write(file, MAPPER.writeValueAsString(saved));
   }
 
@@ -96,7 +98,8 @@ final class Outcomes {
         new ContainerOutcome.Log(
             saved.logBytes(), saved.logCut(), Bytes32.fromHex(saved.logRoot())),
         saved.wallMs(),
-        saved.assignedGpus() == null ? List.of() : saved.assignedGpus());
+        saved.assignedGpus() == null ? List.of() : saved.assignedGpus(),
+        saved.limitsHit() == null ? List.of() : saved.limitsHit());
   }
 
   private static @Nullable Long boxed(OptionalLong value) {

@@ -8,17 +8,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
 import network.assay.agent.execute.container.ImageDigest;
-import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
@@ -27,6 +24,7 @@ import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /**
  * Containers by podman's command line with runc, in a store of our own. The command line, for the
@@ -39,8 +37,6 @@ final class PodmanEngine implements Engine {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String JOURNAL_LABEL = "network.assay.journal";
   private static final String RUN_LABEL = "network.assay.run";
-  private static final String UID_MAP = "--uidmap=0:" + PodmanSetup.OWNER + ":65536";
-  private static final String GID_MAP = "--gidmap=0:" + PodmanSetup.OWNER + ":65536";
   private static final int NO_COMMAND = 127;
   private static final int NOT_EXECUTABLE = 126;
 
@@ -51,6 +47,7 @@ final class PodmanEngine implements Engine {
   private final PodmanSetup setup;
   private final ImageCache cache;
   private final Cdi cdi;
+  private final Optional<RentedMachines> machines;
 
   /** The name of each image's user, by the image's id. */
   private final Map<String, String> users = new ConcurrentHashMap<>();
@@ -60,6 +57,19 @@ final class PodmanEngine implements Engine {
     this.setup = setup;
     this.cache = new ImageCache(home.state().resolve("podman-images"), home.cacheBytesMax());
     this.cdi = cdi;
+    this.machines = home.optIns().store().map(store -> new RentedMachines(setup, store));
+  }
+
+  @Override
+  public Set<ContainerFeature> optIns() {
+    Set<ContainerFeature> features = home.optIns().features();
+    features.add(ContainerFeature.FULL_RESULT);
+    return features;
+  }
+
+  @Override
+  public Optional<RentedMachines> machines() {
+    return machines;
   }
 
   @Override
@@ -160,8 +170,10 @@ final class PodmanEngine implements Engine {
   private void mapUsers(String id, RunId run, Duration timeout)
       throws SandboxException, InterruptedException {
     RunFolder folder = RunFolder.of(home.runs(), run);
-    List<String> words = new ArrayList<>(List.of("create", "--pull=never", UID_MAP, GID_MAP));
-    words.addAll(identity(folder));
+    List<String> words =
+        new ArrayList<>(
+            List.of("create", "--pull=never", PodmanOptions.UID_MAP, PodmanOptions.GID_MAP));
+    words.addAll(identity(folder, ""));
     words.addAll(List.of("--network=none", "--image-volume=ignore", id, "none"));
     try {
       // If it fails, the job's own container reports why.
@@ -171,9 +183,9 @@ final class PodmanEngine implements Engine {
     }
   }
 
-  private List<String> identity(RunFolder folder) {
+  private List<String> identity(RunFolder folder, String suffix) {
     return List.of(
-        "--name=" + name(folder),
+        "--name=" + name(folder) + suffix,
         "--label=" + JOURNAL_LABEL + "=" + home.journalId(),
         "--label=" + RUN_LABEL + "=" + folder.run());
   }
@@ -188,8 +200,6 @@ final class PodmanEngine implements Engine {
     if (!spec.waitsForUs()) {
       List<String> words = new ArrayList<>(List.of("run", "--detach"));
       words.addAll(options(spec, image, folder));
-      words.add(image);
-      words.addAll(spec.argv());
       return launched(spec, piped(spec, folder, words), folder);
     }
     return startThroughGate(spec, image, folder, gate);
@@ -203,21 +213,19 @@ final class PodmanEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("create"));
     words.addAll(options(spec, image, folder));
-    spec.devices().forEach(device -> words.addAll(List.of("--device", device)));
-    words.add(image);
-    words.addAll(spec.argv());
     // With this log driver podman does not say the id.
     String _ = must(words.toArray(String[]::new));
     String id = Files.readString(folder.engineId()).strip();
+    boolean writable = spec.options().has(ContainerFeature.WRITABLE_ROOT);
+    if (writable) {
+      WritableRoot.move(folder, upper(id));
+    }
     int announced = id.length() + 1;
     Commands.Answer answer =
         Commands.run(
             setup.environment(),
             PATIENCE,
-            Logs.piped(
-                folder,
-                spec.limits().logBytesMax() + announced,
-                setup.command(List.of("init", id))));
+            Logs.piped(folder, spec, announced, setup.command(List.of("init", id))));
     Launch made = launched(spec, answer, folder);
     if (!(made instanceof Launch.Started)) {
       return made;
@@ -229,9 +237,70 @@ final class PodmanEngine implements Engine {
     if (missing.isPresent()) {
       return new Launch.DeviceMissing(missing.get());
     }
+    if (writable) {
+      WritableRoot.requireLimited(folder, pid);
+    }
     gate.made(pid);
-    Commands.Answer started = podman("start", id);
-    return started.ok() ? new Launch.Started() : new Launch.NotStarted(started.complaint());
+    if (spec.options().has(ContainerFeature.RENTAL)) {
+      machines.orElseThrow().admit(spec, folder, pid);
+    }
+    return startAll(spec, folder, id, pid);
+  }
+
+  /** Every container is complete before the first one runs, since they share their volumes. */
+  private Launch startAll(ContainerSpec spec, RunFolder folder, String id, long pid)
+      throws SandboxException, IOException, InterruptedException {
+    List<String> ids = new ArrayList<>();
+    for (ContainerSetup.Service service : spec.options().setup().services()) {
+      String created = create(spec.of(service), service, folder, pid, ids.size());
+      Commands.Answer answer =
+          Commands.run(
+              setup.environment(),
+              PATIENCE,
+              Logs.joined(folder, setup.command(List.of("init", created))));
+      if (!answer.ok()) {
+        return new Launch.NotStarted(
+            "the service %s cannot start: %s".formatted(service.name(), Logs.tail(folder.log())));
+      }
+      long own = pid(created);
+      WritableRoot.requireLimited(folder, own);
+      // The job's control group then limits and counts all services together.
+      for (Path group : CgroupCounters.groups(pid)) {
+        Files.writeString(group.resolve("cgroup.procs"), Long.toString(own));
+      }
+      ids.add(created);
+    }
+    ids.add(id);
+    for (String each : ids) {
+      Commands.Answer started = podman("start", each);
+      if (!started.ok()) {
+        return new Launch.NotStarted(started.complaint());
+      }
+    }
+    return new Launch.Started();
+  }
+
+  private String create(
+      ContainerSpec spec, ContainerSetup.Service service, RunFolder folder, long jobPid, int number)
+      throws SandboxException, IOException, InterruptedException {
+    String image =
+        cached(spec.image())
+            .orElseThrow(() -> new SandboxException("The job's images do not fit the cache."));
+    Path idFile = folder.path().resolve("service-" + number);
+    PodmanOptions options = new PodmanOptions(setup, spec, folder);
+    List<String> words = new ArrayList<>(List.of("create"));
+    words.addAll(identity(folder, "-" + number));
+    words.addAll(options.ofService(jobPid, idFile, service.mounts()));
+    words.addAll(options.common(image, users.getOrDefault(image, "root")));
+    String _ = must(words.toArray(String[]::new));
+    String id = Files.readString(idFile).strip();
+    WritableRoot.move(folder, upper(id));
+    return id;
+  }
+
+  private Path upper(String id) throws SandboxException, InterruptedException {
+    return Path.of(
+        must("inspect", "--type=container", "--format={{.GraphDriver.Data.UpperDir}}", id));
   }
 
   private long pid(String id) throws SandboxException, InterruptedException {
@@ -249,9 +318,7 @@ final class PodmanEngine implements Engine {
   private Commands.Answer piped(ContainerSpec spec, RunFolder folder, List<String> words)
       throws SandboxException, InterruptedException {
     return Commands.run(
-        setup.environment(),
-        PATIENCE,
-        Logs.piped(folder, spec.limits().logBytesMax(), setup.command(words)));
+        setup.environment(), PATIENCE, Logs.piped(folder, spec, 0, setup.command(words)));
   }
 
   /** What podman says goes where the container would have written: nothing else has. */
@@ -276,72 +343,10 @@ final class PodmanEngine implements Engine {
 
   private List<String> options(ContainerSpec spec, String image, RunFolder folder)
       throws IOException {
-    ContainerLimits limits = spec.limits();
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                "--cidfile=" + folder.engineId(),
-                "--log-driver=passthrough",
-                "--cgroup-parent=/" + setup.cgroup(),
-                "--cgroupns=private",
-                "--network=none",
-                "--no-hosts",
-                "--hostname=assay",
-                "--http-proxy=false",
-                "--pull=never",
-                "--read-only",
-                "--read-only-tmpfs=false",
-                "--image-volume=ignore",
-                "--cap-drop=all",
-                "--security-opt=no-new-privileges",
-                "--security-opt=seccomp=" + PodmanSetup.SECCOMP,
-                "--systemd=false",
-                "--sdnotify=ignore",
-                "--no-healthcheck",
-                "--stop-timeout=0",
-                UID_MAP,
-                GID_MAP));
-    words.addAll(
-        List.of(
-            "--memory=" + limits.memoryBytes() + "b",
-            "--memory-swap=" + limits.memoryBytes() + "b",
-            "--pids-limit=" + limits.pidsMax(),
-            "--cpus=" + String.format(Locale.ROOT, "%.3f", limits.cpuMillis() / 1_000.0),
-            // Podman's own /dev/shm is mounted outside and stands in the way of a quick removal.
-            "--ipc=none",
-            "--tmpfs=/dev/shm:rw,nosuid,nodev,noexec,mode=1777,size=" + limits.memoryBytes(),
-            "--volume=" + folder.inputs() + ":/assay/in:ro",
-            "--volume=" + folder.out() + ":/assay/out",
-            "--volume=" + folder.tmp() + ":/tmp"));
-    if (spec.network() instanceof NetworkRule.Egress) {
-      words.add("--volume=" + folder.hosts() + ":/etc/hosts:ro");
-    }
-    words.addAll(identity(folder));
-    words.addAll(environment(spec, image, folder));
-    if (!spec.workingDirectory().isEmpty()) {
-      words.add("--workdir=" + spec.workingDirectory());
-    }
-    if (!spec.argv().isEmpty() && !spec.options().has(ContainerFeature.KEEP_ENTRYPOINT)) {
-      words.add("--entrypoint=");
-    }
-    return words;
-  }
-
-  private List<String> environment(ContainerSpec spec, String image, RunFolder folder)
-      throws IOException {
-    List<String> words = new ArrayList<>();
-    StringBuilder secrets = new StringBuilder();
-    RunEnvironment.of(spec, users.getOrDefault(image, "root"))
-        .forEach((name, value) -> {
-          if (spec.options().secrets().containsKey(name)) {
-            secrets.append(name).append('=').append(value).append('\n');
-          } else {
-            words.add("--env=" + name + "=" + value);
-          }
-        });
-    if (!secrets.isEmpty()) {
-      words.add("--env-file=" + RunEnvironment.write(folder, secrets.toString()));
-    }
+    PodmanOptions options = new PodmanOptions(setup, spec, folder);
+    List<String> words = new ArrayList<>(identity(folder, ""));
+    words.addAll(options.ofJob());
+    words.addAll(options.common(image, users.getOrDefault(image, "root")));
     return words;
   }
 
@@ -449,7 +454,17 @@ final class PodmanEngine implements Engine {
 
   @Override
   public void remove(RunFolder folder) throws SandboxException, IOException, InterruptedException {
-    for (String id : known(folder)) {
+    boolean writable = Files.exists(folder.layers());
+    List<String> all =
+        writable || !Files.exists(folder.engineId()) ? ids(folder.run()) : known(folder);
+    if (writable) {
+      for (String id : all) {
+        Commands.Answer _ = podman("stop", "--ignore", "--time=0", id);
+        Commands.Answer _ = podman("container", "cleanup", id);
+      }
+      WritableRoot.release(folder);
+    }
+    for (String id : all) {
       String _ = must("rm", "--force", "--ignore", "--volumes", "--time=0", id);
       Files.deleteIfExists(endedMark(id));
     }

@@ -52,13 +52,16 @@ final class PodmanSetup {
   static PodmanSetup open(ContainerHome home) throws IOException, InterruptedException {
     // Below /run, so that podman notices when the machine was started anew.
     Path volatileFolder = Path.of("/run/assay-" + home.journalId());
-    Optional<String> missing = missing();
+    Optional<String> missing = missing().or(home.optIns()::missing);
     if (missing.isPresent()) {
       return new PodmanSetup(home, volatileFolder, missing, "no podman");
     }
     PodmanSetup bare = new PodmanSetup(home, volatileFolder, Optional.empty(), "podman");
     bare.write();
     try {
+      if (home.optIns().store().isPresent()) {
+        RentalTools.install(bare.tools());
+      }
       return bare.judged();
     } catch (SandboxException | JacksonException e) {
       return new PodmanSetup(
@@ -66,7 +69,7 @@ final class PodmanSetup {
     }
   }
 
-  private static Optional<String> missing() {
+  static Optional<String> missing() {
     for (String program : List.of("podman", "runc", "conmon", "stdbuf", "mkfs.ext4")) {
       if (Commands.find(program).isEmpty()) {
         return Optional.of(program + " is missing: install the packages podman and runc");
@@ -136,6 +139,11 @@ final class PodmanSetup {
     return home.state().resolve("assay-runc");
   }
 
+  /** The programs that the provider lends to rentals. */
+  Path tools() {
+    return home.state().resolve("tools");
+  }
+
   /** Where the wrapper leaves the counters of ended containers, by id. */
   Path ended() {
     return home.state().resolve("ended");
@@ -189,7 +197,14 @@ final class PodmanSetup {
           case ${file##*/} in %s) echo "== ${file##*/}"; cat "$file" ;; esac
         done >"$into.part" 2>/dev/null
         mv "$into.part" "$into"
-      fi ;;
+      fi
+      # The job's other services are in its control group, and end with it.
+      for procs in /sys/fs/cgroup/pids/%2$s/libpod-$id/cgroup.procs /sys/fs/cgroup/%2$s/libpod-$id/cgroup.procs; do
+        for try in $(seq 100); do
+          left=$(cat "$procs" 2>/dev/null) && [ -n "$left" ] || break
+          kill -9 $left 2>/dev/null; sleep 0.1
+        done
+      done ;;
     esac
     exec runc "$@"
     """
@@ -213,6 +228,10 @@ final class PodmanSetup {
                 "--cgroup-manager=cgroupfs",
                 "--events-backend=none",
                 "--log-level=error"));
+    if (home.optIns().writableRoot()) {
+      // Podman's own mount of its store would hide the layers that are moved to a job's disk.
+      command.add("--storage-opt=overlay.skip_mount_home=true");
+    }
     command.addAll(words);
     return command;
   }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.runtime.proxy.EgressPlan;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /** The environment variables that every engine adds to those of the image. */
 final class RunEnvironment {
@@ -21,7 +22,9 @@ final class RunEnvironment {
    */
   static SortedMap<String, String> of(ContainerSpec spec, String user) {
     SortedMap<String, String> env = new TreeMap<>();
-    env.put("HOME", "/tmp");
+    if (!spec.options().has(ContainerFeature.WRITABLE_ROOT)) {
+      env.put("HOME", "/tmp");
+    }
     env.put("USER", user);
     env.put("ASSAY_IN", "/assay/in");
     env.put("ASSAY_OUT", "/assay/out");

@@ -55,6 +55,46 @@ record RunFolder(RunId run, Path path) {
     return disk().resolve("tmp");
   }
 
+  /** The named volumes. A rental's snapshots hold this folder. */
+  Path volumes() {
+    return disk().resolve("volumes");
+  }
+
+  /** Files such as {@code hosts}, which podman would otherwise keep outside the limited disk. */
+  Path etc() {
+    return disk().resolve("etc");
+  }
+
+  /** Exists once the disk has been seen full. */
+  Path diskWasFull() {
+    return path.resolve("disk-full");
+  }
+
+  /** Podman's folders that are moved to the run's disk, one on each line. */
+  Path layers() {
+    return path.resolve("layers");
+  }
+
+  /** Holds the container's network namespace, where it has an open network. */
+  Path netns() {
+    return path.resolve("netns");
+  }
+
+  /** The process id of its slirp4netns. */
+  Path slirp() {
+    return path.resolve("slirp");
+  }
+
+  /** A rental's SSH configuration, which is read-only inside. */
+  Path access() {
+    return path.resolve("access");
+  }
+
+  /** What became of the volume's last snapshot. */
+  Path snapshots() {
+    return path.resolve("snapshots");
+  }
+
   Path log() {
     return path.resolve("log");
   }

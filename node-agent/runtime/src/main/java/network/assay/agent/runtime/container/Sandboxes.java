@@ -24,6 +24,16 @@ public final class Sandboxes {
         home, new PodmanEngine(home, PodmanSetup.open(home), Cdi.standard()), egress);
   }
 
+  /** Whether podman is installed, and this process may use it. */
+  public static boolean hasPodman() {
+    return PodmanSetup.missing().isEmpty();
+  }
+
+  /** What this machine lacks for rentals; empty if it has all their programs. */
+  public static Optional<String> rentalsUnfit() {
+    return PodmanSetup.missing().or(() -> OptIns.missing(true, true));
+  }
+
   /** Bubblewrap with control groups made by hand. */
   public static Sandbox bubblewrap(ContainerHome home, Optional<EgressPolicy> egress)
       throws IOException, InterruptedException {

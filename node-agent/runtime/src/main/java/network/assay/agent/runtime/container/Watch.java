@@ -5,10 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /** Watches a container until it has ended, and ends it where it runs too long or talks too much. */
 final class Watch {
@@ -38,7 +40,7 @@ final class Watch {
     return (System.nanoTime() - beganNs) / 1_000_000;
   }
 
-  Engine.State.Ended untilEnd(Engine engine, RunFolder folder, ContainerLimits limits)
+  Engine.State.Ended untilEnd(Engine engine, RunFolder folder, ContainerSpec spec)
       throws SandboxException, IOException, InterruptedException {
     long thoroughNs = System.nanoTime() + THOROUGH_NS;
     long killedNs = 0;
@@ -56,7 +58,8 @@ final class Watch {
         }
         case Engine.State.Running _ -> {}
       }
-      if (stopped(folder, limits) && System.nanoTime() - killedNs > KILL_AGAIN_NS) {
+      Disk.noteIfFull(folder);
+      if (stopped(folder, spec) && System.nanoTime() - killedNs > KILL_AGAIN_NS) {
         killedNs = System.nanoTime();
         engine.kill(folder);
       }
@@ -73,14 +76,17 @@ final class Watch {
   }
 
   /** Whether it is to be killed; the reason is written down first. */
-  private boolean stopped(RunFolder folder, ContainerLimits limits) throws IOException {
+  private boolean stopped(RunFolder folder, ContainerSpec spec) throws IOException {
     if (StateFiles.read(folder.stopped()).isPresent()) {
       return true;
     }
     Optional<EndReason> reason = Optional.empty();
-    if (elapsedMs() > limits.timeMs()) {
+    ContainerLimits limits = spec.limits();
+    // A rental can be extended, so only its payment ends it.
+    if (elapsedMs() > limits.timeMs() && !spec.options().has(ContainerFeature.RENTAL)) {
       reason = Optional.of(EndReason.TIMED_OUT);
-    } else if (size(folder.log()) > limits.logBytesMax()) {
+    } else if (!spec.options().has(ContainerFeature.FULL_RESULT)
+        && size(folder.log()) > limits.logBytesMax()) {
       reason = Optional.of(EndReason.LOG_FLOOD);
     }
     if (reason.isPresent()) {

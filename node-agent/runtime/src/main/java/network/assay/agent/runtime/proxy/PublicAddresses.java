@@ -3,6 +3,8 @@ package network.assay.agent.runtime.proxy;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Which addresses belong to the public internet: all but those of IANA's registries of
@@ -19,6 +21,12 @@ public final class PublicAddresses {
         bytes[i] = (byte) first[i];
       }
       return new Block(bytes, bits);
+    }
+
+    String toV4() {
+      return IntStream.range(0, 4)
+          .mapToObj(i -> Integer.toString(i < first.length ? first[i] & 0xff : 0))
+          .collect(Collectors.joining(".", "", "/" + bits));
     }
 
     boolean has(byte[] address) {
@@ -58,6 +66,11 @@ public final class PublicAddresses {
           Block.of(20, 0x3f, 0xff, 0x00));
 
   private PublicAddresses() {}
+
+  /** The IPv4 ranges that are not public, such as {@code 10.0.0.0/8}. */
+  public static List<String> specialV4() {
+    return SPECIAL_V4.stream().map(Block::toV4).toList();
+  }
 
   public static boolean has(InetAddress address) {
     byte[] bytes = address.getAddress();

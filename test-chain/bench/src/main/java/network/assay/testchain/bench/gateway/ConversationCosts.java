@@ -22,12 +22,20 @@ public final class ConversationCosts {
   /** A third of the 84 ms that release 0.3.0 needs on the reference machine. */
   private static final long LONG_TURN_GOAL_US = 28_000;
 
-  /** A conversation whose turns each add 200 tokens to a history of this many. */
-  private record LongTurns(String name, int historyTokens, int conversations, int turns) {}
+  /** A conversation whose turns each add 200 tokens to a history of earlier ones. */
+  private record LongTurns(
+      String name, int earlierTurns, int tokensPerTurn, int conversations, int turns) {}
 
-  private static final LongTurns LONG = new LongTurns("a turn after 20,000 tokens", 19_000, 30, 10);
+  /** Its history is one long turn, as in the measurement from which the goal is derived. */
+  private static final LongTurns LONG =
+      new LongTurns("a turn after 20,000 tokens", 1, 19_000, 30, 10);
+
+  /** A chat template's cost grows with the number of messages. */
+  private static final LongTurns MANY =
+      new LongTurns("a turn after 20,000 tokens in 95 turns", 95, 200, 10, 10);
+
   private static final LongTurns LONGEST =
-      new LongTurns("a turn after 200,000 tokens", 199_000, 2, 10);
+      new LongTurns("a turn after 200,000 tokens", 10, 19_900, 2, 10);
 
   private final Gateway gateway;
   private final Progress progress;
@@ -105,10 +113,10 @@ public final class ConversationCosts {
         "a first turn of 20,000 tokens",
         50,
         () -> {
-          IntStream.range(0, 50).forEach(_ -> started(proxy, 19_800));
+          IntStream.range(0, 50).forEach(_ -> started(proxy, LONG));
           gateway.awaitReceipts();
         });
-    for (LongTurns load : List.of(LONG, LONGEST)) {
+    for (LongTurns load : List.of(LONG, MANY, LONGEST)) {
       Runnable turns = continued(load, proxy);
       gateway.awaitReceipts();
       Estimate each =
@@ -132,7 +140,7 @@ public final class ConversationCosts {
     progress.say("LiteLLM");
     int port = gateway.processes.liteLlm(Gateway.FAST, gateway.engine);
     new Load(port, Gateway.FAST).run(100, 4, Costs.SHORT_PROMPT, ANSWER_TOKENS);
-    for (LongTurns load : List.of(LONG, LONGEST)) {
+    for (LongTurns load : List.of(LONG, MANY, LONGEST)) {
       Runnable turns = continued(load, port);
       double usedUs = gateway.processes.meter("litellm").aboveIdle(turns).total().value();
       results
@@ -146,19 +154,15 @@ public final class ConversationCosts {
   /** Sends each conversation's first turn, and returns the work of the further ones. */
   private Runnable continued(LongTurns load, int port) {
     List<Conversation> conversations =
-        Stream.generate(() -> started(port, load.historyTokens()))
-            .limit(load.conversations())
-            .toList();
+        Stream.generate(() -> started(port, load)).limit(load.conversations()).toList();
     return () ->
         IntStream.range(0, load.turns())
             .forEach(_ -> conversations.forEach(each -> each.turn(QUESTION_TOKENS, ANSWER_TOKENS)));
   }
 
-  private Conversation started(int port, int historyTokens) {
-    // A request may have at most 1,024 messages, so a longer history has longer ones.
-    int messageTokens = historyTokens > 100_000 ? 1_000 : 200;
+  private Conversation started(int port, LongTurns load) {
     Conversation conversation =
-        new Conversation(port, seeds++).withHistory(historyTokens / messageTokens, messageTokens);
+        new Conversation(port, seeds++).withHistory(load.earlierTurns(), load.tokensPerTurn());
     conversation.turn(QUESTION_TOKENS, ANSWER_TOKENS);
     return conversation;
   }

@@ -104,8 +104,7 @@ final class ContainerStarts {
     Files.writeString(agentConfig, Json.writePretty(config));
   }
 
-  private static void drop(String engine, ContainerHome home)
-      throws IOException, InterruptedException {
+  static void drop(String engine, ContainerHome home) throws IOException, InterruptedException {
     try {
       if (engine.equals("podman")) {
         Sandboxes.dropImages(home);
@@ -173,7 +172,7 @@ final class ContainerStarts {
     return Math.round(1_000 * Double.parseDouble(text.substring(0, text.indexOf(' '))));
   }
 
-  private static JobRequest request(String image) {
+  static JobRequest request(String image) {
     TreeMap<String, byte[]> files = new TreeMap<>();
     files.put("text", "some words".getBytes(StandardCharsets.UTF_8));
     ContainerJob job =

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "jobs",
     description =
-        "Measure durable state transitions, warm starts and failover after a node is lost.",
+        "Measure durable state transitions, warm starts, failover after a node is lost, and rentals.",
     exitCodeList = {"0:The measurements finished.", "1:A measurement failed."})
 public final class JobsBenchCommand extends BenchmarkCommand {
 
@@ -32,7 +32,8 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     WARM,
     CONTAINER,
     LARGE,
-    LOST
+    LOST,
+    RENTAL
   }
 
   @Option(
@@ -61,6 +62,7 @@ public final class JobsBenchCommand extends BenchmarkCommand {
   private int largeMib;
 
   private final Map<String, Long> figures = new LinkedHashMap<>();
+  private final Map<String, String> peers = new LinkedHashMap<>();
   private final List<Goal> goals = new ArrayList<>();
 
   @Override
@@ -103,7 +105,40 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.LOST)) {
       lost(Files.createDirectory(folder.resolve("l")), progress);
     }
-    return new BenchReport("jobs", machine(), versions(), figures, Map.of(), goals);
+    if (parts.contains(Part.RENTAL)) {
+      rental(Files.createDirectory(folder.resolve("r")), progress);
+    }
+    return new BenchReport("jobs", machine(), versions(), figures, peers, goals);
+  }
+
+  private void rental(Path folder, Progress progress) throws IOException {
+    try {
+      RentalSpeed.Measured measured = RentalSpeed.measure(folder, progress);
+      spread("rent_to_prompt", measured.promptMs());
+      goals.add(
+          Goal.atMost(
+              "rent → a prompt with a cached image, p50",
+              Estimate.timed((double) median(measured.promptMs())),
+              10_000,
+              "ms"));
+      copy("upload", measured.relayed().upMs(), measured.direct().upMs());
+      copy("download", measured.relayed().downMs(), measured.direct().downMs());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DevnetException("interrupted", e);
+    }
+  }
+
+  private void copy(String name, List<Long> relayedMs, List<Long> directMs) {
+    figures.put(
+        "relayed_" + name + "_mb_per_s", RentalSpeed.COPY_BYTES / 1_000 / median(relayedMs));
+    peers.put("direct SSH, " + name, RentalSpeed.COPY_BYTES / 1_000 / median(directMs) + " MB/s");
+    goals.add(
+        Goal.atLeast(
+            name + " through the relay, over direct SSH",
+            Estimate.timed(100.0 * median(directMs) / median(relayedMs)),
+            50,
+            "%"));
   }
 
   private void container(Path folder, Progress progress) throws IOException {

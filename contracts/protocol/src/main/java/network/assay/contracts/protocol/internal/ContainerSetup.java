@@ -1,0 +1,167 @@
+package network.assay.contracts.protocol.internal;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.FilePackage;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.admission.ContainerRules;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * What a container with a writable root has around it. It travels as a reserved file of the input,
+ * so the order's signature covers it, and a sealed input hides it.
+ *
+ * @param name by which the other services find the job's own container
+ * @param services started in this order, before the job's own container
+ * @param sshKeys the public keys that may log in to a rental
+ * @param volumeKey the password of a rental's snapshots; empty without a volume
+ * @param snapshotS the interval of those snapshots
+ */
+public record ContainerSetup(
+    String name,
+    List<Mount> mounts,
+    List<Service> services,
+    List<String> sshKeys,
+    String volumeKey,
+    int snapshotS) {
+  public static final String PATH = ".assay-setup.json";
+  public static final int SERVICES_MAX = 15;
+  public static final int MOUNTS_MAX = 32;
+  public static final int SNAPSHOT_MIN_S = 10;
+
+  private static final int BYTES_MAX = 64 * 1024;
+  private static final int KEYS_MAX = 16;
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  private static final Pattern TARGET = Pattern.compile("(/[^/:,\\p{Cntrl}]{1,255}){1,16}");
+  private static final Pattern RESERVED = Pattern.compile("/(assay|proc|sys|dev)(/.*)?");
+  private static final Pattern SSH_KEY =
+      Pattern.compile("(ssh|ecdsa|sk)-[a-z0-9@.-]{1,60} [A-Za-z0-9+/=]{1,4096}");
+  private static final JsonMapper JSON =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+  public static final ContainerSetup NONE =
+      new ContainerSetup("assay", List.of(), List.of(), List.of(), "", 0);
+
+  /** Where the files of a mount are. */
+  public enum Source {
+    /** A folder on the job's disk, which services share by its name. */
+    VOLUME,
+    /** A file or folder of the input. It is always read-only. */
+    INPUT,
+    /** A folder of the result. */
+    OUTPUT
+  }
+
+  /** A folder or file at another path in a container. */
+  public record Mount(Source source, String name, String target, boolean readOnly) {
+    public Mount {
+      // A flat name cannot lead through a link that a service has made.
+      require(NAME.matcher(name).matches(), "a volume's name of letters, digits and . _ -", name);
+      require(
+          TARGET.matcher(target).matches()
+              && !RESERVED.matcher(target).matches()
+              && !(target + "/").matches(".*/\\.\\.?/.*"),
+          "an absolute mount path outside /assay, /proc, /sys and /dev",
+          target);
+    }
+  }
+
+  /**
+   * A further container, which shares the job's network, disk and limits.
+   *
+   * @param image {@code [NAME@]sha256:HEX}
+   * @param keepEntrypoint whether {@code argv} follows the image's ENTRYPOINT
+   */
+  public record Service(
+      String name,
+      String image,
+      List<String> argv,
+      boolean keepEntrypoint,
+      SortedMap<String, String> env,
+      String workingDirectory,
+      List<Mount> mounts) {
+    public Service {
+      require(NAME.matcher(name).matches(), "a service's name of letters, digits and . _ -", name);
+      require(mounts.size() <= MOUNTS_MAX, "at most " + MOUNTS_MAX + " mounts", mounts.size());
+      env.keySet().forEach(key -> require(ContainerRules.isEnvName(key), "a variable's name", key));
+      argv = List.copyOf(argv);
+      mounts = List.copyOf(mounts);
+    }
+
+    public Service with(String pinnedImage, List<Mount> otherMounts) {
+      return new Service(
+          name, pinnedImage, argv, keepEntrypoint, env, workingDirectory, otherMounts);
+    }
+  }
+
+  public ContainerSetup {
+    mounts = List.copyOf(mounts);
+    services = List.copyOf(services);
+    sshKeys = List.copyOf(sshKeys);
+    require(NAME.matcher(name).matches(), "a service's name of letters, digits and . _ -", name);
+    require(mounts.size() <= MOUNTS_MAX, "at most " + MOUNTS_MAX + " mounts", mounts.size());
+    require(
+        services.size() <= SERVICES_MAX,
+        "at most " + SERVICES_MAX + " further services",
+        services.size());
+    require(
+        sshKeys.size() <= KEYS_MAX && sshKeys.stream().allMatch(SSH_KEY.asMatchPredicate()),
+        "at most " + KEYS_MAX + " SSH public keys, each as TYPE BASE64",
+        "other text");
+    require(volumeKey.matches("([0-9a-f]{64})?"), "a volume key in hexadecimal", "other text");
+    require(
+        volumeKey.isEmpty() || snapshotS >= SNAPSHOT_MIN_S,
+        "a snapshot interval of at least " + SNAPSHOT_MIN_S + " s",
+        snapshotS);
+  }
+
+  /** The setup in an untrusted input, or {@link #NONE}. */
+  public static ContainerSetup of(FilePackage.Input input) {
+    byte[] bytes = input.files().get(PATH);
+    if (bytes == null) {
+      return NONE;
+    }
+    require(bytes.length <= BYTES_MAX, "at most " + BYTES_MAX + " bytes", bytes.length);
+    try {
+      ContainerSetup setup = JSON.readValue(bytes, ContainerSetup.class);
+      require(setup != null, "a JSON object", "null");
+      return setup;
+    } catch (JacksonException e) {
+      // The parser's message may quote the volume key.
+      throw e.getCause() instanceof ProtocolException invalid
+          ? invalid
+          : new ProtocolException("INVALID_SPEC", PATH + ": a container's setup", "other JSON");
+    }
+  }
+
+  public byte[] toBytes() {
+    byte[] bytes = JSON.writeValueAsBytes(this);
+    require(bytes.length <= BYTES_MAX, "at most " + BYTES_MAX + " bytes", bytes.length);
+    return bytes;
+  }
+
+  public ContainerSetup with(List<Mount> otherMounts, List<Service> otherServices) {
+    return new ContainerSetup(name, otherMounts, otherServices, sshKeys, volumeKey, snapshotS);
+  }
+
+  /** The mounts of all containers. */
+  public Stream<Mount> allMounts() {
+    return Stream.concat(
+        mounts.stream(), services.stream().flatMap(service -> service.mounts().stream()));
+  }
+
+  @Override
+  public String toString() {
+    return "ContainerSetup[%s, %s, %d services]".formatted(name, mounts, services.size());
+  }
+
+  private static void require(boolean holds, String want, Object got) {
+    if (!holds) {
+      throw new ProtocolException("INVALID_SPEC", want, got);
+    }
+  }
+}

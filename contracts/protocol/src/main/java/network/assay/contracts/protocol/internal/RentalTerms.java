@@ -1,0 +1,47 @@
+package network.assay.contracts.protocol.internal;
+
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.PersonalMessage;
+
+/**
+ * What a rental's consumer, coordinator and device agree on. See docs/design/protocol/rentals.md.
+ */
+public final class RentalTerms {
+  /** The variable with the hash of the token that controls the rental. */
+  public static final String ACCESS = "ASSAY_ACCESS";
+
+  /** The variable with the hash of the token that controls its volume. */
+  public static final String VOLUME = "ASSAY_VOLUME";
+
+  /** Each voucher pays for this much more time than the one before. */
+  public static final int VOUCHER_S = 60;
+
+  /** The escrow grows by at most this much time at once. */
+  public static final int TRANCHE_S = 3_600;
+
+  /** A tranche can be paid in this long before the escrow runs out. */
+  public static final int TRANCHE_LEAD_S = 900;
+
+  public static final int TIME_MAX_S = 31 * 24 * 3_600;
+
+  /** The most vouchers, and the most tranches, in one request. */
+  public static final int BATCH_MAX = 1_000;
+
+  private RentalTerms() {}
+
+  /** What a specification says of a token. */
+  public static String hash(String token) {
+    return Keccak.hashUtf8(token).hex();
+  }
+
+  /** What a device signs to vouch for a rental's SSH host key. */
+  public static Bytes32 hostKeyDigest(Bytes32 orderHash, String hostKey) {
+    return PersonalMessage.digest(
+        "Assay: the order %s has the SSH host key %s".formatted(orderHash.hex(), hostKey));
+  }
+
+  public static boolean isHostKey(String text) {
+    return text.matches("ssh-ed25519 [A-Za-z0-9+/]{68}");
+  }
+}

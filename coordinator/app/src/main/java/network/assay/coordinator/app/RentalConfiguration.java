@@ -1,0 +1,22 @@
+package network.assay.coordinator.app;
+
+import network.assay.coordinator.app.rentals.AgentRentalService;
+import network.assay.coordinator.app.rentals.RentalBilling;
+import network.assay.coordinator.app.rentals.RentalController;
+import network.assay.coordinator.app.rentals.Tunnels;
+import network.assay.coordinator.app.rentals.VolumeController;
+import network.assay.coordinator.app.rentals.Volumes;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+
+/** Rented machines and their volumes. */
+@Configuration(proxyBeanMethods = false)
+@Import({
+  RentalBilling.class,
+  Tunnels.class,
+  Volumes.class,
+  AgentRentalService.class,
+  RentalController.class,
+  VolumeController.class
+})
+class RentalConfiguration {}

@@ -1,0 +1,96 @@
+package network.assay.coordinator.app.rentals;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.JobState;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.ChainEvents;
+import network.assay.coordinator.app.store.Jobs;
+import network.assay.coordinator.app.store.Rentals;
+import network.assay.coordinator.app.store.Transaction;
+
+/**
+ * A rental that is open on chain, as the database has it.
+ *
+ * @param price of a second, in token base units
+ * @param funded the escrow so far
+ */
+record Rental(
+    Jobs.Job job,
+    Jobs.Attempt attempt,
+    ContainerJob container,
+    Rentals.Row row,
+    Address provider,
+    BigInteger price,
+    BigInteger funded,
+    long startedAtS,
+    boolean stopping) {
+
+  /** Loads it, or refuses a job that is no rental or is not open yet. */
+  static Rental load(Transaction tx, long jobId) {
+    Jobs.Job job = Jobs.findByJobId(tx, jobId).orElseThrow(() -> notRental(jobId));
+    ContainerJob container =
+        JobSpec.parse(job.spec())
+            .container()
+            .filter(each -> each.has(ContainerFeature.RENTAL))
+            .orElseThrow(() -> notRental(jobId));
+    List<ChainEvents.Dated> events = ChainEvents.of(tx, jobId);
+    ChainEvents.Dated opened =
+        last(events, "RateJobOpened")
+            .orElseThrow(
+                () -> RefusedException.conflict("NOT_RUNNING", "The rental has not started."));
+    return new Rental(
+        job,
+        Jobs.attempt(tx, jobId).orElseThrow(),
+        container,
+        Rentals.open(tx, jobId),
+        Address.fromHex(opened.event().value("provider")),
+        new BigInteger(opened.event().value("price")),
+        new BigInteger(last(events, "ToppedUp").orElse(opened).event().value("funded")),
+        opened.atS(),
+        last(events, "JobStopping").isPresent());
+  }
+
+  private static Optional<ChainEvents.Dated> last(List<ChainEvents.Dated> events, String name) {
+    return events.reversed().stream().filter(each -> each.event().name().equals(name)).findFirst();
+  }
+
+  private static RefusedException notRental(long jobId) {
+    return RefusedException.notFound("NO_RENTAL", "Job " + JobIds.text(jobId) + " is no rental.");
+  }
+
+  long jobId() {
+    return row.jobId();
+  }
+
+  boolean isOpen() {
+    return attempt.state() == JobState.RUNNING;
+  }
+
+  /** Refuses a token other than the one whose hash the consumer has signed. */
+  void authorize(String token) {
+    if (!RentalTerms.hash(token).equals(container.env().get(RentalTerms.ACCESS))) {
+      throw RefusedException.forbidden("WRONG_TOKEN", "This is not the rental's token.");
+    }
+  }
+
+  /** The id of its volume; empty if it has none. */
+  Optional<Bytes32> volume() {
+    return Optional.ofNullable(container.env().get(RentalTerms.VOLUME))
+        .map(hash -> volumeId(job.order().consumer(), hash));
+  }
+
+  /** The hash is public, so the id also depends on the consumer who signed the order. */
+  static Bytes32 volumeId(Address consumer, String tokenHash) {
+    return Keccak.hashUtf8(consumer.hex() + "/" + tokenHash);
+  }
+}

@@ -1,0 +1,214 @@
+package network.assay.coordinator.app.rentals;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.websocket.DeploymentException;
+import jakarta.websocket.Extension;
+import jakarta.websocket.server.ServerContainer;
+import jakarta.websocket.server.ServerEndpointConfig;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Offer;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.TopUp;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.app.api.JobQueryService;
+import network.assay.coordinator.app.json.JsonBody;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Offers;
+import network.assay.coordinator.app.store.Rentals;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** The consumer's side of a rental. */
+@RestController
+public class RentalController {
+  private static final int BODY_BYTES_MAX = 512 * 1024;
+  private static final int MINUTES_MAX = RentalTerms.TIME_MAX_S / RentalTerms.VOUCHER_S;
+
+  private final Database database;
+  private final JobQueryService queries;
+  private final Tunnels tunnels;
+  private final LongSupplier clockMs;
+
+  public RentalController(
+      Database database, JobQueryService queries, Tunnels tunnels, LongSupplier clockMs) {
+    this.database = database;
+    this.queries = queries;
+    this.tunnels = tunnels;
+    this.clockMs = clockMs;
+  }
+
+  @Schema(description = "A rented machine. Its computation is not verified.")
+  record RentalView(
+      Address provider,
+      BigInteger pricePerSecond,
+      BigInteger funded,
+      long startedAtS,
+      @Schema(description = "The time in which the machine was reachable, which is billed")
+          long reachableS,
+      boolean reachable,
+      boolean stopped,
+      @Schema(description = "Whether its device still works on it, if only on its last snapshot")
+          boolean attended,
+      @Schema(description = "The longest time that its device offers") long timeMaxS,
+      @Nullable String hostKey,
+      @Nullable Signature hostKeySignature) {}
+
+  public record RentalVoucher(int minute, Signature signature) {}
+
+  public record RentalTranche(
+      BigInteger funded,
+      BigInteger amount,
+      long validAfterS,
+      long validBeforeS,
+      Signature signature) {}
+
+  public record RentalPayments(
+      String token, List<RentalVoucher> vouchers, List<RentalTranche> tranches) {}
+
+  public record RentalStop(String token) {}
+
+  @Operation(summary = "The state of a rental, and its SSH host key")
+  @GetMapping("/v1/rentals/{id}")
+  RentalView rental(@PathVariable("id") String id) {
+    Rental rental = load(id);
+    Rentals.Row row = rental.row();
+    long timeMaxS =
+        database
+            .transaction(
+                tx -> Offers.of(tx, Objects.requireNonNull(rental.attempt().device()), Offer.RATE))
+            .map(standing -> standing.offer().durationMaxS())
+            .orElse(0L);
+    return new RentalView(
+        rental.provider(),
+        rental.price(),
+        rental.funded(),
+        rental.startedAtS(),
+        row.reachableMs() / 1_000,
+        isReachable(rental),
+        row.stopped(),
+        row.isAttended(clockMs.getAsLong()),
+        timeMaxS,
+        row.hostKey().map(Rentals.HostKey::key).orElse(null),
+        row.hostKey().map(Rentals.HostKey::signature).orElse(null));
+  }
+
+  @Operation(summary = "Deposits vouchers and top-ups, which are released as the rental runs")
+  @PostMapping("/v1/rentals/{id}/payments")
+  RentalView payRental(
+      @PathVariable("id") String id, @JsonBody(bytesMax = BODY_BYTES_MAX) RentalPayments body) {
+    Rental rental = load(id);
+    rental.authorize(body.token());
+    if (!rental.isOpen() || rental.stopping() || rental.row().stopped()) {
+      throw RefusedException.conflict("NOT_RUNNING", "The rental has ended.");
+    }
+    List<Rentals.MinuteVoucher> vouchers =
+        body.vouchers().stream().map(RentalController::voucher).toList();
+    List<Rentals.Tranche> tranches =
+        body.tranches().stream().map(each -> tranche(rental, each)).toList();
+    database.run(tx -> {
+      Rentals.putVouchers(tx, rental.jobId(), vouchers);
+      Rentals.putTranches(tx, rental.jobId(), tranches);
+      if (Rentals.trancheCount(tx, rental.jobId()) > RentalTerms.BATCH_MAX) {
+        throw RefusedException.malformed(
+            "TOO_MANY", "A rental has at most " + RentalTerms.BATCH_MAX + " top-ups.");
+      }
+    });
+    return rental(id);
+  }
+
+  private static Rentals.MinuteVoucher voucher(RentalVoucher given) {
+    if (given.minute() < 1 || given.minute() > MINUTES_MAX) {
+      throw RefusedException.malformed(
+          "OUT_OF_RANGE", "A voucher's minute must be from 1 to " + MINUTES_MAX + ".");
+    }
+    return new Rentals.MinuteVoucher(given.minute(), given.signature());
+  }
+
+  private static Rentals.Tranche tranche(Rental rental, RentalTranche given) {
+    TopUp checked = new TopUp(rental.jobId(), given.funded(), given.amount());
+    if (given.validAfterS() < 0 || given.validBeforeS() <= given.validAfterS()) {
+      throw RefusedException.malformed("OUT_OF_RANGE", "A top-up must be valid for some time.");
+    }
+    return new Rentals.Tranche(
+        checked.funded(),
+        checked.amount(),
+        given.validAfterS(),
+        given.validBeforeS(),
+        given.signature());
+  }
+
+  @Operation(summary = "Stops a rental's billing at once, and tells its device to end it")
+  @PostMapping("/v1/rentals/{id}/stop")
+  RentalView stopRental(
+      @PathVariable("id") String id, @JsonBody(bytesMax = 1_024) RentalStop body) {
+    Rental rental = load(id);
+    rental.authorize(body.token());
+    database.run(tx -> Rentals.stop(tx, rental.jobId()));
+    return rental(id);
+  }
+
+  @Operation(
+      summary = "A WebSocket that carries one SSH connection. Send the token as a bearer token.")
+  @GetMapping("/v1/rentals/{id}/ssh")
+  void rentalSsh(
+      @PathVariable("id") String id, HttpServletRequest request, HttpServletResponse response)
+      throws IOException, DeploymentException {
+    Rental rental = load(id);
+    rental.authorize(
+        Objects.toString(request.getHeader("Authorization"), "").replaceFirst("^Bearer ", ""));
+    if (!isReachable(rental)) {
+      throw RefusedException.conflict("NOT_RUNNING", "The machine is not reachable.");
+    }
+    if (!"websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
+      throw RefusedException.malformed("MALFORMED_REQUEST", "This route is a WebSocket.");
+    }
+    Tunnel tunnel = tunnels.reserve(rental.jobId());
+    tunnel.start();
+    ServerContainer sockets =
+        (ServerContainer) request.getServletContext().getAttribute(ServerContainer.class.getName());
+    sockets.upgradeHttpToWebSocket(request, response, endpoint(tunnel), Map.of());
+  }
+
+  private static ServerEndpointConfig endpoint(Tunnel tunnel) {
+    return ServerEndpointConfig.Builder.create(Tunnel.class, "/ssh")
+        .configurator(
+            new ServerEndpointConfig.Configurator() {
+              @Override
+              public <T> T getEndpointInstance(Class<T> type) {
+                return type.cast(tunnel);
+              }
+
+              @Override
+              public List<Extension> getNegotiatedExtensions(
+                  List<Extension> installed, List<Extension> requested) {
+                return List.of(); // Ciphertext does not compress.
+              }
+            })
+        .build();
+  }
+
+  private boolean isReachable(Rental rental) {
+    return rental.isOpen()
+        && !rental.stopping()
+        && !rental.row().stopped()
+        && rental.row().isReachable(clockMs.getAsLong());
+  }
+
+  private Rental load(String id) {
+    long jobId = queries.find(id).jobId();
+    return database.transaction(tx -> Rental.load(tx, jobId));
+  }
+}

@@ -1,0 +1,177 @@
+package network.assay.coordinator.app.rentals;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ServerCallStreamObserver;
+import jakarta.websocket.CloseReason;
+import jakarta.websocket.Endpoint;
+import jakarta.websocket.EndpointConfig;
+import jakarta.websocket.MessageHandler;
+import jakarta.websocket.Session;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.wire.TunnelData;
+import org.apache.tomcat.websocket.Constants;
+import org.apache.tomcat.websocket.WsSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One SSH connection, between a consumer's WebSocket and its device's gRPC stream. Each side is
+ * read only while the other takes data, so a slow reader stops the sender and fills no buffer here.
+ */
+public final class Tunnel extends Endpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
+  private static final int CHUNK_BYTES = 64 * 1024;
+  private static final int CHUNKS_AHEAD = 4;
+  private static final long JOIN_TIMEOUT_S = 15;
+  private static final long STALL_MAX_MS = 600_000;
+  private static final ByteString END = ByteString.copyFromUtf8("end");
+
+  private final long jobId;
+  private final Runnable onClose;
+  private final CountDownLatch bothSides = new CountDownLatch(2);
+
+  /** It holds at most {@link #CHUNKS_AHEAD}, since no more are requested. */
+  private final BlockingQueue<ByteString> toConsumer = new LinkedBlockingQueue<>();
+
+  private @Nullable WsSession consumer;
+  private @Nullable ServerCallStreamObserver<TunnelData> device;
+  private boolean suspended;
+  private boolean closed;
+
+  Tunnel(long jobId, Runnable onClose) {
+    this.jobId = jobId;
+    this.onClose = onClose;
+  }
+
+  long jobId() {
+    return jobId;
+  }
+
+  /** Starts the thread that owns the tunnel, and closes it in every case. */
+  void start() {
+    Thread.ofVirtual().name("tunnel-" + JobIds.text(jobId)).start(this::run);
+  }
+
+  @Override
+  public synchronized void onOpen(Session session, EndpointConfig config) {
+    session.setMaxBinaryMessageBufferSize(CHUNK_BYTES);
+    session.setMaxIdleTimeout(STALL_MAX_MS);
+    session.getUserProperties().put(Constants.BLOCKING_SEND_TIMEOUT_PROPERTY, STALL_MAX_MS);
+    MessageHandler.Partial<ByteBuffer> handler = (data, _) -> toDevice(data);
+    session.addMessageHandler(ByteBuffer.class, handler);
+    consumer = (WsSession) session;
+    throttle();
+    bothSides.countDown();
+  }
+
+  /** Returns false if the tunnel has a device already. */
+  synchronized boolean join(ServerCallStreamObserver<TunnelData> stream) {
+    if (device != null || closed) {
+      return false;
+    }
+    device = stream;
+    stream.request(CHUNKS_AHEAD);
+    throttle();
+    bothSides.countDown();
+    return true;
+  }
+
+  private synchronized void toDevice(ByteBuffer data) {
+    if (!closed && data.hasRemaining()) {
+      Objects.requireNonNull(device)
+          .onNext(TunnelData.newBuilder().setData(ByteString.copyFrom(data)).build());
+      throttle();
+    }
+  }
+
+  /** Reads from the consumer only while the device's stream is ready. */
+  synchronized void throttle() {
+    boolean ready = closed || (device != null && device.isReady());
+    if (consumer != null && ready == suspended) {
+      suspended = !ready;
+      if (ready) {
+        consumer.resume();
+      } else {
+        consumer.suspend();
+      }
+    }
+  }
+
+  void fromDevice(ByteString data) {
+    toConsumer.add(data);
+  }
+
+  /** Closes the tunnel once the consumer has what the device has sent. */
+  void end() {
+    toConsumer.add(END);
+  }
+
+  @Override
+  public void onClose(Session session, CloseReason reason) {
+    end();
+  }
+
+  @Override
+  public void onError(Session session, Throwable error) {
+    end();
+  }
+
+  private void run() {
+    String reason = "";
+    try {
+      if (bothSides.await(JOIN_TIMEOUT_S, TimeUnit.SECONDS)) {
+        relay();
+      } else {
+        reason = "The machine did not answer.";
+      }
+    } catch (IOException | IllegalStateException e) {
+      LOG.debug("A tunnel of rental {} broke: {}", JobIds.text(jobId), e.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      close(reason);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // END is a marker, and a device may send equal bytes.
+  private void relay() throws IOException, InterruptedException {
+    Session session;
+    ServerCallStreamObserver<TunnelData> stream;
+    synchronized (this) {
+      session = Objects.requireNonNull(consumer);
+      stream = Objects.requireNonNull(device);
+    }
+    for (ByteString data = toConsumer.take(); data != END; data = toConsumer.take()) {
+      session.getBasicRemote().sendBinary(data.asReadOnlyByteBuffer());
+      stream.request(1);
+    }
+  }
+
+  private void close(String reason) {
+    onClose.run();
+    Session session;
+    synchronized (this) {
+      closed = true;
+      session = consumer;
+      throttle();
+      if (device != null && !device.isCancelled()) {
+        device.onCompleted();
+      }
+    }
+    try {
+      if (session != null) {
+        session.close(new CloseReason(CloseReason.CloseCodes.NORMAL_CLOSURE, reason));
+      }
+    } catch (IOException e) {
+      LOG.debug("A tunnel of rental {} was closed: {}", JobIds.text(jobId), e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package network.assay.coordinator.app.rentals;
+
+import io.swagger.v3.oas.annotations.Hidden;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.app.api.ByteRange;
+import network.assay.coordinator.app.json.ApiJson;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Rentals;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * restic's REST backend, version 2. The password of the basic authentication selects the volume. A
+ * rental's device can read and add files; only the volume's owner can delete them.
+ */
+@Hidden
+@RestController
+public class VolumeController {
+  private static final String LISTING_TYPE = "application/vnd.x.restic.rest.v2";
+  private static final Pattern ROUTE =
+      Pattern.compile("/v1/volume/(?:(config)|(data|keys|locks|snapshots|index)/([0-9a-f]{64})?)?");
+  private static final Pattern CREDENTIALS =
+      Pattern.compile("(rental|0x[0-9a-fA-F]{40}):([0-9a-f]{64})");
+
+  private final Database database;
+  private final Volumes volumes;
+
+  public VolumeController(Database database, Volumes volumes) {
+    this.database = database;
+    this.volumes = volumes;
+  }
+
+  private record Access(Bytes32 volume, Address consumer, boolean isOwner) {}
+
+  private record Listed(String name, long size) {}
+
+  @RequestMapping("/v1/volume/**")
+  void serve(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    Access access = authenticate(request);
+    Matcher route = ROUTE.matcher(request.getServletPath());
+    if (!route.matches()) {
+      throw missing();
+    }
+    if (route.group(1) != null) {
+      file(new Volumes.Name(access.volume(), "config", "config"), access, request, response);
+    } else if (route.group(3) != null) {
+      file(
+          new Volumes.Name(access.volume(), route.group(2), route.group(3)),
+          access,
+          request,
+          response);
+    } else if (route.group(2) != null) {
+      List<Listed> files =
+          volumes.list(access.volume(), route.group(2)).stream()
+              .map(entry -> new Listed(entry.name(), entry.bytes()))
+              .toList();
+      response.setHeader("Content-Type", LISTING_TYPE);
+      response.getOutputStream().write(ApiJson.MAPPER.writeValueAsBytes(files));
+    }
+    // What is left is restic's request to create the folders, which this store does not have.
+  }
+
+  private void file(
+      Volumes.Name name, Access access, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    switch (request.getMethod()) {
+      case "POST" -> {
+        long bytes = request.getContentLengthLong();
+        if (bytes < 1 || bytes > Volumes.FILE_BYTES_MAX) {
+          throw RefusedException.tooLarge(
+              "OBJECT_TOO_LARGE",
+              "A volume's file needs a Content-Length of 1 to " + Volumes.FILE_BYTES_MAX + ".");
+        }
+        volumes.add(name, access.consumer(), request.getInputStream());
+      }
+      case "DELETE" -> {
+        if (!access.isOwner() && !name.kind().equals("locks")) {
+          throw RefusedException.forbidden("APPEND_ONLY", "Only the volume's owner can delete.");
+        }
+        volumes.delete(name);
+      }
+      case "GET", "HEAD" ->
+          send(volumes.find(name).orElseThrow(VolumeController::missing), request, response);
+      default -> response.setStatus(HttpServletResponse.SC_METHOD_NOT_ALLOWED);
+    }
+  }
+
+  private void send(
+      Volumes.StoredEntry entry, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    ByteRange range;
+    try {
+      range =
+          ByteRange.parse(Objects.toString(request.getHeader("Range"), ""), entry.bytes())
+              .orElse(new ByteRange(0, entry.bytes() - 1));
+    } catch (ByteRange.Unsatisfiable _) {
+      response.setStatus(HttpServletResponse.SC_REQUESTED_RANGE_NOT_SATISFIABLE);
+      return;
+    }
+    response.setContentType("application/octet-stream");
+    response.setContentLengthLong(range.length());
+    if (range.length() < entry.bytes()) {
+      response.setStatus(HttpServletResponse.SC_PARTIAL_CONTENT);
+      response.setHeader(
+          "Content-Range", "bytes %d-%d/%d".formatted(range.from(), range.to(), entry.bytes()));
+    }
+    if (request.getMethod().equals("GET")) {
+      try (InputStream in = volumes.open(entry, range.from(), range.length())) {
+        long _ = in.transferTo(response.getOutputStream());
+      }
+    }
+  }
+
+  private Access authenticate(HttpServletRequest request) {
+    String header = Objects.toString(request.getHeader("Authorization"), "");
+    String decoded =
+        header.matches("Basic ([A-Za-z0-9+/]{4}){1,64}([A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=)?")
+            ? new String(Base64.getDecoder().decode(header.substring(6)), StandardCharsets.UTF_8)
+            : "";
+    Matcher credentials = CREDENTIALS.matcher(decoded);
+    Optional<Access> access = Optional.empty();
+    if (credentials.matches()) {
+      access =
+          credentials.group(1).equals("rental")
+              ? ofRental(credentials.group(2))
+              : ofOwner(Address.fromHex(credentials.group(1)), credentials.group(2));
+    }
+    return access.orElseThrow(
+        () -> RefusedException.unauthorized("WRONG_TOKEN", "These credentials open no volume."));
+  }
+
+  /** A device's access ends when its job closes, or when another rental takes the volume. */
+  private Optional<Access> ofRental(String token) {
+    return database.transaction(tx ->
+        Rentals.withVolumeToken(tx, token)
+            .map(row -> Rental.load(tx, row.jobId()))
+            .filter(rental -> rental.isOpen() && !rental.row().superseded())
+            .map(rental ->
+                new Access(
+                    rental.row().volume().orElseThrow(), rental.job().order().consumer(), false)));
+  }
+
+  /** Only a rental creates a volume, so nobody gets storage without paying for one. */
+  private Optional<Access> ofOwner(Address consumer, String token) {
+    Bytes32 volume = Rental.volumeId(consumer, RentalTerms.hash(token));
+    return volumes
+        .find(new Volumes.Name(volume, "config", "config"))
+        .map(_ -> new Access(volume, consumer, true));
+  }
+
+  private static RefusedException missing() {
+    return RefusedException.notFound("NO_SUCH_OBJECT", "The volume has no such file.");
+  }
+}

@@ -1,0 +1,341 @@
+package network.assay.coordinator.client.internal;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.sign.EcdsaSigner;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.content.InputKey;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.client.ConsumerClient;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.CoordinatorApi;
+import network.assay.coordinator.client.JobRequest;
+import network.assay.coordinator.client.JobStatus;
+import network.assay.coordinator.client.OrderFollower;
+import tools.jackson.databind.JsonNode;
+
+/** Starts, extends and stops rentals. */
+public final class RentalClient implements AutoCloseable {
+  private static final String NOT_VERIFIED =
+      "A rental's computation is not verified. It is paid for the time in which its device reported it as running.";
+
+  private final URI coordinator;
+  private final CoordinatorApi api;
+  private final Deployment deployment;
+  private final ConsumerClient client;
+  private final RentalPayments payments;
+  private final RentalStore store;
+
+  public RentalClient(URI coordinator, Deployment deployment, EcdsaSigner signer, Path orders)
+      throws IOException {
+    this.store = new RentalStore(orders);
+    this.coordinator = coordinator;
+    this.api = new CoordinatorApi(coordinator);
+    this.deployment = deployment;
+    this.client = new ConsumerClient(coordinator, deployment, signer, orders);
+    this.payments = new RentalPayments(api, deployment, signer);
+  }
+
+  /**
+   * Where a rental stands. Amounts are in token base units.
+   *
+   * @param state STARTING, RUNNING, UNREACHABLE, STOPPING while its device saves the volume,
+   *     CLOSING until the rest is refunded, or ENDED
+   * @param endsAtS when the time that its consumer signed for is over; 0 before its start
+   * @param note the newest entry of its timeline
+   */
+  public record Status(
+      String name,
+      String orderHash,
+      String jobId,
+      String state,
+      String device,
+      String volume,
+      String pricePerHour,
+      String spent,
+      long reachableS,
+      long endsAtS,
+      String note) {
+    public boolean isOver() {
+      return state.equals("ENDED");
+    }
+
+    /** Whether its machine is gone, or about to go. */
+    public boolean isStopped() {
+      return Set.of("STOPPING", "CLOSING", "ENDED").contains(state);
+    }
+  }
+
+  /** What a consumer keeps of a rental that has ended. The chain's events prove the amounts. */
+  record RentalReceipt(
+      String type,
+      String orderHash,
+      String jobId,
+      String device,
+      String pricePerSecond,
+      long reachableS,
+      String paid,
+      String refunded,
+      boolean verified,
+      String note) {}
+
+  public RentalStore store() {
+    return store;
+  }
+
+  /**
+   * Orders a rental in the first of these forms that a provider takes.
+   *
+   * @param forms each with the highest price of a second as its price
+   * @param volume empty for none
+   */
+  public RentalFile order(List<JobRequest> forms, String token, String volume) throws IOException {
+    client.sendFiles(forms.getFirst());
+    ConsumerClient.Quote quote = quote(forms);
+    long seconds = quote.request().container().orElseThrow().limits().timeS();
+    Address device = reader(quote);
+    ConsumerClient.Purchase purchase = client.sign(quote);
+    String hash = purchase.orderHash().hex();
+    RentalFile rental =
+        new RentalFile(
+            "assay-" + hash.substring(2, 10),
+            hash,
+            coordinator,
+            token,
+            device.hex(),
+            volume,
+            quote.price(),
+            seconds);
+    store.save(rental);
+    try {
+      ConsumerClient.Submitted _ = client.send(purchase);
+    } catch (ConsumerException e) {
+      // Without vouchers, an order that was taken after all ends by itself and costs nothing.
+      store.delete(rental);
+      throw e;
+    }
+    return rental;
+  }
+
+  /** The order names the offer's own price, so that vouchers and escrow are whole seconds of it. */
+  private ConsumerClient.Quote quote(List<JobRequest> forms) {
+    for (int i = 0; ; i++) {
+      try {
+        JobRequest form = forms.get(i);
+        long seconds = form.container().orElseThrow().limits().timeS();
+        BigInteger price = client.price(form);
+        BigInteger escrow =
+            price.multiply(BigInteger.valueOf(Math.min(seconds, RentalTerms.TRANCHE_S)));
+        ConsumerClient.Quote quote =
+            client.quote(
+                new JobRequest(
+                    form.input(),
+                    form.model(),
+                    form.precision(),
+                    form.grade(),
+                    form.deviceClass(),
+                    form.regions(),
+                    price,
+                    form.hardware(),
+                    form.container(),
+                    form.seal(),
+                    1,
+                    Optional.of(escrow),
+                    form.large(),
+                    0,
+                    Optional.empty(),
+                    Optional.of(BigInteger.ZERO)));
+        if (!quote.price().equals(price) || !quote.order().amount().equals(escrow)) {
+          throw new ConsumerException("QUOTE_DIFFERS", "The offer has changed. Try again.");
+        }
+        return quote;
+      } catch (ConsumerException e) {
+        if (i == forms.size() - 1 || !e.reason().equals("NO_OFFER")) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * The device of the key to which the input is sealed. The signed order names that key's digest.
+   */
+  private Address reader(ConsumerClient.Quote quote) {
+    Bytes32 digest = quote.request().container().orElseThrow().sealedTo();
+    Map<String, String> words = new LinkedHashMap<>();
+    api.get("/v1/input-keys/" + digest.hex())
+        .path("inputKey")
+        .properties()
+        .forEach(word -> words.put(word.getKey(), word.getValue().asString("")));
+    InputKey key = InputKey.fromWords(InputKey.TYPE.wordsFromText(words));
+    if (!key.digest(deployment.marketDomain()).equals(digest)) {
+      throw new ConsumerException("MALFORMED_ANSWER", "The coordinator returned another key.");
+    }
+    return key.device();
+  }
+
+  /** Deposits the payments when the job opens, and waits until the machine takes connections. */
+  public Status awaitStart(RentalFile rental, Consumer<Status> progress) throws IOException {
+    boolean deposited = false;
+    String lastNote = "";
+    while (true) {
+      Status status = status(rental);
+      if (!status.note().equals(lastNote)) {
+        lastNote = status.note();
+        progress.accept(status);
+      }
+      if (status.isStopped()) {
+        return status;
+      }
+      if (status.endsAtS() > 0 && !deposited) {
+        payments.deposit(rental, 0);
+        deposited = true;
+      }
+      if (status.state().equals("RUNNING")) {
+        return status;
+      }
+      OrderFollower.pause();
+    }
+  }
+
+  /** It also keeps the host key of a machine that runs, and the receipt of one that has ended. */
+  public Status status(RentalFile rental) throws IOException {
+    JobStatus job = client.status(rental.orderHash());
+    Optional<JobStatus.Metered> metered = job.newest().metered();
+    JsonNode view =
+        metered.isPresent() ? api.get(rental.route()) : CoordinatorApi.JSON.createObjectNode();
+    Optional<String> ended = endNote(rental);
+    Status status =
+        new Status(
+            rental.name(),
+            rental.orderHash(),
+            job.newest().jobId(),
+            state(job, view, ended.isPresent()),
+            rental.device(),
+            rental.volume(),
+            RentalPayments.cost(rental, 3_600).toString(),
+            metered.map(JobStatus.Metered::spent).orElse("0"),
+            view.path("reachableS").asLong(0),
+            metered.isPresent() ? view.path("startedAtS").asLong() + rental.seconds() : 0,
+            ended.orElse(job.newest().lastNote()));
+    if (status.state().equals("RUNNING")) {
+      trust(rental, view);
+    } else if (status.isOver() && metered.isPresent()) {
+      keepReceipt(rental, status, new BigInteger(metered.get().funded()));
+    }
+    return status;
+  }
+
+  /** Why its device ended it, if it has. */
+  private Optional<String> endNote(RentalFile rental) {
+    return api.get("/v1/jobs/" + rental.orderHash())
+        .at("/attempts/0/timeline")
+        .valueStream()
+        .filter(line -> line.path("what").asString("").equals("FAILED"))
+        .map(line -> line.path("text").asString(""))
+        .findFirst();
+  }
+
+  private static String state(JobStatus job, JsonNode view, boolean endedByDevice) {
+    if (job.settled()) {
+      return "ENDED";
+    }
+    if (endedByDevice || view.path("stopped").asBoolean(false)) {
+      return !endedByDevice && view.path("attended").asBoolean(false) ? "STOPPING" : "CLOSING";
+    }
+    if (view.path("reachable").asBoolean(false)) {
+      return "RUNNING";
+    }
+    return view.hasNonNull("hostKey") ? "UNREACHABLE" : "STARTING";
+  }
+
+  private void trust(RentalFile rental, JsonNode view) throws IOException {
+    String key = view.path("hostKey").asString("");
+    Bytes32 digest = RentalTerms.hostKeyDigest(Bytes32.fromHex(rental.orderHash()), key);
+    Optional<Address> signer =
+        Secp256k1.recover(digest, Signature.fromHex(view.path("hostKeySignature").asString("")));
+    if (!RentalTerms.isHostKey(key)
+        || !signer.equals(Optional.of(Address.fromHex(rental.device())))) {
+      throw new ConsumerException(
+          "WRONG_HOST_KEY",
+          "The host key of %s is not signed by its device. Stop it with assay rent stop."
+              .formatted(rental.name()));
+    }
+    store.trust(rental, key);
+  }
+
+  private void keepReceipt(RentalFile rental, Status status, BigInteger funded) throws IOException {
+    RentalReceipt receipt =
+        new RentalReceipt(
+            "rental",
+            rental.orderHash(),
+            status.jobId(),
+            rental.device(),
+            rental.pricePerSecond().toString(),
+            status.reachableS(),
+            status.spent(),
+            funded.subtract(new BigInteger(status.spent())).toString(),
+            false,
+            NOT_VERIFIED);
+    RentalStore.write(store.receiptFile(rental), CoordinatorApi.JSON.writeValueAsString(receipt));
+  }
+
+  /** Signs for more time, at the same price. */
+  public RentalFile extend(RentalFile rental, long moreS) throws IOException {
+    long seconds = rental.seconds() + moreS;
+    long maxS =
+        Math.min(RentalTerms.TIME_MAX_S, api.get(rental.route()).path("timeMaxS").asLong(0));
+    if (seconds > maxS) {
+      throw new ConsumerException(
+          "OVER_DEVICE_LIMIT",
+          "Its device offers at most %d s in all, and the rental has %d s. Rent again with its volume."
+              .formatted(maxS, rental.seconds()));
+    }
+    RentalFile longer = rental.lasting(seconds);
+    payments.deposit(longer, rental.seconds());
+    store.save(longer);
+    return longer;
+  }
+
+  /** Waits while the rental is in a state of this kind. */
+  public Status awaitWhile(RentalFile rental, Predicate<Status> waits) throws IOException {
+    Status status = status(rental);
+    while (waits.test(status)) {
+      OrderFollower.pause();
+      status = status(rental);
+    }
+    return status;
+  }
+
+  /** Billing stops at once. The device then saves the volume, and ends the job on chain. */
+  public void stop(RentalFile rental) {
+    JobStatus job = client.status(rental.orderHash());
+    if (job.newest().metered().isPresent()) {
+      JsonNode _ =
+          api.post(
+              rental.route() + "/stop",
+              CoordinatorApi.JSON.createObjectNode().put("token", rental.token()));
+    } else if (!job.settled()) {
+      ConsumerClient.Stopped _ = client.stop(Bytes32.fromHex(rental.orderHash()));
+    }
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    api.close();
+  }
+}

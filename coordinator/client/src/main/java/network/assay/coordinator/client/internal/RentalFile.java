@@ -1,0 +1,38 @@
+package network.assay.coordinator.client.internal;
+
+import java.math.BigInteger;
+import java.net.URI;
+
+/**
+ * What a consumer keeps of a rental.
+ *
+ * @param token controls the rental; only its hash is in the order
+ * @param device to which the input is sealed, and which must sign the host key
+ * @param volume empty without one
+ * @param pricePerSecond in token base units
+ * @param seconds the whole time that the consumer has asked for
+ */
+public record RentalFile(
+    String name,
+    String orderHash,
+    URI coordinator,
+    String token,
+    String device,
+    String volume,
+    BigInteger pricePerSecond,
+    long seconds) {
+
+  RentalFile lasting(long otherSeconds) {
+    return new RentalFile(
+        name, orderHash, coordinator, token, device, volume, pricePerSecond, otherSeconds);
+  }
+
+  String route() {
+    return "/v1/rentals/" + orderHash;
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

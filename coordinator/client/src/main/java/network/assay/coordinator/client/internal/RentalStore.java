@@ -1,0 +1,186 @@
+package network.assay.coordinator.client.internal;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.CoordinatorApi;
+
+/** The folder with a consumer's rentals, SSH key and volume keys. Only its owner can read it. */
+public final class RentalStore {
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,62}";
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Path folder;
+
+  public RentalStore(Path orders) throws IOException {
+    this.folder = Files.createDirectories(orders.resolve("rentals")).toAbsolutePath().normalize();
+    if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
+    }
+  }
+
+  /**
+   * The secrets of a volume. A provider learns the password, but never the token.
+   *
+   * @param password encrypts its snapshots
+   * @param token lets its owner read and delete them
+   */
+  public record VolumeKeys(String password, String token) {}
+
+  public static String newToken() {
+    byte[] bytes = new byte[Bytes32.SIZE];
+    RANDOM.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  private static String checked(String name) {
+    if (!name.matches(NAME)) {
+      throw new ConsumerException(
+          "MISSING_OPTION", "A name has 1 to 63 letters, digits and . _ -, unlike " + name + ".");
+    }
+    return name;
+  }
+
+  public Path volumeFile(String name) {
+    return folder.resolve(checked(name) + ".volume");
+  }
+
+  /** The volume's keys, which are created at its first use. */
+  public VolumeKeys volume(String name) throws IOException {
+    if (!Files.exists(volumeFile(name))) {
+      write(
+          volumeFile(name),
+          CoordinatorApi.JSON.writeValueAsString(new VolumeKeys(newToken(), newToken())));
+    }
+    return CoordinatorApi.JSON.readValue(Files.readString(volumeFile(name)), VolumeKeys.class);
+  }
+
+  /** The public half of the key with which ssh logs in, which is created at its first use. */
+  public String publicKey() throws IOException, InterruptedException {
+    Path key = folder.resolve("id_ed25519");
+    if (!Files.exists(key)) {
+      List<String> words =
+          List.of("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key.toString());
+      try {
+        int _ = new ProcessBuilder(words).inheritIO().start().waitFor();
+      } catch (IOException e) {
+        throw new ConsumerException("CANNOT_STORE", "Install OpenSSH: ssh-keygen is missing.", e);
+      }
+    }
+    return Files.readString(folder.resolve("id_ed25519.pub")).strip();
+  }
+
+  public void save(RentalFile rental) throws IOException {
+    write(file(rental.name()), CoordinatorApi.JSON.writeValueAsString(rental));
+  }
+
+  public void delete(RentalFile rental) throws IOException {
+    Files.deleteIfExists(file(rental.name()));
+  }
+
+  public RentalFile find(String name) throws IOException {
+    if (!Files.exists(file(name))) {
+      throw new ConsumerException(
+          "NO_RENTAL", "There is no rental %s in %s. See assay rent list.".formatted(name, folder));
+    }
+    return read(file(name));
+  }
+
+  /** In the order of their last change. */
+  public List<RentalFile> all() throws IOException {
+    List<RentalFile> rentals = new ArrayList<>();
+    try (Stream<Path> files = Files.list(folder)) {
+      for (Path file :
+          files
+              .filter(each -> each.toString().endsWith(".rental"))
+              .sorted(Comparator.comparingLong(each -> each.toFile().lastModified()))
+              .toList()) {
+        rentals.add(read(file));
+      }
+    }
+    return rentals;
+  }
+
+  static RentalFile read(Path file) throws IOException {
+    return CoordinatorApi.JSON.readValue(Files.readString(file), RentalFile.class);
+  }
+
+  private Path file(String name) {
+    return folder.resolve(checked(name) + ".rental");
+  }
+
+  public Path receiptFile(RentalFile rental) {
+    return folder.resolve("receipt-" + rental.name() + ".json");
+  }
+
+  public Path sshConfig() {
+    return folder.resolve("ssh_config");
+  }
+
+  /** Notes a host key whose signature has been checked. */
+  void trust(RentalFile rental, String hostKey) throws IOException {
+    write(folder.resolve(rental.name() + ".host"), rental.name() + " " + hostKey + "\n");
+    writeSshConfig();
+  }
+
+  /** It names this installation of Assay, so it is written again by every rental command. */
+  public void writeSshConfig() throws IOException {
+    String classPath =
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .map(entry -> Path.of(entry).toAbsolutePath().toString())
+            .collect(Collectors.joining(File.pathSeparator));
+    Path arguments = folder.resolve("java-arguments");
+    write(
+        arguments,
+        "-XX:+UseSerialGC -Xmx128m -cp \"%s\" %s\n"
+            .formatted(
+                classPath.replace("\\", "\\\\").replace("\"", "\\\""), SshPipe.class.getName()));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    write(
+        sshConfig(),
+        """
+        Host assay-*
+          User root
+          IdentityFile "%1$s/id_ed25519"
+          UserKnownHostsFile "%1$s/%%h.host"
+          StrictHostKeyChecking yes
+          ServerAliveInterval 30
+          ProxyCommand %2$s %3$s %4$s%%h.rental
+        """
+            .formatted(
+                folder.toString().replace("%", "%%"),
+                quoted(java),
+                quoted("@" + arguments),
+                quoted(folder + "/")));
+  }
+
+  /** For the shell that runs a ProxyCommand, after ssh has expanded its percent signs. */
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''").replace("%", "%%") + "'";
+  }
+
+  static void write(Path file, String text) throws IOException {
+    Path part = file.resolveSibling(file.getFileName() + ".part");
+    Files.writeString(
+        part,
+        text,
+        StandardOpenOption.CREATE,
+        StandardOpenOption.TRUNCATE_EXISTING,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.DSYNC);
+    Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+  }
+}

@@ -1,0 +1,110 @@
+package network.assay.agent.app;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import picocli.CommandLine.Option;
+
+/** The options of {@code agent init} that sell containers and rentals. */
+final class InitialContainers {
+  private static final long HOUR_S = 3_600;
+  private static final long RENTAL_MAX_S = 7 * 24 * HOUR_S;
+  private static final long GIB = 1L << 30;
+
+  @Option(
+      names = "--containers",
+      description = "Run containers with podman, with a writable root and Docker's capabilities.")
+  private boolean containers;
+
+  @Option(
+      names = "--open-network",
+      description =
+          "Let containers connect to public addresses. Their traffic comes from your IP address. "
+              + "Implies --containers.")
+  private boolean openNetwork;
+
+  @Option(
+      names = "--rent",
+      paramLabel = "DOLLARS",
+      description =
+          "Rent out this machine at this price for an hour. Needs --open-network and --network.")
+  private Optional<String> hourPrice = Optional.empty();
+
+  /**
+   * The template's values.
+   *
+   * @param coordinator its URL, if a network is named
+   * @param windowMaxS the longest job that the market takes
+   */
+  Map<String, String> values(Path folder, Optional<URI> coordinator, LongSupplier windowMaxS) {
+    if (hourPrice.isPresent() && (!openNetwork || coordinator.isEmpty())) {
+      throw new ConfigProblem("--rent needs --open-network and --network.");
+    }
+    long durationS =
+        hourPrice.isPresent() ? Math.min(RENTAL_MAX_S, windowMaxS.getAsLong()) : HOUR_S;
+    Map<String, Object> section = new LinkedHashMap<>();
+    section.put("engine", "podman");
+    section.put("imageFolders", List.of());
+    section.put("most", most(folder, durationS));
+    section.put("writableRoot", true);
+    if (openNetwork) {
+      section.put("openNetwork", new TreeMap<>(Map.of("bytesPerS", 125_000_000, "mail", false)));
+    }
+    hourPrice.ifPresent(_ -> section.put("rent", Map.of("store", coordinator.orElseThrow())));
+    return Map.of(
+        "containers",
+        containers || openNetwork ? "\n  \"containers\": " + Json.write(section) + "," : "",
+        "second",
+        pricePerSecond().map(price -> "\n    \"pricePerSecond\": \"" + price + "\",").orElse(""),
+        "duration",
+        Long.toString(durationS));
+  }
+
+  /** Rounded down, so that a consumer who asks for the hourly price finds the offer. */
+  private Optional<BigInteger> pricePerSecond() {
+    Optional<BigInteger> price =
+        hourPrice.map(Amounts::parseDollars).map(hour -> hour.divide(BigInteger.valueOf(HOUR_S)));
+    if (price.filter(each -> each.signum() <= 0).isPresent()) {
+      throw new ConfigProblem("--rent must be at least 0.0036 dollars.");
+    }
+    return price;
+  }
+
+  /** The market locks twice a rental's escrow from the stake, so this covers a whole day. */
+  BigInteger stake() {
+    return pricePerSecond().orElse(BigInteger.ZERO).multiply(BigInteger.valueOf(2 * 24 * HOUR_S));
+  }
+
+  /** All cores, three quarters of the memory, and half of the free disk. */
+  private static Map<String, Object> most(Path folder, long durationS) {
+    long memory =
+        ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+    Path existing = folder.toAbsolutePath();
+    while (!Files.exists(existing)) {
+      existing = Objects.requireNonNull(existing.getParent());
+    }
+    long disk = Math.max(1, existing.toFile().getUsableSpace() / 2 / GIB) * GIB;
+    Map<String, Object> most = new LinkedHashMap<>();
+    most.put("cpuMillis", 1_000 * Runtime.getRuntime().availableProcessors());
+    most.put("memoryBytes", Math.max(1, memory / 4 * 3 / GIB) * GIB);
+    most.put("pidsMax", 32_768);
+    most.put("diskBytes", disk);
+    most.put("filesMax", Math.min(100_000_000, disk / 4_096));
+    most.put("timeMs", 1_000 * durationS);
+    most.put("logBytesMax", 64 << 20);
+    return most;
+  }
+}

@@ -1,0 +1,110 @@
+package network.assay.agent.app.link;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.RentalLink;
+import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.wire.AgentRentalsGrpc;
+import network.assay.contracts.wire.RentalOrders;
+import network.assay.contracts.wire.RentalState;
+import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.TunnelData;
+
+/** A rental's own connection, so that its SSH traffic cannot delay the agent's other calls. */
+final class GrpcRental implements RentalLink {
+  private static final int WATCH_S = 15;
+  private static final int CHUNK_BYTES = 64 * 1024;
+
+  private final ManagedChannel channel;
+  private final long jobId;
+  private final Supplier<SignedStruct> hello;
+  private final Function<String, Signature> signHostKey;
+
+  GrpcRental(
+      ManagedChannel channel,
+      long jobId,
+      Supplier<SignedStruct> hello,
+      Function<String, Signature> signHostKey) {
+    this.channel = channel;
+    this.jobId = jobId;
+    this.hello = hello;
+    this.signHostKey = signHostKey;
+  }
+
+  @Override
+  public Orders watch(Optional<String> hostKey) throws PortException {
+    RentalState.Builder state = RentalState.newBuilder().setHello(hello.get()).setJobId(jobId);
+    hostKey.ifPresent(key ->
+        state
+            .setHostKey(key)
+            .setHostKeySignature(ByteString.copyFrom(signHostKey.apply(key).toArray())));
+    try {
+      RentalOrders orders =
+          AgentRentalsGrpc.newBlockingV2Stub(channel)
+              .withDeadlineAfter(WATCH_S, TimeUnit.SECONDS)
+              .watchRental(state.build());
+      return new Orders(
+          orders.getEnd(),
+          orders.getTunnelsList(),
+          new VolumeAccess(orders.getVolumeToken(), orders.getVolumeSnapshot()));
+    } catch (StatusException e) {
+      // gRPC would wait up to two minutes before it connects again.
+      channel.resetConnectBackoff();
+      throw Wire.failed("coordinator", e);
+    } catch (IllegalArgumentException e) {
+      throw new PortException("coordinator: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void tunnel(String id, Process server) throws PortException, InterruptedException {
+    BlockingClientCall<TunnelData, TunnelData> call =
+        AgentRentalsGrpc.newBlockingV2Stub(channel).tunnel();
+    try (OutputStream toServer = server.getOutputStream()) {
+      boolean _ = call.write(TunnelData.newBuilder().setId(id).build());
+      // Reading a process's pipe would block the carrier of a virtual thread.
+      Thread.ofPlatform().daemon().name("agent-ssh-out").start(() -> send(server, call));
+      for (TunnelData data = call.read(); data != null; data = call.read()) {
+        data.getData().writeTo(toServer);
+        toServer.flush();
+      }
+    } catch (StatusException e) {
+      throw Wire.failed("coordinator", e);
+    } catch (IOException e) {
+      throw new PortException("the SSH server has closed: " + e.getMessage(), e);
+    } finally {
+      call.cancel("the connection has ended", null);
+    }
+  }
+
+  private static void send(Process server, BlockingClientCall<TunnelData, TunnelData> call) {
+    byte[] buffer = new byte[CHUNK_BYTES];
+    try (InputStream in = server.getInputStream()) {
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        ByteString data = ByteString.copyFrom(buffer, 0, read);
+        if (!call.write(TunnelData.newBuilder().setData(data).build())) {
+          return;
+        }
+      }
+      call.halfClose();
+    } catch (IOException | StatusException | InterruptedException | IllegalStateException e) {
+      call.cancel("the connection has ended", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    channel.shutdownNow();
+  }
+}

@@ -1,0 +1,174 @@
+package network.assay.agent.runtime.container;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.protocol.admission.ContainerRules;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * The SSH server of rentals. No daemon runs in a container: each connection gets its own sshd,
+ * within the container's namespaces and limits.
+ */
+final class RentedMachines {
+  private static final String ACCESS = "/assay/access";
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final String SSHD_CONFIG =
+      """
+      HostKey %1$s/host_key
+      AuthorizedKeysFile %1$s/authorized_keys
+      PermitRootLogin prohibit-password
+      PasswordAuthentication no
+      KbdInteractiveAuthentication no
+      UsePAM no
+      StrictModes no
+      PrintMotd no
+      PrintLastLog no
+      LoginGraceTime 30
+      Subsystem sftp internal-sftp
+      """
+          .formatted(ACCESS);
+
+  /** It starts no login shell, because {@code /etc/profile} would replace the image's PATH. */
+  private static final String SHELL =
+      """
+      #!/bin/sh
+      . %s/environment
+      export PATH="$PATH:%s/bin" SHELL="$(command -v bash || echo /bin/sh)"
+      [ $# != 0 ] || cd /workspace 2>/dev/null
+      exec "$SHELL" "$@"
+      """
+          .formatted(ACCESS, RentalTools.INSIDE);
+
+  private static final Set<String> SESSION_VARIABLES = Set.of("HOME", "USER", "TERM");
+
+  private final PodmanSetup setup;
+  private final URI store;
+
+  RentedMachines(PodmanSetup setup, URI store) {
+    this.setup = setup;
+    this.store = store;
+  }
+
+  static List<String> mounts(PodmanSetup setup, RunFolder folder) {
+    return List.of(
+        "--volume=" + setup.tools() + ":" + RentalTools.INSIDE + ":ro",
+        "--volume=" + folder.access() + ":" + ACCESS + ":ro",
+        "--tmpfs=/run/sshd:mode=755,size=64k");
+  }
+
+  /** Empty for a rental without a volume. */
+  Optional<Volume> volume(ContainerSpec spec, RunFolder folder) {
+    return spec.options().setup().volumeKey().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Volume(setup, store, spec, folder));
+  }
+
+  /** Writes the server's files, once the container exists and before it starts. */
+  void admit(ContainerSpec spec, RunFolder folder, long pid)
+      throws SandboxException, IOException, InterruptedException {
+    Path key = folder.access().resolve("host_key");
+    String _ =
+        Commands.must(
+            TIMEOUT, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "", "-f", key.toString());
+    Disk.own(key, PodmanSetup.OWNER, "rw-------");
+    write(folder, "sshd_config", SSHD_CONFIG);
+    write(folder, "authorized_keys", String.join("\n", spec.options().setup().sshKeys()) + "\n");
+    write(
+        folder,
+        "passwd",
+        "root:x:0:0::%s:%s/shell\nsshd:x:65534:65534::/run/sshd:/bin/false\n"
+            .formatted(home(pid), ACCESS));
+    write(folder, "group", "root:x:0:\ntty:x:5:\nnogroup:x:65534:\n");
+    write(folder, "environment", environment(folder));
+    write(folder, "shell", SHELL);
+  }
+
+  private static String home(long pid) {
+    return Files.exists(Path.of("/proc/" + pid + "/root/root"), LinkOption.NOFOLLOW_LINKS)
+        ? "/root"
+        : "/";
+  }
+
+  /** sshd clears the environment, so the shell sets that of the container again. */
+  private String environment(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    List<String> inspect =
+        setup.command(
+            List.of("inspect", "--type=container", "--format={{json .Config.Env}}", id(folder)));
+    Commands.Answer answer = Commands.run(setup.environment(), TIMEOUT, inspect);
+    if (!answer.ok()) {
+      throw new SandboxException("podman inspect failed: " + answer.complaint());
+    }
+    return JsonMapper.shared()
+        .readTree(answer.out())
+        .valueStream()
+        .map(variable -> variable.asString().split("=", 2))
+        .filter(parts -> parts.length == 2 && ContainerRules.isEnvName(parts[0]))
+        .filter(parts -> !SESSION_VARIABLES.contains(parts[0]))
+        .map(parts -> "export %s='%s'\n".formatted(parts[0], parts[1].replace("'", "'\\''")))
+        .collect(Collectors.joining());
+  }
+
+  private static void write(RunFolder folder, String name, String text) throws IOException {
+    Disk.own(
+        Files.writeString(folder.access().resolve(name), text), PodmanSetup.OWNER, "rwx------");
+  }
+
+  private static String id(RunFolder folder) throws IOException {
+    return Files.readString(folder.engineId()).strip();
+  }
+
+  Sandbox.Shell shell(RunFolder folder) {
+    return new Shell(folder);
+  }
+
+  private record Shell(RunFolder folder) implements Sandbox.Shell {
+    @Override
+    public String hostKey() throws IOException {
+      return Files.readString(folder.access().resolve("host_key.pub")).strip();
+    }
+
+    /** It calls runc itself: podman would take longer, and copy every byte once more. */
+    @Override
+    public Process connect() throws IOException {
+      List<String> words =
+          new ArrayList<>(
+              List.of(
+                  "runc",
+                  "exec",
+                  "--user=0:0",
+                  "--cwd=/",
+                  "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
+                  "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
+                  "--env=LD_PRELOAD="));
+      // An image with another user starts without capabilities.
+      for (String capability : WritableRoot.CAPABILITIES.split(",", -1)) {
+        words.add("--cap=CAP_" + capability);
+      }
+      words.add(id(folder));
+      words.addAll(
+          RentalTools.command("sshd", "--preload", RentalTools.INSIDE + "/lib/libnss_wrapper.so"));
+      words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
+      return new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+    }
+
+    @Override
+    public String snapshots() throws IOException {
+      return StateFiles.read(folder.snapshots()).orElse("");
+    }
+  }
+}

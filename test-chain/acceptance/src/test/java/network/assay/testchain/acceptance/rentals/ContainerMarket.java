@@ -1,0 +1,227 @@
+package network.assay.testchain.acceptance.rentals;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import network.assay.agent.execute.Ports;
+import network.assay.agent.runtime.container.ContainerHome;
+import network.assay.agent.runtime.container.OptIns;
+import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.contracts.service.LoopbackPorts;
+import network.assay.coordinator.client.ConsumerClient;
+import network.assay.coordinator.client.cli.ConsumerCommand;
+import network.assay.testchain.acceptance.StoryChain;
+import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.devnet.ProviderSetup;
+import org.junit.jupiter.api.Assumptions;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A network whose providers offer what those of {@code devnet up --images} do, and its consumer.
+ */
+final class ContainerMarket implements AutoCloseable {
+  static final BigInteger PER_SECOND = BigInteger.valueOf(100);
+
+  final StandInInternet internet;
+  final Devnet devnet;
+  private final Path folder;
+  private final List<ContainerHome> homes = new ArrayList<>();
+
+  record Ran(int exitCode, String out, String notes) {
+    JsonNode json() {
+      return JsonMapper.shared().readTree(out);
+    }
+
+    Path result() {
+      assertThat(json().has("result")).as("%s%s", notes, out).isTrue();
+      return Path.of(json().path("result").asString());
+    }
+
+    Ran succeeded() {
+      assertThat(exitCode).as("%s%s", notes, out).isZero();
+      return this;
+    }
+  }
+
+  record Provider(String name, long bytesPerS, UnaryOperator<Ports> ports) {}
+
+  /** Starts everything but the agents. */
+  ContainerMarket(Path folder, Path images, Path served, Provider... providers) throws IOException {
+    Assumptions.assumeTrue(
+        Sandboxes.rentalsUnfit().isEmpty(), "SKIPPED: " + Sandboxes.rentalsUnfit());
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+    this.folder = folder;
+    this.internet = new StandInInternet(served);
+    List<ProviderSetup> setups = new ArrayList<>();
+    for (Provider provider : providers) {
+      Path state = folder.resolve(provider.name());
+      homes.add(
+          ContainerHome.open(state, List.of(), 1, 1)
+              .offering(new OptIns(true, Optional.empty(), Optional.empty())));
+      setups.add(
+          new ProviderSetup(
+                  provider.name(),
+                  "cpu/" + provider.name(),
+                  BigInteger.valueOf(100_000),
+                  4,
+                  provider.ports())
+              .withContainers(
+                  new ProviderSetup.ContainerSetup("podman", state, images, Optional.of(PER_SECOND))
+                      .renting(internet.openNetwork(provider.bytesPerS()))));
+    }
+    this.devnet =
+        Devnet.prepare(
+            StoryChain.kind(),
+            folder.resolve("net"),
+            setups,
+            new Progress(new PrintWriter(System.out, true, StandardCharsets.UTF_8)));
+    devnet.startServices(true);
+  }
+
+  void awaitRentals(int devices) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() ->
+            JsonMapper.shared()
+                    .readTree(get("/v1/network"))
+                    .path("offers")
+                    .valueStream()
+                    .filter(offer -> offer.path("unit").asString().equals("gpu-second"))
+                    .count()
+                >= devices);
+  }
+
+  String get(String path) throws IOException {
+    try (InputStream in = devnet.coordinatorUrl().resolve(path).toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  /** Runs a consumer command, such as {@code rent list}. */
+  Ran assay(String command, String... words) {
+    List<String> all = new ArrayList<>(List.of(command.split(" ")));
+    all.addAll(
+        List.of(
+            "--coordinator=" + devnet.coordinatorUrl(),
+            "--deployment=" + devnet.layout().deployment(),
+            "--key=" + devnet.layout().keyFile("consumer"),
+            "--orders=" + folder.resolve("my orders")));
+    all.addAll(List.of(words));
+    StringWriter out = new StringWriter();
+    StringWriter err = new StringWriter();
+    int code =
+        ConsumerCommand.execute(
+            new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
+    return new Ran(code, out.toString(), err.toString());
+  }
+
+  Ran run(String... words) {
+    return assay("run --json --payment=usage --max-price=1 --out=" + folder.resolve("out"), words);
+  }
+
+  Machine rent(String... words) {
+    JsonNode rented = assay("rent --json --max-price=0.50/h", words).succeeded().json();
+    return new Machine(rented.path("name").asString(), rented.path("sshConfig").asString(), rented);
+  }
+
+  JsonNode status(Machine machine) {
+    return assay("rent list --all --json")
+        .succeeded()
+        .json()
+        .path("rentals")
+        .valueStream()
+        .filter(each -> each.path("name").asString().equals(machine.name()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** The receipt of a rental that has ended. */
+  JsonNode receipt(Machine machine) throws IOException {
+    return JsonMapper.shared()
+        .readTree(Files.readString(Path.of(status(machine).path("receipt").asString())));
+  }
+
+  /** The consumer's tokens, in its wallet and as credit. */
+  BigInteger wealth() {
+    try (ConsumerClient client = devnet.consumerClient()) {
+      return devnet
+          .contracts()
+          .money()
+          .tokenBalance(devnet.consumer().address())
+          .add(client.credit());
+    }
+  }
+
+  record Machine(String name, String config, JsonNode rented) {
+    String ssh(String script) {
+      return Shell.run("ssh", "-F", config, name, script);
+    }
+
+    void rsync(Path from, String to) {
+      Shell.run("rsync", "-a", "-e", "ssh -F '" + config + "'", from.toString(), name + ":" + to);
+    }
+
+    /** Fetches a page from a port of the machine, through {@code ssh -L}. */
+    String fetch(int port, String path) throws IOException {
+      int local = LoopbackPorts.reserve();
+      Process forward =
+          new ProcessBuilder(
+                  "ssh",
+                  "-F",
+                  config,
+                  "-N",
+                  "-L",
+                  "127.0.0.1:" + local + ":localhost:" + port,
+                  name)
+              .start();
+      try {
+        return await()
+            .atMost(Duration.ofMinutes(2))
+            .until(
+                () ->
+                    Shell.tryRun(
+                        "busybox", "wget", "-Y", "off", "-qO-", "http://127.0.0.1:" + local + path),
+                ran -> ran.exitCode() == 0)
+            .output();
+      } finally {
+        forward.destroy();
+      }
+    }
+  }
+
+  /** Removes the containers of a provider, as a power cut would. */
+  void removeContainers(int provider) throws Exception {
+    Sandboxes.podman(homes.get(provider), Optional.empty()).sweep(Set.of());
+  }
+
+  @Override
+  public void close() {
+    try (internet) {
+      devnet.close();
+      for (int provider = 0; provider < homes.size(); provider++) {
+        removeContainers(provider);
+        Sandboxes.dropImages(homes.get(provider));
+        Sandboxes.removeTraces(homes.get(provider));
+      }
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,363 @@
+package network.assay.testchain.acceptance.rentals;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import network.assay.agent.execute.Coordinator;
+import network.assay.agent.execute.Ports;
+import network.assay.agent.execute.RentalLink;
+import network.assay.agent.runtime.container.TestImage;
+import network.assay.testchain.acceptance.rentals.ContainerMarket.Machine;
+import network.assay.testchain.acceptance.rentals.ContainerMarket.Ran;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Ordinary containers and rentals on BusyBox, through every role. */
+@Tag("integration")
+@Timeout(300)
+class OrdinaryContainersTest {
+  private static final long BYTES_PER_S = 1 << 20;
+
+  @TempDir private static Path folder;
+  private static ContainerMarket market;
+  private static String image;
+
+  /** While it is set, the provider answers an SSH connection with this process. */
+  private static volatile Process flood;
+
+  /** The password that the provider was last given for a volume's store. */
+  private static volatile String volumeToken = "";
+
+  @BeforeAll
+  static void start() throws Exception {
+    Path images = folder.resolve("images");
+    image = TestImage.busybox(images.resolve("busybox")).text();
+    Path served = Files.createDirectories(folder.resolve("served"));
+    Files.writeString(served.resolve("index.html"), "welcome");
+    Files.write(served.resolve("large"), new byte[4 << 20]);
+    market =
+        new ContainerMarket(
+            folder,
+            images,
+            served,
+            new ContainerMarket.Provider("host", BYTES_PER_S, OrdinaryContainersTest::flooding));
+    market.devnet.startAgent("host");
+    market.awaitRentals(1);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (market != null) {
+      market.close();
+    }
+  }
+
+  private static Ran shell(String script, String... options) {
+    return market.run(
+        Stream.concat(
+                Stream.of(options), Stream.of("--image=" + image, "--", "/bin/sh", "-c", script))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void aJobWritesItsRootLogsWithoutEndAndReturnsManyFiles() {
+    Ran ran =
+        shell(
+                """
+                echo mine >/etc/motd && busybox chown 1000:1000 /etc/motd || exit 1
+                busybox httpd -p 80 -h /etc && wget -qO /assay/out/motd http://localhost/motd || exit 2
+                for i in $(seq 1500); do echo $i >/assay/out/$i; done
+                ln -s /etc/passwd /assay/out/link
+                dd if=/dev/zero of=/large bs=1M count=200 && exit 3
+                sleep 0.2; rm /large
+                seq 300000; printf 'bar 1\\rbar 2\\r\\nlast'
+                """)
+            .succeeded();
+
+    assertThat(ran.notes().lines()).contains("300000", "bar 2", "last");
+    assertThat(ran.notes()).contains("assay: The disk was full at 64 MiB");
+    String archive = ran.result().resolve("files.tar").toString();
+    assertThat(Shell.run("tar", "-tvf", archive).lines())
+        .hasSize(1_503)
+        .anyMatch(line -> line.endsWith("link -> /etc/passwd"));
+    assertThat(Shell.run("tar", "-xOf", archive, "./motd")).isEqualTo("mine\n");
+  }
+
+  @Test
+  void aFailedJobReturnsWhatItWroteAndNamesItsLimit() throws Exception {
+    Path out = folder.resolve("failed");
+    Ran ran =
+        market.assay(
+            "run --payment=usage --max-price=1 --processes=20 --out=" + out,
+            "--image=" + image,
+            "--",
+            "/bin/sh",
+            "-c",
+            "echo half >/assay/out/checkpoint; for i in $(seq 40); do sleep 9 & done; exit 1");
+
+    assertThat(ran.exitCode()).isEqualTo(1);
+    assertThat(ran.out()).contains("FAILED").doesNotContain(" OK");
+    assertThat(ran.notes()).contains("refused at the limit of 20. Raise it with --processes.");
+    try (Stream<Path> files = Files.walk(out)) {
+      assertThat(files.filter(file -> file.endsWith("checkpoint")).findFirst().orElseThrow())
+          .hasContent("half");
+    }
+  }
+
+  @Test
+  void anOpenNetworkReachesOnlyPublicAddresses() {
+    List<String> closed =
+        Stream.concat(StandInInternet.HOST.stream(), StandInInternet.PRIVATE.stream()).toList();
+    assertThat(closed).allMatch(address -> market.internet.hostReaches(address, 8080));
+    assertThat(market.internet.hostReaches(StandInInternet.PUBLIC, 25)).isTrue();
+
+    Ran ran =
+        shell(
+                """
+                cd /assay/out
+                for target in repo.test:8080 repo.test:25 10.0.2.2:8080 %s:8080; do
+                  wget -qO- http://$target/ >/dev/null && echo $target >>reached
+                done
+                busybox ping -c 1 -W 1 10.9.9.9 && echo ping >>reached
+                busybox ip route del default && echo routes >>reached
+                wget -qO large http://repo.test:8080/large; wc -c <large >size; rm large
+                """
+                    .formatted(String.join(":8080 ", closed)),
+                "--network=open")
+            .succeeded();
+
+    assertThat(ran.result().resolve("reached")).hasContent("repo.test:8080");
+    assertThat(ran.result().resolve("size")).hasContent("4194304");
+    assertThat(ran.notes())
+        .contains("private address", "Outgoing mail", "slowed to the provider's limit");
+  }
+
+  @Test
+  void theServicesOfAFileShareNamesVolumesAndTheNetwork() throws Exception {
+    Path project = Files.createDirectories(folder.resolve("project/settings")).getParent();
+    Files.writeString(project.resolve("settings/greeting"), "hello");
+    Path file =
+        Files.writeString(
+            project.resolve("compose.yaml"),
+            """
+            services:
+              client:
+                image: busybox
+                depends_on: [store]
+                volumes: ["shared:/data:ro", "./report:/report"]
+                command: [sh, -c, "until wget -qO /report/page http://store:81/greeting; do sleep 0.2; done;
+                  cp /data/greeting /report/file; wget -qO /report/online http://repo.test:8080/; true"]
+              store:
+                image: busybox
+                volumes: ["shared:/www", "./settings:/settings"]
+                command: [sh, -c, "cp /settings/greeting /www && exec busybox httpd -f -p 81 -h /www"]
+            volumes:
+              shared:
+            """);
+    String[] words = {file.toString(), "--with-image=" + image, "--with-image=store=" + image};
+
+    Path report = market.run(words).succeeded().result().resolve("report");
+    Ran offline = market.run(words[0], words[1], words[2], "--network=none").succeeded();
+
+    assertThat(report.resolve("page")).hasContent("hello");
+    assertThat(report.resolve("file")).hasContent("hello");
+    assertThat(report.resolve("online")).hasContent("welcome");
+    assertThat(offline.notes()).contains("bad address");
+  }
+
+  @Test
+  void aRentalHasAShellAndItsVolumeOutlivesIt() throws Exception {
+    assertThat(market.get("/market"))
+        .contains("./assay rent --image ubuntu:24.04 --max-price 0.36/h");
+    BigInteger before = market.wealth();
+    Path data = Files.writeString(folder.resolve("data.txt"), "weights");
+
+    Machine first =
+        market.rent(
+            "--image=" + image,
+            "--volume=work",
+            "--time=10m",
+            "--disk=64Mi",
+            "--env=COLOR=it's red");
+    first.rsync(data, "/workspace/");
+    Shell.run("scp", "-F", first.config(), data.toString(), first.name() + ":/workspace/copy.txt");
+    assertThat(
+            first.ssh(
+                "echo $COLOR; busybox chown 1000 /workspace/copy.txt; busybox httpd -p 80 -h /workspace"))
+        .isEqualTo("it's red\n");
+    assertThat(first.fetch(80, "/data.txt")).isEqualTo("weights");
+    assertThat(market.assay("rent", "--image=" + image, "--volume=work", "--max-price=1/h").notes())
+        .contains("Stop it first");
+    assertThat(market.assay("rent extend", first.name(), "--time=2h").notes())
+        .contains("offers at most");
+    market.assay("rent extend", first.name(), "--time=1m").succeeded();
+    await("the top-up")
+        .atMost(Duration.ofSeconds(30))
+        .until(() ->
+            market
+                .get("/v1/rentals/" + first.rented().path("orderHash").asString())
+                .contains("\"66000\""));
+    aSlowReaderStopsTheSender(first);
+    aHostKeyOfAnotherDeviceIsRefused(first);
+    String firstToken = volumeToken;
+    market.assay("rent stop", first.name()).succeeded();
+
+    Machine second = market.rent("--image=" + image, "--volume=work", "--time=10m", "--disk=64Mi");
+    assertThat(second.ssh("cat /workspace/data.txt; stat -c ' %u' /workspace/copy.txt"))
+        .isEqualTo("weights 1000\n");
+    assertThat(store("GET", "config", firstToken).statusCode()).isEqualTo(401);
+    String snapshot =
+        "snapshots/"
+            + JsonMapper.shared()
+                .readTree(store("GET", "snapshots/", volumeToken).body())
+                .at("/0/name")
+                .asString();
+    assertThat(store("DELETE", snapshot, volumeToken).statusCode()).isEqualTo(403);
+    assertThat(store("POST", snapshot, volumeToken).statusCode()).isEqualTo(400);
+    assertThat(store("POST", "config", volumeToken).statusCode()).isEqualTo(403);
+    second.ssh("echo more >/workspace/data.txt");
+    market.assay("rent stop", second.name(), "--wait-refund").succeeded();
+
+    assertThat(store("GET", "config", volumeToken).statusCode()).isEqualTo(401);
+    String variables = market.assay("rent volume", "work").succeeded().out();
+    assertThat(
+            Shell.run(
+                "sh", "-c", variables + "restic --no-cache -q dump latest /workspace/data.txt"))
+        .isEqualTo("more\n");
+    BigInteger paid = BigInteger.ZERO;
+    for (Machine machine : List.of(first, second)) {
+      JsonNode receipt = market.receipt(machine);
+      assertThat(receipt.path("verified").asBoolean(true)).isFalse();
+      assertThat(receipt.path("paid").asLong())
+          .isEqualTo((receipt.path("reachableS").asLong() / 60 + 1) * 6_000);
+      paid = paid.add(BigInteger.valueOf(receipt.path("paid").asLong()));
+    }
+    assertThat(before.subtract(market.wealth())).isEqualTo(paid);
+  }
+
+  /** A request of the provider to the volume's store. */
+  private static HttpResponse<String> store(String method, String path, String token)
+      throws Exception {
+    String login =
+        Base64.getEncoder().encodeToString(("rental:" + token).getBytes(StandardCharsets.UTF_8));
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      return http.send(
+          HttpRequest.newBuilder(market.devnet.coordinatorUrl().resolve("/v1/volume/" + path))
+              .header("Authorization", "Basic " + login)
+              .method(
+                  method, HttpRequest.BodyPublishers.ofString(method.equals("POST") ? "junk" : ""))
+              .build(),
+          HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  private static void aHostKeyOfAnotherDeviceIsRefused(Machine machine) throws IOException {
+    Path file = Path.of(machine.config()).resolveSibling(machine.name() + ".rental");
+    String saved = Files.readString(file);
+    Files.writeString(
+        file, saved.replace(machine.rented().path("device").asString(), "0x" + "11".repeat(20)));
+    assertThat(market.assay("rent list").notes()).contains("is not signed by its device");
+    Files.writeString(file, saved);
+  }
+
+  /** SSH has flow control of its own, so a plain flood stands in for a hostile device. */
+  private static void aSlowReaderStopsTheSender(Machine machine) throws Exception {
+    Path file = Path.of(machine.config()).resolveSibling(machine.name() + ".rental");
+    JsonNode rental = JsonMapper.shared().readTree(Files.readString(file));
+    URI url =
+        URI.create(
+            "ws://"
+                + market.devnet.coordinatorUrl().getAuthority()
+                + "/v1/rentals/"
+                + rental.path("orderHash").asString()
+                + "/ssh");
+    WebSocket.Listener neverReads =
+        new WebSocket.Listener() {
+          @Override
+          public void onOpen(WebSocket socket) {}
+        };
+    Process zeros = new ProcessBuilder("cat", "/dev/zero").start();
+    flood = zeros;
+    HttpClient http = HttpClient.newHttpClient();
+    try {
+      CompletableFuture<WebSocket> stranger =
+          http.newWebSocketBuilder()
+              .header("Authorization", "Bearer guess")
+              .buildAsync(url, neverReads);
+      assertThat(stranger).failsWithin(Duration.ofSeconds(20));
+      WebSocket socket =
+          http.newWebSocketBuilder()
+              .header("Authorization", "Bearer " + rental.path("token").asString())
+              .buildAsync(url, neverReads)
+              .join();
+      await().atMost(Duration.ofSeconds(20)).until(() -> written(zeros) > 1 << 20);
+      await()
+          .during(Duration.ofSeconds(2))
+          .atMost(Duration.ofSeconds(5))
+          .until(() -> written(zeros) < 48 << 20);
+      socket.abort();
+    } finally {
+      flood = null;
+      zeros.destroyForcibly();
+      http.shutdownNow();
+    }
+  }
+
+  private static long written(Process process) throws IOException {
+    return Long.parseLong(
+        Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"))
+            .get(1)
+            .replace("wchar: ", ""));
+  }
+
+  private static Ports flooding(Ports ports) {
+    return ports.withCoordinator(intercepted(Coordinator.class, ports.coordinator()));
+  }
+
+  private static <T> T intercepted(Class<T> type, T real) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              if (method.getName().equals("tunnel") && flood != null) {
+                arguments[1] = flood;
+              }
+              try {
+                Object result = method.invoke(real, arguments);
+                if (result instanceof RentalLink.Orders orders
+                    && !orders.volume().token().isEmpty()) {
+                  volumeToken = orders.volume().token();
+                }
+                return result instanceof RentalLink link
+                    ? intercepted(RentalLink.class, link)
+                    : result;
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+}

@@ -1,0 +1,197 @@
+package network.assay.testchain.bench.jobs;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.agent.runtime.container.ContainerHome;
+import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.agent.runtime.container.TestImage;
+import network.assay.contracts.service.LoopbackPorts;
+import network.assay.coordinator.client.ConsumerClient;
+import network.assay.coordinator.client.cli.ConsumerCommand;
+import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.DevnetException;
+import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.devnet.ProviderSetup;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The time until a rental's prompt, and a copy through its relay beside direct SSH. */
+final class RentalSpeed {
+  static final long COPY_BYTES = 1L << 30;
+
+  private static final String NAME = "machines";
+  private static final int STARTS = 5;
+  private static final int COPIES = 3;
+
+  private final Path folder;
+  private final Devnet devnet;
+  private final String image;
+
+  /** Sorted times in ms. A copy's time includes connecting. */
+  record Measured(List<Long> promptMs, Copies relayed, Copies direct) {}
+
+  record Copies(List<Long> upMs, List<Long> downMs) {}
+
+  private RentalSpeed(Path folder, Devnet devnet, String image) {
+    this.folder = folder;
+    this.devnet = devnet;
+    this.image = image;
+  }
+
+  static Measured measure(Path folder, Progress progress) throws IOException, InterruptedException {
+    Optional<String> unfit = Sandboxes.rentalsUnfit();
+    if (unfit.isPresent()) {
+      throw new DevnetException("Rentals cannot be measured here: " + unfit.get());
+    }
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
+    Path images = folder.resolve("images");
+    String image = TestImage.busybox(images.resolve("busybox")).text();
+    ContainerHome home = ContainerHome.open(folder.resolve(NAME), List.of(), 1, 1);
+    ProviderSetup provider =
+        ProviderSetup.honest(NAME, "cpu/boxes", LiveJobs.CHEAP, 8)
+            .withContainers(
+                new ProviderSetup.ContainerSetup(
+                        "podman", home.state(), images, Optional.of(BigInteger.ONE))
+                    .renting(Map.of()));
+    try (Devnet devnet = Devnet.startInstant(folder.resolve("net"), List.of(provider), progress)) {
+      try (ConsumerClient consumer = devnet.consumerClient()) {
+        LiveJobs.awaitPrice(consumer, ContainerStarts.request(image), LiveJobs.CHEAP);
+      }
+      return new RentalSpeed(folder, devnet, image).run();
+    } finally {
+      ContainerStarts.drop("podman", home);
+    }
+  }
+
+  private Measured run() throws IOException, InterruptedException {
+    List<String> first = rent();
+    Copies relayed = copies(first);
+    stop(first);
+    List<Long> promptMs = new ArrayList<>();
+    for (int start = 0; start < STARTS; start++) {
+      long beganNs = System.nanoTime();
+      List<String> ssh = rent();
+      long _ = timeMs(ssh, "true", null);
+      promptMs.add((System.nanoTime() - beganNs) / 1_000_000);
+      stop(ssh);
+    }
+    return new Measured(promptMs.stream().sorted().toList(), relayed, direct());
+  }
+
+  /** Returns the command that connects, whose last word is the rental's name. */
+  private List<String> rent() throws IOException, InterruptedException {
+    JsonNode rented = assay("rent", "--image=" + image, "--max-price=1/h", "--time=10m", "--cpu=2");
+    return List.of(
+        "ssh", "-F", rented.path("sshConfig").asString(), rented.path("name").asString());
+  }
+
+  private void stop(List<String> ssh) throws IOException, InterruptedException {
+    JsonNode _ = assay("rent", "stop", ssh.getLast());
+  }
+
+  /** In a new JVM, as a user's command is. */
+  private JsonNode assay(String... words) throws IOException, InterruptedException {
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                ConsumerCommand.class.getName()));
+    all.addAll(List.of(words));
+    all.addAll(
+        List.of(
+            "--json",
+            "--coordinator=" + devnet.coordinatorUrl(),
+            "--deployment=" + devnet.layout().deployment(),
+            "--key=" + devnet.layout().keyFile("consumer"),
+            "--orders=" + folder.resolve("orders")));
+    Path errors = folder.resolve("errors");
+    Process process = new ProcessBuilder(all).redirectError(errors.toFile()).start();
+    byte[] out = process.getInputStream().readAllBytes();
+    if (process.waitFor() != 0) {
+      throw new DevnetException("assay rent failed: " + Files.readString(errors));
+    }
+    return JsonMapper.shared().readTree(out);
+  }
+
+  private Copies copies(List<String> ssh) throws IOException, InterruptedException {
+    Path zeros = folder.resolve("zeros");
+    try (RandomAccessFile file = new RandomAccessFile(zeros.toFile(), "rw")) {
+      file.setLength(COPY_BYTES);
+    }
+    List<Long> up = new ArrayList<>();
+    List<Long> down = new ArrayList<>();
+    for (int copy = 0; copy < COPIES; copy++) {
+      up.add(timeMs(ssh, "dd of=/dev/null bs=64k", zeros));
+      down.add(timeMs(ssh, "dd if=/dev/zero bs=64k count=" + (COPY_BYTES >> 16), null));
+    }
+    return new Copies(up.stream().sorted().toList(), down.stream().sorted().toList());
+  }
+
+  private static long timeMs(List<String> ssh, String command, @Nullable Path input)
+      throws IOException, InterruptedException {
+    long beganNs = System.nanoTime();
+    int code =
+        new ProcessBuilder(Stream.concat(ssh.stream(), Stream.of(command)).toList())
+            .redirectInput((input == null ? Path.of("/dev/null") : input).toFile())
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start()
+            .waitFor();
+    if (code != 0) {
+      throw new DevnetException(ssh + " exited with " + code + ".");
+    }
+    return (System.nanoTime() - beganNs) / 1_000_000;
+  }
+
+  /** The same sshd, on a loopback port. The rentals' key is its host key too. */
+  private Copies direct() throws IOException, InterruptedException {
+    Path key = folder.resolve("orders/rentals/id_ed25519");
+    String port = Integer.toString(LoopbackPorts.reserve());
+    Files.createDirectories(Path.of("/run/sshd"));
+    Process server =
+        new ProcessBuilder(
+                "/usr/sbin/sshd",
+                "-D",
+                "-e",
+                "-f",
+                "/dev/null",
+                "-h",
+                key.toString(),
+                "-oListenAddress=127.0.0.1:" + port,
+                "-oAuthorizedKeysFile=" + key + ".pub",
+                "-oStrictModes=no",
+                "-oPasswordAuthentication=no",
+                "-oPidFile=none")
+            .start();
+    try (BufferedReader log = server.errorReader()) {
+      String _ = log.readLine(); // It listens now.
+      return copies(
+          List.of(
+              "ssh",
+              "-F",
+              "/dev/null",
+              "-i",
+              key.toString(),
+              "-p",
+              port,
+              "-oStrictHostKeyChecking=no",
+              "-oUserKnownHostsFile=/dev/null",
+              "root@127.0.0.1"));
+    } finally {
+      server.destroy();
+    }
+  }
+}
