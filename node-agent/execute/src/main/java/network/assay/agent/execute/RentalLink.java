@@ -2,6 +2,7 @@ package network.assay.agent.execute;
 
 import java.util.List;
 import java.util.Optional;
+import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.VolumeAccess;
 
 /** The connection between a rented machine and the coordinator. */
@@ -23,7 +24,7 @@ public interface RentalLink extends AutoCloseable {
   Orders watch(Optional<String> hostKey) throws PortException;
 
   /** Joins a waiting connection to a server, and returns when either side has closed. */
-  void tunnel(String id, Process server) throws PortException, InterruptedException;
+  void tunnel(String id, Sandbox.Connection server) throws PortException, InterruptedException;
 
   @Override
   void close();

@@ -40,7 +40,7 @@ class ErrorCodesTest {
               "CAUSAL_LM|YOUR_KEY",
               // Environment variables and system properties.
               "NVIDIA_DRIVER_ROOT",
-              "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS)_.*",
+              "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS|RESTIC)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",
               "ETHERSCAN_API_KEY|VLLM_.*|REGISTRY_AUTH_FILE|(NVIDIA|CUDA)_VISIBLE_DEVICES",
               // Names that other specifications define, and placeholders in help texts.

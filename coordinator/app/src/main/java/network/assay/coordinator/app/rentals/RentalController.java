@@ -173,7 +173,7 @@ public class RentalController {
       throw RefusedException.conflict("NOT_RUNNING", "The machine is not reachable.");
     }
     if (!"websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
-      throw RefusedException.malformed("MALFORMED_REQUEST", "This route is a WebSocket.");
+      throw RefusedException.malformed("NOT_A_WEBSOCKET", "This route is a WebSocket.");
     }
     Tunnel tunnel = tunnels.reserve(rental.jobId());
     tunnel.start();

@@ -27,6 +27,7 @@ import network.assay.coordinator.client.internal.RentalFile;
 import network.assay.coordinator.client.internal.RentalStore;
 import network.assay.coordinator.client.spec.JobFile;
 import network.assay.coordinator.client.spec.RunnableSpec;
+import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
@@ -186,10 +187,11 @@ final class RentCommand implements Callable<Integer> {
               : file.problems().getFirst().text(path.toString()));
     }
     file.notes().forEach(this::say);
-    Map<String, String> images = ServiceFiles.images(otherImages, file.group());
+    ServiceGroup group = ServiceGroup.of(file.services());
+    Map<String, String> images = ServiceFiles.images(otherImages, group);
     ImageChoice image =
         ImageChoice.of(
-            images.getOrDefault(file.group().setup().name(), file.spec().path("image").asString()),
+            images.getOrDefault(group.setup().name(), file.spec().path("image").asString()),
             this::say);
     RunnableSpec runnable =
         RunnableSpec.of(file.spec().deepCopy().put("image", image.reference()), Path::of);
@@ -204,7 +206,7 @@ final class RentCommand implements Callable<Integer> {
             limits.memoryBytes(),
             file.spec().at("/resources/disk").asLong(2 * GIB)),
         image,
-        ServiceFiles.of(file.group(), path, images, this::say),
+        ServiceFiles.of(group, path, images, this::say),
         asked.equals(HardwareWish.ANY) ? runnable.hardware() : asked);
   }
 

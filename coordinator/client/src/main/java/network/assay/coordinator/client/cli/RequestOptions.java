@@ -27,6 +27,7 @@ import network.assay.coordinator.client.KnownModels;
 import network.assay.coordinator.client.ReplicaWish;
 import network.assay.coordinator.client.spec.JobFile;
 import network.assay.coordinator.client.spec.RunnableSpec;
+import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import network.assay.coordinator.client.text.TextInput;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -343,13 +344,13 @@ final class RequestOptions {
   }
 
   private Work fromContainerFile(JobFile file, ContainerRequest packer) {
-    Map<String, String> images = ServiceFiles.images(otherImages, file.group());
+    ServiceGroup group = ServiceGroup.of(file.services());
+    Map<String, String> images = ServiceFiles.images(otherImages, group);
     ImageChoice image =
         ImageChoice.of(
-            images.getOrDefault(file.group().setup().name(), file.spec().path("image").asString()),
+            images.getOrDefault(group.setup().name(), file.spec().path("image").asString()),
             this::say);
-    ServiceFiles services =
-        ServiceFiles.of(file.group(), Path.of(words.getFirst()), images, this::say);
+    ServiceFiles services = ServiceFiles.of(group, Path.of(words.getFirst()), images, this::say);
     RunnableSpec spec =
         RunnableSpec.of(file.spec().deepCopy().put("image", image.reference()), this::content);
     boolean declares = !file.spec().path("outputs").isEmpty();
@@ -364,7 +365,7 @@ final class RequestOptions {
     if (file.translated()) {
       file.notes().forEach(this::say);
       say(ContainerOptions.describeLimits(job));
-      boolean online = file.group().online() && traffic == SandboxWish.Traffic.DEFAULT;
+      boolean online = group.online() && traffic == SandboxWish.Traffic.DEFAULT;
       return finish(priced(job, at), container.hasOutputs()).wishing(container.wish(online));
     }
     return new Work(

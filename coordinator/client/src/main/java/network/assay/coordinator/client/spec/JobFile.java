@@ -20,17 +20,18 @@ import tools.jackson.databind.node.ObjectNode;
  * @param spec the job specification; valid only if there are no problems
  * @param translated whether it came from another format, which has no price and declares no inputs
  * @param notes sentences on what differs from the file's own format
+ * @param services its mounts and further services, in a form that only the command line reads
  */
 public record JobFile(
     ObjectNode spec,
     boolean translated,
     List<SpecProblem> problems,
     List<String> notes,
-    ServiceGroup group) {
+    JsonNode services) {
   /** A file with a single container. */
   public JobFile(
       ObjectNode spec, boolean translated, List<SpecProblem> problems, List<String> notes) {
-    this(spec, translated, problems, notes, ServiceGroup.NONE);
+    this(spec, translated, problems, notes, ServiceGroup.NONE.toJson());
   }
 
   /** Reads, translates and validates the file. */
@@ -77,7 +78,7 @@ public record JobFile(
     ServiceGroup group = all.join();
     refusals = refusals(all.main()).toList();
     return refusals.isEmpty()
-        ? new JobFile(all.main().spec(), true, List.of(), all.main().notes(), group)
+        ? new JobFile(all.main().spec(), true, List.of(), all.main().notes(), group.toJson())
         : refused(text, format, String.join(", ", refusals));
   }
 

@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.coordinator.client.FakeCoordinator;
 import network.assay.coordinator.client.ReportedInputs;
+import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -245,9 +247,13 @@ class JobFileTest {
       delimiter = '|',
       textBlock =
           """
-          '    volumes: [./data:/data]'       | volumes (use --input and --output)
+          '    volumes: [/etc:/data]'         | the host path /etc
+          '    volumes: [./a/../../b:/data]'  | the host path ./a/../../b
+          '    volumes: [~/.ssh:/data]'       | the host path ~/.ssh
+          '    volumes: [data:/assay/out]'    | the volume data at /assay/out
+          '    volumes: [data:/a/../proc]'    | the volume data at /a/../proc
           '    privileged: true'              | privileged
-          '  db: {image: c/d}'                | 2 services
+          '  db: {image: c/d, pid: host}'     | pid
           '    environment: ["T=${TOKEN}"]'   | $TOKEN
           '    environment: [TOKEN]'          | TOKEN without a value
           '    environment: {TOKEN: }'        | TOKEN without a value
@@ -262,9 +268,42 @@ class JobFileTest {
   }
 
   @Test
-  void anSdlWithPersistentStorageIsOneSentence() {
-    String persistent = SDL.replace("class: ram", "persistent: true").replace("/dev/shm", "/data");
-    assertThat(onlyProblem(parse(persistent)))
-        .endsWith("Akash SDL: the volume at /data (use --input and --output), persistent storage.");
+  void anSdlsPersistentStorageIsAVolumeOnTheJobsDisk() {
+    JobFile file =
+        parse(SDL.replace("class: ram", "persistent: true").replace("/dev/shm", "/data"));
+
+    assertThat(job(file).limits().diskBytes()).isEqualTo(2L << 30);
+    assertThat(ServiceGroup.of(file.services()).setup().mounts())
+        .containsExactly(
+            new ContainerSetup.Mount(ContainerSetup.Source.VOLUME, "app-shm", "/data", false));
+    assertThat(file.notes()).anyMatch(note -> note.contains("--volume"));
+  }
+
+  @Test
+  void servicesStartAfterWhatTheyNeedAndAddUpTheirResources() {
+    JobFile file =
+        parse(
+            """
+            services:
+              model: {image: a/model, depends_on: [db], gpus: 2, cpus: 3, mem_limit: 1g}
+              db: {image: a/db, expose: [5432], mem_limit: 1g}
+              web: {image: a/web, depends_on: {model: {condition: service_healthy}}, ports: [80], mem_limit: 1g}
+            """);
+
+    assertThat(ServiceGroup.of(file.services()).setup().name()).isEqualTo("web");
+    assertThat(ServiceGroup.of(file.services()).setup().services())
+        .extracting("name")
+        .containsExactly("db", "model");
+    assertThat(job(file).limits())
+        .extracting("cpuMillis", "memoryBytes")
+        .containsExactly(4_000, 3L << 30);
+    assertThat(job(file).gpus()).isEqualTo(2);
+    assertThat(file.notes()).anyMatch(note -> note.contains("only the order"));
+  }
+
+  @Test
+  void twoServicesCannotShareAPort() {
+    assertThat(onlyProblem(parse(COMPOSE + "    ports: [80]\n  db: {image: c/d, expose: [80]}")))
+        .contains("two services on the port 80");
   }
 }

@@ -109,11 +109,11 @@ final class RentalAttendant implements AutoCloseable {
 
   private void serve(String id, Sandbox.Shell shell) {
     try {
-      Process server = shell.connect();
+      Sandbox.Connection server = shell.connect();
       try {
         link.tunnel(id, server);
       } finally {
-        server.destroy();
+        server.stop().run();
       }
     } catch (IOException | PortException e) {
       LOG.debug("A connection to rental {} ended: {}", JobIds.text(jobId), e.getMessage());

@@ -15,6 +15,8 @@ import network.assay.agent.execute.container.VolumeAccess;
 
 /** A rented machine. It has no result: vouchers pay for it, and the agent stops it on chain. */
 final class RentalWork extends ContainerWork {
+  private static final String REASON = "RENTAL_ENDED";
+
   private final Ticket ticket;
   private final Ports ports;
   private volatile VolumeAccess volume = VolumeAccess.NONE;
@@ -54,6 +56,6 @@ final class RentalWork extends ContainerWork {
     List<String> sentences = new ArrayList<>(outcome.limitsHit());
     sentences.addFirst(
         outcome.reason() == EndReason.ENDED ? endedBecause : "Cause: " + outcome.detail() + ".");
-    throw new WorkRefusedException("RENTAL_ENDED: " + String.join(" ", sentences));
+    throw new WorkRefusedException(REASON + ": " + String.join(" ", sentences));
   }
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.RentalLink;
+import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.VolumeAccess;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.wire.AgentRentalsGrpc;
@@ -68,10 +69,11 @@ final class GrpcRental implements RentalLink {
   }
 
   @Override
-  public void tunnel(String id, Process server) throws PortException, InterruptedException {
+  public void tunnel(String id, Sandbox.Connection server)
+      throws PortException, InterruptedException {
     BlockingClientCall<TunnelData, TunnelData> call =
         AgentRentalsGrpc.newBlockingV2Stub(channel).tunnel();
-    try (OutputStream toServer = server.getOutputStream()) {
+    try (OutputStream toServer = server.toServer()) {
       boolean _ = call.write(TunnelData.newBuilder().setId(id).build());
       // Reading a process's pipe would block the carrier of a virtual thread.
       Thread.ofPlatform().daemon().name("agent-ssh-out").start(() -> send(server, call));
@@ -88,9 +90,10 @@ final class GrpcRental implements RentalLink {
     }
   }
 
-  private static void send(Process server, BlockingClientCall<TunnelData, TunnelData> call) {
+  private static void send(
+      Sandbox.Connection server, BlockingClientCall<TunnelData, TunnelData> call) {
     byte[] buffer = new byte[CHUNK_BYTES];
-    try (InputStream in = server.getInputStream()) {
+    try (InputStream in = server.fromServer()) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         ByteString data = ByteString.copyFrom(buffer, 0, read);
         if (!call.write(TunnelData.newBuilder().setData(data).build())) {

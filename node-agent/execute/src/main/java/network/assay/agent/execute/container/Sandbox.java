@@ -2,6 +2,7 @@ package network.assay.agent.execute.container;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -84,13 +85,16 @@ public interface Sandbox {
     return Optional.empty();
   }
 
+  /** The two ends of a server's connection, and what ends the server. */
+  record Connection(InputStream fromServer, OutputStream toServer, Runnable stop) {}
+
   /** The SSH server of a rental. */
   interface Shell {
     /** Its public key, as {@code TYPE BASE64}. */
     String hostKey() throws IOException;
 
-    /** Starts a server for one connection, which is its standard input and output. */
-    Process connect() throws IOException;
+    /** Starts a server for one connection. */
+    Connection connect() throws IOException;
 
     /** What became of the volume's last snapshot, in a sentence; empty before the first. */
     String snapshots() throws IOException;

@@ -144,7 +144,7 @@ final class RentedMachines {
 
     /** It calls runc itself: podman would take longer, and copy every byte once more. */
     @Override
-    public Process connect() throws IOException {
+    public Sandbox.Connection connect() throws IOException {
       List<String> words =
           new ArrayList<>(
               List.of(
@@ -163,7 +163,10 @@ final class RentedMachines {
       words.addAll(
           RentalTools.command("sshd", "--preload", RentalTools.INSIDE + "/lib/libnss_wrapper.so"));
       words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
-      return new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      Process server =
+          new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+      return new Sandbox.Connection(
+          server.getInputStream(), server.getOutputStream(), server::destroy);
     }
 
     @Override

@@ -137,7 +137,16 @@ final class ContainerMarket implements AutoCloseable {
   }
 
   Machine rent(String... words) {
-    JsonNode rented = assay("rent --json --max-price=0.50/h", words).succeeded().json();
+    // An agent that has just started publishes its offer a moment before its key.
+    JsonNode rented =
+        await()
+            .pollInSameThread()
+            .atMost(Duration.ofMinutes(3))
+            .until(
+                () -> assay("rent --json --max-price=0.50/h", words),
+                ran -> !ran.out().contains("NO_OFFER"))
+            .succeeded()
+            .json();
     return new Machine(rented.path("name").asString(), rented.path("sshConfig").asString(), rented);
   }
 

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import network.assay.agent.execute.Coordinator;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.RentalLink;
+import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.container.TestImage;
 import network.assay.testchain.acceptance.rentals.ContainerMarket.Machine;
 import network.assay.testchain.acceptance.rentals.ContainerMarket.Ran;
@@ -344,7 +345,9 @@ class OrdinaryContainersTest {
             new Class<?>[] {type},
             (_, method, arguments) -> {
               if (method.getName().equals("tunnel") && flood != null) {
-                arguments[1] = flood;
+                arguments[1] =
+                    new Sandbox.Connection(
+                        flood.getInputStream(), flood.getOutputStream(), flood::destroy);
               }
               try {
                 Object result = method.invoke(real, arguments);

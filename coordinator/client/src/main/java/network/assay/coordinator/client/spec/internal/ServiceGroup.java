@@ -2,6 +2,8 @@ package network.assay.coordinator.client.spec.internal;
 
 import java.util.Map;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * What a Compose file or an Akash SDL has beside its main container.
@@ -12,4 +14,12 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
  */
 public record ServiceGroup(ContainerSetup setup, Map<String, String> localPaths, boolean online) {
   public static final ServiceGroup NONE = new ServiceGroup(ContainerSetup.NONE, Map.of(), false);
+
+  public static ServiceGroup of(JsonNode json) {
+    return JsonMapper.shared().treeToValue(json, ServiceGroup.class);
+  }
+
+  public JsonNode toJson() {
+    return JsonMapper.shared().valueToTree(this);
+  }
 }
