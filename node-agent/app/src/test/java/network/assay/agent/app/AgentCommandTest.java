@@ -19,6 +19,7 @@ import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.agent.runtime.image.PullRules;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.contracts.service.ConfigProblem;
@@ -56,6 +57,20 @@ class AgentCommandTest {
     assertThat(config.offer().deviceClass()).isEqualTo(Keccak.hashUtf8("cpu/x86-64"));
     assertThat(config.settings().dataFolder())
         .isEqualTo(file.toAbsolutePath().getParent().resolve("data"));
+  }
+
+  @Test
+  void initOffersOnlyTheContainerFeaturesThatAreAskedFor() throws Exception {
+    Path home = folder.resolve("containers");
+
+    assertThat(assay("agent", "init", "--folder", home.toString(), "--rent", "0.40")).isEqualTo(1);
+    assertThat(assay("agent", "init", "--folder", home.toString(), "--containers")).isZero();
+
+    assertThat(err.toString()).contains("--rent needs --open-network and --network");
+    AgentSettings settings = AgentSettings.read(home.resolve("agent.json"), Map.of());
+    assertThat(settings.containers().orElseThrow().optIns().features())
+        .containsExactly(ContainerFeature.WRITABLE_ROOT);
+    assertThat(AgentSettings.read(initialised(), Map.of()).containers()).isEmpty();
   }
 
   @Test

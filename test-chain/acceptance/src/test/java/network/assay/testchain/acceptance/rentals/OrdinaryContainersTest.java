@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.math.BigInteger;
@@ -20,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import network.assay.agent.app.AgentCommand;
 import network.assay.agent.execute.Coordinator;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.RentalLink;
@@ -187,6 +190,30 @@ class OrdinaryContainersTest {
     assertThat(report.resolve("file")).hasContent("hello");
     assertThat(report.resolve("online")).hasContent("welcome");
     assertThat(offline.notes()).contains("bad address");
+  }
+
+  @Test
+  void initWritesTheSettingsOfARentingProvider() throws Exception {
+    Path home = folder.resolve("new provider");
+    StringWriter notes = new StringWriter();
+    String network = market.devnet.coordinatorUrl().toString();
+
+    int code =
+        AgentCommand.execute(
+            new PrintWriter(notes),
+            new PrintWriter(notes),
+            "agent",
+            "init",
+            "--folder=" + home,
+            "--network=" + network,
+            "--rpc=" + market.devnet.chain().rpc(),
+            "--open-network",
+            "--rent=0.36");
+
+    assertThat(code).as("%s", notes).isZero();
+    assertThat(home.resolve("agent.json"))
+        .content()
+        .contains("\"pricePerSecond\": \"100\"", "\"rent\":{\"store\":\"" + network);
   }
 
   @Test
