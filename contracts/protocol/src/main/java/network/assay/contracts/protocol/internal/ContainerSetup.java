@@ -1,6 +1,7 @@
 package network.assay.contracts.protocol.internal;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ public record ContainerSetup(
   /** A folder or file at another path in a container. */
   public record Mount(Source source, String name, String target, boolean readOnly) {
     public Mount {
+      Objects.requireNonNull(source);
       // A flat name cannot lead through a link that a service has made.
       require(NAME.matcher(name).matches(), "a volume's name of letters, digits and . _ -", name);
       require(
@@ -88,6 +90,8 @@ public record ContainerSetup(
       require(NAME.matcher(name).matches(), "a service's name of letters, digits and . _ -", name);
       require(mounts.size() <= MOUNTS_MAX, "at most " + MOUNTS_MAX + " mounts", mounts.size());
       env.keySet().forEach(key -> require(ContainerRules.isEnvName(key), "a variable's name", key));
+      Stream.concat(Stream.of(image, workingDirectory), env.values().stream())
+          .forEach(Objects::requireNonNull);
       argv = List.copyOf(argv);
       mounts = List.copyOf(mounts);
     }

@@ -64,6 +64,12 @@ public final class Volumes {
     return database.transaction(tx -> {
       Rentals.takeVolume(tx, rental.jobId(), volume.get(), HexFormat.of().formatHex(token));
       renew(tx, volume.get());
+      // A lock of an earlier device would stop this one's snapshots.
+      tx.sql(
+              "DELETE FROM holdings WHERE holder IN"
+                  + " (SELECT holder FROM volume_files WHERE volume=? AND kind='locks')",
+              volume.get())
+          .update();
       return Rental.load(tx, rental.jobId());
     });
   }

@@ -3,10 +3,13 @@ package network.assay.coordinator.app.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.ProtocolException;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -93,6 +96,11 @@ public record JobView(
             : overturned && !state.equals("DISPUTED")
                 ? overturned(state, verdict, ready)
                 : delivered ? delivered(newest) : telling(state, verdict, ready, byBuyer);
+    if (telling.stage() >= 2
+        && isRental(text(job, "spec"))
+        && newest.at("/metered/runUntilS").asLong(0) > 0) {
+      telling = rental(telling.over());
+    }
     List<JsonNode> decided =
         attempts.stream()
             .filter(each -> judgedAfterRefund || !text(each, "state").equals("DISPUTED"))
@@ -178,6 +186,23 @@ public record JobView(
 
   private static String time(JsonNode from, String member) {
     return JobLine.TIME.format(Instant.ofEpochSecond(from.path(member).asLong(0)));
+  }
+
+  private static boolean isRental(String spec) {
+    try {
+      return JobSpec.parse(spec.getBytes(StandardCharsets.UTF_8)).has(ContainerFeature.RENTAL);
+    } catch (ProtocolException _) {
+      return false;
+    }
+  }
+
+  private static Telling rental(boolean over) {
+    String terms =
+        "It is paid for the time in which it is reachable. Its computation is not verified.";
+    return over
+        ? new Telling(
+            4, true, "The rental has ended", terms + " The rest of its escrow is your credit.")
+        : new Telling(2, false, "A rented machine", terms);
   }
 
   private static Telling delivered(JsonNode attempt) {

@@ -230,6 +230,7 @@ final class RentCommand implements Callable<Integer> {
       if (!volume.isEmpty()
           && other.volume().equals(volume)
           && !Files.exists(client.store().receiptFile(other))
+          && other.coordinator().equals(options.coordinator())
           && Set.of("RUNNING", "STOPPING").contains(client.status(other).state())) {
         throw new ConsumerException(
             "VOLUME_IN_USE",

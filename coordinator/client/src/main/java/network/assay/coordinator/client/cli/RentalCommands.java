@@ -103,19 +103,26 @@ final class RentalCommands {
     @Override
     public Integer call() throws IOException {
       try (RentalClient client = open(options)) {
+        int exitCode = 0;
         List<Object> fields = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         for (RentalFile rental : client.store().all()) {
           if (rental.coordinator().equals(options.coordinator())
               && (all || !Files.exists(client.store().receiptFile(rental)))) {
-            RentalClient.Status status = client.status(rental);
-            fields.add(fields(client, status));
-            lines.add(line(status) + "\n  " + status.note());
+            try {
+              RentalClient.Status status = client.status(rental);
+              fields.add(fields(client, status));
+              lines.add(line(status) + "\n  " + status.note());
+            } catch (ConsumerException e) {
+              // The others may still cost money, so they are listed all the same.
+              spec.commandLine().getErr().println(rental.name() + ": " + e.getMessage());
+              exitCode = 1;
+            }
           }
         }
         String text = lines.isEmpty() ? "No rentals." : String.join("\n", lines);
         ConsumerCommand.print(spec, options.json(), Map.of("rentals", fields), text);
-        return 0;
+        return exitCode;
       }
     }
   }

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Reports a rented machine to the coordinator, and answers its SSH connections. */
 final class RentalAttendant implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RentalAttendant.class);
-  private static final long STARTING_PAUSE_MS = 100;
+  private static final long STARTING_PAUSE_MS = 250;
   private static final long RETRY_MS = 1_000;
   private static final int CONNECTIONS_MAX = 16;
   private static final int MESSAGE_CHARS_MAX = 300;

@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.OutputRule;
@@ -91,10 +92,10 @@ final class OutputArchive {
   }
 
   /** Sparse files stay sparse, so the job's disk bounds the archive. */
-  private static void tar(Path folder, Path archive) throws SandboxException, InterruptedException {
-    String _ =
-        Commands.must(
-            TIMEOUT,
+  private static void tar(Path folder, Path archive)
+      throws Outputs.RefusedException, SandboxException, InterruptedException {
+    List<String> words =
+        List.of(
             "tar",
             "--create",
             "--sparse",
@@ -106,5 +107,9 @@ final class OutputArchive {
             "--file=" + Utf8Paths.text(archive),
             "--directory=" + Utf8Paths.text(folder),
             ".");
+    // A job can cause this, for example with very deep folders, so it must not lead to a refund.
+    if (!Commands.run(Map.of(), TIMEOUT, words).ok()) {
+      throw new Outputs.RefusedException("The outputs cannot be put into an archive.");
+    }
   }
 }

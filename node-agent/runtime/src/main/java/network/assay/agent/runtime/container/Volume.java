@@ -127,6 +127,7 @@ final class Volume implements AutoCloseable {
                 "--cap-add=CHOWN,DAC_OVERRIDE,FOWNER,FSETID,SETFCAP",
                 "--security-opt=no-new-privileges",
                 "--memory=2g",
+                "--cpus=1",
                 "--log-driver=none",
                 "--env=RESTIC_PASSWORD",
                 "--env=RESTIC_REPOSITORY",

@@ -248,6 +248,8 @@ class OrdinaryContainersTest {
             market
                 .get("/v1/rentals/" + first.rented().path("orderHash").asString())
                 .contains("\"66000\""));
+    assertThat(market.get("/jobs/" + first.rented().path("orderHash").asString()))
+        .contains("Its computation is not verified");
     aSlowReaderStopsTheSender(first);
     aHostKeyOfAnotherDeviceIsRefused(first);
     String firstToken = volumeToken;
