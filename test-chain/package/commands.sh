@@ -83,7 +83,7 @@ starts_network() {
 # Whether the command line $@ installs llama.cpp, which runs chat models, if it is missing.
 wants_llama() {
   ! asks_for_help "$@" || return 1
-  case "$1 ${2:-}" in "bench inference" | "bench engines" | "bench gateway" | "bench cheats" | "models add" | "models prepare") return 0 ;; *) starts_network "$@" ;; esac
+  case "$1 ${2:-}" in "bench inference" | "bench engines" | "bench gateway" | "bench conversations" | "bench cheats" | "models add" | "models prepare") return 0 ;; *) starts_network "$@" ;; esac
 }
 
 # OpenCL drivers take over signals that the JVM needs, unless libjsig is loaded first.

@@ -84,7 +84,7 @@ final class ForeignService {
     online = false;
   }
 
-  /** Takes a list of names, a map by name, or a list of objects with a {@code service}. */
+  /** Takes a list of names, a map by name, or a list of objects that each name one. */
   void dependsOn(JsonNode services) {
     dependencies.addAll(services.propertyNames());
     if (services.isArray()) {

@@ -27,6 +27,7 @@ final class Firewall {
    * The output chain rejects, so that programs fail at once. The egress chain repeats its rules on
    * the interface, where raw packets pass too.
    */
+  @SuppressWarnings("InlineFormatString") // It is longer than the method that uses it.
   private static final String RULES =
       """
       table inet assay {

@@ -26,6 +26,8 @@ final class TokenCache {
   /** The caller's tokenizer. */
   interface Tokenizer {
     /**
+     * Returns the tokens of these parts.
+     *
      * @param parts texts and token ids
      * @param startsText whether the first part gets the tokens that begin a text
      */

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingDeque;
@@ -78,7 +79,7 @@ final class RerunWorkers {
       implements Auditor {
     private int take(Bytes32 cacheKey) throws InterruptedException {
       for (Integer worker : idle) {
-        if (cacheKey.equals(cached.get(worker)) && idle.remove(worker)) {
+        if (Objects.equals(cacheKey, cached.get(worker)) && idle.remove(worker)) {
           return worker;
         }
       }

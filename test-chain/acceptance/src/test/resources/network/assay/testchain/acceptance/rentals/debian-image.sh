@@ -12,7 +12,7 @@ suite=$(. /etc/os-release && echo "$VERSION_CODENAME")
 # shellcheck disable=SC2016 # apt expands it
 source=$(apt-get indextargets --format '$(REPO_URI)' "Codename: $suite" 'Component: main' | head -n 1)
 /usr/sbin/debootstrap --variant=minbase --include=python3,python3-venv,nginx "$suite" "$root" "$source"
-rm -rf "$root"/dev/* "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/* "$root"/usr/share/doc "$root"/usr/share/locale
+rm -rf "${root:?}"/dev/* "$root"/var/cache/apt/archives/*.deb "$root"/var/lib/apt/lists/* "$root"/usr/share/doc "$root"/usr/share/locale
 : >"$root/etc/apt/sources.list"
 /usr/bin/python3 -m venv "$into/venv" --without-pip
 PYTHONPATH=$(echo "$root"/usr/share/python-wheels/pip-*.whl) "$into/venv/bin/python" -m pip install --quiet --target "$root/opt/lab" jupyterlab

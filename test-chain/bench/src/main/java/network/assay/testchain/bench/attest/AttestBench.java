@@ -45,7 +45,7 @@ final class AttestBench {
     goals.add(
         Goal.atMost(
             "malformed evidence refused",
-            Estimate.timed((double) (figure(AttestOperations.MALFORMED + "_ns") / 1_000)),
+            Estimate.timed(figure(AttestOperations.MALFORMED + "_ns") / 1_000.0),
             1_000,
             "µs"));
     refusals();
@@ -66,7 +66,7 @@ final class AttestBench {
           goals.add(
               Goal.atMost(
                   "malformed " + name + " refused, 99 of 100 within",
-                  Estimate.timed((double) (times.p99Ns() / 1_000)),
+                  Estimate.timed(times.p99Ns() / 1_000.0),
                   1_000,
                   "µs"));
         });
@@ -101,15 +101,14 @@ final class AttestBench {
       goals.add(
           Goal.atLeast(
               quote + ", nothing remembered: times as fast as " + PeerRun.PACKAGE,
-              Estimate.timed((double) (Math.round(Math.floor(100 * peerNs / own)))),
+              Estimate.timed((double) Math.round(Math.floor(100 * peerNs / own))),
               101,
               "percent"));
     }
   }
 
   private Goal perSecond(String what, String operation, long goal) {
-    return Goal.atLeast(
-        what, Estimate.timed((double) (figure(operation + "_per_s"))), goal, "per s");
+    return Goal.atLeast(what, Estimate.timed((double) figure(operation + "_per_s")), goal, "per s");
   }
 
   private long figure(String name) {

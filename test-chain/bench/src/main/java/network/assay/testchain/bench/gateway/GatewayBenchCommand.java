@@ -102,7 +102,7 @@ public final class GatewayBenchCommand extends BenchmarkCommand {
         .add(
             Goal.atLeast(
                 "throughput of eight devices over one",
-                Estimate.timed((double) (800 * one / paced(new Load(proxy, Gateway.SHARED), 8))),
+                Estimate.timed(800.0 * one / paced(new Load(proxy, Gateway.SHARED), 8)),
                 750,
                 "%"));
     gateway.stop("proxy");

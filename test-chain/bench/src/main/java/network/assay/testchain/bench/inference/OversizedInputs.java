@@ -69,7 +69,7 @@ final class OversizedInputs {
                 .add(
                     Goal.atMost(
                         name + ": CPU time",
-                        Estimate.timed((double) ((cpuNs(network) - before) / 1_000_000)),
+                        Estimate.timed((cpuNs(network) - before) / 1_000_000.0),
                         1_000,
                         "ms"));
           });

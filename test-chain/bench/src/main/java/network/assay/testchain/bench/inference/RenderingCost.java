@@ -88,7 +88,7 @@ record RenderingCost(RenderingCodec codec, Results results) {
         .add(
             BenchReport.Goal.atMost(
                 name + ": CPU for a token, beside a text a quarter as long",
-                Estimate.timed((double) (Math.round(1_000 * whole / quarter))),
+                Estimate.timed((double) Math.round(1_000 * whole / quarter)),
                 GROWTH_MAX_PER_MILLE,
                 "per mille"));
   }

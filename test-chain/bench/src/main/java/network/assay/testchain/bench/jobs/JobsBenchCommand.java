@@ -151,7 +151,7 @@ public final class JobsBenchCommand extends BenchmarkCommand {
       goals.add(
           Goal.atMost(
               "warm submit → the container's first instruction, p50",
-              Estimate.timed((double) (median(ms.begun()))),
+              Estimate.timed((double) median(ms.begun())),
               1_000,
               "ms"));
     } catch (InterruptedException e) {

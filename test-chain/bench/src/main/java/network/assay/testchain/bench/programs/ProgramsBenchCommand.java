@@ -186,7 +186,7 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
         .add(
             Goal.atMost(
                 "training's CPU time over plain peft's",
-                Estimate.timed((double) (100 * ownMs / plainMs)),
+                Estimate.timed(100.0 * ownMs / plainMs),
                 110,
                 "%"));
     long rerunsMs = reruns(runner, program, rows.findPath("data").asString(), files);
@@ -196,7 +196,7 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
         .add(
             Goal.atMost(
                 "their share of 256 such units",
-                Estimate.timed((double) (1_000 * rerunsMs / (UNITS * ownMs))),
+                Estimate.timed(1_000.0 * rerunsMs / (UNITS * ownMs)),
                 20,
                 "per mille"));
   }

@@ -64,7 +64,7 @@ final class CheckTimes {
     String what = "check of a GPU challenge, n = " + n;
     goals.add(
         Goal.atMost(
-            what + ", one core", Estimate.timed((double) (cpuMs[repeats / 2])), goalMs, "ms"));
+            what + ", one core", Estimate.timed((double) cpuMs[repeats / 2]), goalMs, "ms"));
     long rowsKib = (long) MatrixDraw.ROWS * n * Integer.BYTES / 1_024;
     goals.add(Goal.atMost(what + ", memory beside a round's opened rows", liveKib, rowsKib, "KiB"));
   }

@@ -45,7 +45,7 @@ public final class IntakeBench {
     results.goal(
         Goal.atMost(
             "intake: CPU time for a batch with ten times the devices",
-            Estimate.timed((double) (100 * large.cpuNanos() / small.cpuNanos())),
+            Estimate.timed(100.0 * large.cpuNanos() / small.cpuNanos()),
             125,
             "%"));
   }
@@ -60,7 +60,7 @@ public final class IntakeBench {
     results.goal(
         Goal.atLeast(
             name + "verified and stored on one core",
-            Estimate.timed((double) (cost.batches() * NANOS_PER_S / cost.cpuNanos())),
+            Estimate.timed((double) cost.batches() * NANOS_PER_S / cost.cpuNanos()),
             2_000,
             "batches/s"));
     return cost;

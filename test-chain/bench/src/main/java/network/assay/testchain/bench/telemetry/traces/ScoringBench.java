@@ -54,7 +54,7 @@ public final class ScoringBench {
     results.goal(
         Goal.atMost(
             "scoring, for each 10,000 device-hours",
-            Estimate.timed((double) (elapsedMs * 10_000 / devices)),
+            Estimate.timed(elapsedMs * 10_000.0 / devices),
             60_000,
             "ms"));
   }
