@@ -32,7 +32,7 @@ class OfferedRulesTest extends ProviderTestBase {
                 + offer.getContextTokens()
                 + " "
                 + offer.getRules())
-        .isEqualTo("reduced vllm-gpu 16 2");
+        .isEqualTo("reduced vllm-gpu 16 3");
     assertThat(provider.ask(session, "hi").error()).isEqualTo("409 SESSION_ENDED");
     assertThat(coordinator.send(provider.call(session, "hi", InferenceRules.FULL.flags())).error())
         .isEqualTo("409 SESSION_ENDED");
