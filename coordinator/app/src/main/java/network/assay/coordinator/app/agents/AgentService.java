@@ -14,7 +14,9 @@ import network.assay.contracts.protocol.Accept;
 import network.assay.contracts.protocol.Acceptance;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
@@ -67,7 +69,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   private static final int MESSAGE_CHARS_MAX = 512;
   private static final int LINES_AT_ONCE_MAX = 500;
 
-  /** Browsers read a line's number exactly up to here. */
+  /** Browsers read the number of a rotating log's line exactly up to here. */
   private static final long LOG_SEQ_MAX = 1L << 53;
 
   private static final Set<String> LOG_KINDS = Set.of("stdout", "stderr", "metric");
@@ -334,7 +336,11 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
             throw new ProtocolException(
                 "TOO_MANY", LINES_AT_ONCE_MAX + " lines at once", log.getLinesCount());
           }
-          List<Line> lines = log.getLinesList().stream().map(AgentService::line).toList();
+          boolean rotates =
+              log.getLinesList().stream().anyMatch(line -> line.getSeq() >= JobLogs.LINES_MAX)
+                  && hasRotatingLog(attempt);
+          long seqMax = rotates ? LOG_SEQ_MAX : JobLogs.LINES_MAX;
+          List<Line> lines = log.getLinesList().stream().map(line -> line(line, seqMax)).toList();
           database.run(tx -> {
             JobLogs.add(tx, attempt.jobId(), lines);
             if (log.hasUsage()) {
@@ -353,16 +359,23 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
         said.hasIoBytes() ? Long.valueOf(said.getIoBytes()) : null);
   }
 
-  private static Line line(LogLine line) {
+  private boolean hasRotatingLog(Attempt attempt) {
+    return database
+        .transaction(tx -> Jobs.find(tx, attempt.orderHash()))
+        .filter(job -> JobSpec.parse(job.spec()).has(ContainerFeature.FULL_RESULT))
+        .isPresent();
+  }
+
+  private static Line line(LogLine line, long seqMax) {
     boolean known = LOG_KINDS.contains(line.getKind());
     if (!known
         || line.getSeq() < 0
-        || line.getSeq() >= LOG_SEQ_MAX
+        || line.getSeq() >= seqMax
         || line.getText().length() > JobLogs.LINE_CHARS_MAX) {
       throw new ProtocolException(
           "MALFORMED_LOG",
           "a kind of %s, a number below %d and at most %d characters"
-              .formatted(LOG_KINDS, LOG_SEQ_MAX, JobLogs.LINE_CHARS_MAX),
+              .formatted(LOG_KINDS, seqMax, JobLogs.LINE_CHARS_MAX),
           "line " + line.getSeq() + " with " + line.getText().length() + " characters");
     }
     return new Line(line.getSeq(), line.getAtMs(), line.getKind(), printable(line.getText()));
