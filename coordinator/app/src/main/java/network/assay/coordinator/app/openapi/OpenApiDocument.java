@@ -41,6 +41,8 @@ import network.assay.coordinator.app.builtin.EmbeddingsController;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.ProblemJson;
+import network.assay.coordinator.app.rentals.RentalController;
+import network.assay.coordinator.app.rentals.VolumeController;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -78,6 +80,8 @@ public final class OpenApiDocument {
           ComplaintController.class,
           AcceptanceController.class,
           VoucherController.class,
+          RentalController.class,
+          VolumeController.class,
           FaucetController.class,
           ModelsController.class,
           EmbeddingsController.class,

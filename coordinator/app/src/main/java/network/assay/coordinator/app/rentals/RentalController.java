@@ -2,6 +2,7 @@ package network.assay.coordinator.app.rentals;
 
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.websocket.DeploymentException;
@@ -162,6 +163,7 @@ public class RentalController {
 
   @Operation(
       summary = "A WebSocket that carries one SSH connection. Send the token as a bearer token.")
+  @ApiResponse(responseCode = "101", description = "The connection is upgraded")
   @GetMapping("/v1/rentals/{id}/ssh")
   void rentalSsh(
       @PathVariable("id") String id, HttpServletRequest request, HttpServletResponse response)

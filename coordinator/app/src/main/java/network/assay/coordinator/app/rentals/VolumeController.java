@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.rentals;
 
-import io.swagger.v3.oas.annotations.Hidden;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -20,19 +21,21 @@ import network.assay.coordinator.app.json.ApiJson;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Rentals;
-import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
  * restic's REST backend, version 2. The password of the basic authentication selects the volume. A
  * rental's device can read and add files; only the volume's owner can delete them.
  */
-@Hidden
 @RestController
 public class VolumeController {
   private static final String LISTING_TYPE = "application/vnd.x.restic.rest.v2";
   private static final Pattern ROUTE =
-      Pattern.compile("/v1/volume/(?:(config)|(data|keys|locks|snapshots|index)/([0-9a-f]{64})?)?");
+      Pattern.compile("/?(?:(config)|(data|keys|locks|snapshots|index)/([0-9a-f]{64})?)?");
   private static final Pattern CREDENTIALS =
       Pattern.compile("(rental|0x[0-9a-fA-F]{40}):([0-9a-f]{64})");
 
@@ -48,10 +51,37 @@ public class VolumeController {
 
   private record Listed(String name, long size) {}
 
-  @RequestMapping("/v1/volume/**")
-  void serve(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  @Operation(summary = "Reads or lists files of a volume, as restic's REST backend does")
+  @ApiResponse(responseCode = "200", description = "The file or the list")
+  @GetMapping("/v1/volume/{*path}")
+  void readVolume(
+      @PathVariable("path") String path, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    serve(path, request, response);
+  }
+
+  @Operation(summary = "Adds a file to a volume")
+  @ApiResponse(responseCode = "200", description = "The file is stored")
+  @PostMapping("/v1/volume/{*path}")
+  void addToVolume(
+      @PathVariable("path") String path, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    serve(path, request, response);
+  }
+
+  @Operation(summary = "Deletes a file of a volume. A device can delete only locks.")
+  @ApiResponse(responseCode = "200", description = "The file is gone")
+  @DeleteMapping("/v1/volume/{*path}")
+  void deleteFromVolume(
+      @PathVariable("path") String path, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    serve(path, request, response);
+  }
+
+  private void serve(String path, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
     Access access = authenticate(request);
-    Matcher route = ROUTE.matcher(request.getServletPath());
+    Matcher route = ROUTE.matcher(path);
     if (!route.matches()) {
       throw missing();
     }
@@ -93,9 +123,7 @@ public class VolumeController {
         }
         volumes.delete(name);
       }
-      case "GET", "HEAD" ->
-          send(volumes.find(name).orElseThrow(VolumeController::missing), request, response);
-      default -> response.setStatus(HttpServletResponse.SC_METHOD_NOT_ALLOWED);
+      default -> send(volumes.find(name).orElseThrow(VolumeController::missing), request, response);
     }
   }
 
