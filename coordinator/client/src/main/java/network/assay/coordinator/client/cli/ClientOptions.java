@@ -137,10 +137,10 @@ final class ClientOptions {
         .orElseGet(() -> System.getProperty("ASSAY_NETWORK", System.getenv("ASSAY_NETWORK")));
   }
 
-  SandboxWish.Traffic traffic() {
+  SandboxDefaults.Traffic traffic() {
     return only(networks.stream().filter(TRAFFIC::contains).toList())
-        .map(value -> SandboxWish.Traffic.valueOf(value.toUpperCase(Locale.ROOT)))
-        .orElse(SandboxWish.Traffic.DEFAULT);
+        .map(value -> SandboxDefaults.Traffic.valueOf(value.toUpperCase(Locale.ROOT)))
+        .orElse(SandboxDefaults.Traffic.DEFAULT);
   }
 
   private static Optional<String> only(List<String> values) {

@@ -120,8 +120,8 @@ final class ContainerOptions {
           "Require a writable root with Docker's usual capabilities. Default: where it is offered.")
   private boolean root;
 
-  SandboxWish wish(boolean online) {
-    return new SandboxWish(online, processes == null, files == null);
+  SandboxDefaults wish(boolean online) {
+    return new SandboxDefaults(online, processes == null, files == null);
   }
 
   Optional<String> image() {
@@ -229,12 +229,12 @@ final class ContainerOptions {
   }
 
   /** The job with the traffic that {@code --network} asks for, instead of its list of hosts. */
-  static ContainerJob withTraffic(ContainerJob job, SandboxWish.Traffic traffic) {
-    if (traffic == SandboxWish.Traffic.DEFAULT) {
+  static ContainerJob withTraffic(ContainerJob job, SandboxDefaults.Traffic traffic) {
+    if (traffic == SandboxDefaults.Traffic.DEFAULT) {
       return job;
     }
     ContainerJob offline = copy(job, job.env(), job.outputs(), job.limits(), List.of());
-    return traffic == SandboxWish.Traffic.OPEN
+    return traffic == SandboxDefaults.Traffic.OPEN
         ? offline.with(ContainerFeature.OPEN_NETWORK)
         : offline;
   }

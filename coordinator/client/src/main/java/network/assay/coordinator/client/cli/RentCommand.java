@@ -243,7 +243,7 @@ final class RentCommand implements Callable<Integer> {
   private List<JobRequest> forms(
       Machine machine, RentalStore store, String token, BigInteger perSecond)
       throws IOException, InterruptedException {
-    if (options.traffic() == SandboxWish.Traffic.NONE) {
+    if (options.traffic() == SandboxDefaults.Traffic.NONE) {
       throw new ConsumerException("INVALID_SPEC", "A rental always has outgoing traffic.");
     }
     Map<String, String> hashes = new HashMap<>(Map.of(RentalTerms.ACCESS, RentalTerms.hash(token)));

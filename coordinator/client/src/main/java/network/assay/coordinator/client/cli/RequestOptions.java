@@ -60,7 +60,7 @@ final class RequestOptions {
       description = "Override the image of the file's container, or of one of its services.")
   private List<String> otherImages = new ArrayList<>();
 
-  private SandboxWish.Traffic traffic = SandboxWish.Traffic.DEFAULT;
+  private SandboxDefaults.Traffic traffic = SandboxDefaults.Traffic.DEFAULT;
 
   @Option(
       names = "--model",
@@ -365,7 +365,7 @@ final class RequestOptions {
     if (file.translated()) {
       file.notes().forEach(this::say);
       say(ContainerOptions.describeLimits(job));
-      boolean online = group.online() && traffic == SandboxWish.Traffic.DEFAULT;
+      boolean online = group.online() && traffic == SandboxDefaults.Traffic.DEFAULT;
       return finish(priced(job, at), container.hasOutputs()).wishing(container.wish(online));
     }
     return new Work(

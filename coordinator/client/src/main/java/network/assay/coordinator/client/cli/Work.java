@@ -16,9 +16,12 @@ import network.assay.coordinator.client.text.TextInput;
  * @param declaresOutputs whether a container must write certain files
  */
 record Work(
-    List<JobRequest> jobs, Optional<TextInput> text, boolean declaresOutputs, SandboxWish sandbox) {
+    List<JobRequest> jobs,
+    Optional<TextInput> text,
+    boolean declaresOutputs,
+    SandboxDefaults sandbox) {
   Work(List<JobRequest> jobs, Optional<TextInput> text, boolean declaresOutputs) {
-    this(jobs, text, declaresOutputs, SandboxWish.DEFAULT);
+    this(jobs, text, declaresOutputs, SandboxDefaults.DEFAULT);
   }
 
   static Work of(JobRequest job) {
@@ -39,7 +42,7 @@ record Work(
     return new Work(jobs.stream().map(change).toList(), text, declaresOutputs, sandbox);
   }
 
-  Work wishing(SandboxWish wish) {
+  Work wishing(SandboxDefaults wish) {
     return new Work(jobs, text, declaresOutputs, wish);
   }
 

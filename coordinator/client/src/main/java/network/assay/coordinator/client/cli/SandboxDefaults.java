@@ -13,8 +13,8 @@ import network.assay.contracts.protocol.ContainerJob;
  * @param derivesProcesses whether its process limit follows from its memory
  * @param derivesFiles whether its file limit follows from its disk
  */
-record SandboxWish(boolean online, boolean derivesProcesses, boolean derivesFiles) {
-  static final SandboxWish DEFAULT = new SandboxWish(false, true, true);
+record SandboxDefaults(boolean online, boolean derivesProcesses, boolean derivesFiles) {
+  static final SandboxDefaults DEFAULT = new SandboxDefaults(false, true, true);
 
   private static final long BYTES_PER_PROCESS = 512 * 1024;
   private static final long BYTES_PER_FILE = 4_096;
