@@ -76,6 +76,12 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
       description = "Where --full records its audits. Default: ${DEFAULT-VALUE}.")
   private Path recorded = Path.of("checkpoint-audits");
 
+  @Option(
+      names = "--images-in-float32",
+      description =
+          "Answer the part IMAGES in 32 bits. Without BF16 instructions, a CPU needs many minutes for one image in BF16.")
+  private boolean imagesInFloat32;
+
   private final Results results = Results.empty();
 
   @Override
@@ -201,10 +207,11 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
 
   private void images(CheckpointTrials.Folders folders, Progress progress) throws IOException {
     IntFunction<Call> asked = number -> CheckpointRequests.aboutPicture(number, false);
+    String label = imagesInFloat32 ? "SmolVLM in 32 bits" : "SmolVLM";
     try (CheckpointTrials vision =
-            new CheckpointTrials(
-                "SmolVLM", calibrated(VISION, progress), folders, results, progress);
-        var provider = vision.provider(EngineSetup.PUBLISHED)) {
+            new CheckpointTrials(label, calibrated(VISION, progress), folders, results, progress);
+        var provider =
+            vision.provider(imagesInFloat32 ? EngineSetup.FLOAT32 : EngineSetup.PUBLISHED)) {
       // Each answer is audited for its own image, and as the answer of a provider that was given
       // another.
       provider.run(
