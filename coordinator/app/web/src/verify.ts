@@ -1,9 +1,11 @@
 // The Verify page: every check in this browser, in the words of docs/buy/receipts.md.
 import { askChain } from "./chain";
 import { make, one, say } from "./dom";
-import { BYTES_MAX, parseReceipt, savedTextOf, type Receipt } from "./protocol/receipt-file";
+import { INFERENCE_BYTES_MAX, isInferenceReceipt, verifyInferenceReceipt } from "./protocol/inference-receipt";
+import { parseReceipt, savedTextOf, type Receipt } from "./protocol/receipt-file";
 import { verifyReceipt, type Check, type Verdict } from "./protocol/receipt";
 import { recall, store } from "./storage";
+import { INFERENCE_MEANING, showInference } from "./verify-inference";
 
 const KEPT = "assay:receipt";
 const paste = one<HTMLTextAreaElement>("#paste");
@@ -15,6 +17,7 @@ const network = one("#network").dataset;
 const rpcUrl = one<HTMLInputElement>("#rpc").defaultValue;
 
 const MEANING: Record<string, string> = {
+  ...INFERENCE_MEANING,
   deployment: "names one chain and its contracts",
   leaf: "the evidence's summary is whole",
   order: "the order is the one that was reported on",
@@ -73,10 +76,28 @@ function doubt({ deployment, committee }: Receipt["authenticated"], isElsewhere:
   return `This page knows the network's first committee, not number ${committee.epoch}: ask the chain, or name the committee that you trust.`;
 }
 
+/** Lists the checks, and returns whether all of them passed. */
+function listChecks(checks: Check[]): boolean {
+  const failed = checks.find((each) => !each.passed);
+  list.replaceChildren(make("h2", {}, "Each check"), rows(checks));
+  if (failed) say(box, "bad", "Rejected.", `The check “${failed.name}” failed: ${failed.detail}`);
+  return !failed;
+}
+
+async function checkInference(json: string): Promise<void> {
+  try {
+    const verdict = await verifyInferenceReceipt(json);
+    if (listChecks(verdict.checks)) showInference(box, verdict, network);
+  } catch (e) {
+    say(box, "bad", "This inference receipt is damaged.", (e as Error).message);
+  }
+}
+
 async function check(): Promise<void> {
   const json = paste.value.replace(/^\uFEFF/, "");
   store("sessionStorage", KEPT, json);
   list.replaceChildren();
+  if (isInferenceReceipt(json)) return checkInference(json);
   let verdict: Verdict;
   let receipt: Receipt["authenticated"];
   try {
@@ -101,9 +122,7 @@ async function check(): Promise<void> {
       unasked = `The request to the endpoint failed: ${(e as Error).message}`;
     }
   }
-  const failed = checks.find((each) => !each.passed);
-  list.replaceChildren(make("h2", {}, "Each check"), rows(checks));
-  if (failed) return say(box, "bad", "Rejected.", `The check “${failed.name}” failed: ${failed.detail}`);
+  if (!listChecks(checks)) return;
   const said = `${verdict.outcome}, ${Number(verdict.paid) / 1e6} paid.`;
   const open = unasked || doubt(receipt, elsewhere, state !== "");
   if (open) return say(box, "wait", `Undecided: ${said}`, open, facts(verdict, receipt.deployment));
@@ -121,7 +140,7 @@ one<HTMLInputElement>("#file").addEventListener("change", async (event) => {
   const file = (event.target as HTMLInputElement).files?.[0];
   if (!file) return;
   try {
-    paste.value = savedTextOf(new Uint8Array(await file.slice(0, BYTES_MAX + 1).arrayBuffer()));
+    paste.value = savedTextOf(new Uint8Array(await file.slice(0, INFERENCE_BYTES_MAX + 1).arrayBuffer()), INFERENCE_BYTES_MAX);
   } catch (e) {
     return say(box, "bad", "This is not a receipt.", (e as Error).message);
   }

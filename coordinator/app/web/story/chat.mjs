@@ -1,5 +1,5 @@
-// A consumer chats in a real browser: `node story/chat.mjs URL RPC KEY_FILE CHROMIUM FOLDER`. Screenshots and the
-// downloaded receipt go to FOLDER. Prints the session's id and the refund that the page showed, as JSON.
+// A consumer chats in a real browser: `node story/chat.mjs URL RPC KEY_FILE CHROMIUM FOLDER [FOREIGN_RECEIPT]`.
+// Screenshots and the downloaded receipt go to FOLDER. Prints the session's id and the refund as JSON.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { chromium } from "playwright-core";
 import { putWallet } from "./wallet.mjs";
 
-const [url, rpc, keyFile, executablePath, folder] = process.argv.slice(2);
+const [url, rpc, keyFile, executablePath, folder, foreignReceipt] = process.argv.slice(2);
 const MARKUP = "<img src=x><b>bold</b>";
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 mkdirSync(folder, { recursive: true });
@@ -90,6 +90,29 @@ async function rejectsAForgedAnswer() {
   assert.equal(await turn.locator(".answer").textContent(), "");
 }
 
+async function verifyPageChecksTheReceipt() {
+  const verdictOn = async (text) => {
+    await page.evaluate(() => sessionStorage.clear());
+    await page.goto(`${url}/verify`);
+    await page.setInputFiles("#file", { name: "receipt.json", mimeType: "application/json", buffer: Buffer.from(text) });
+    await page.locator("#checks li").first().waitFor();
+    return page.locator("#verdict").innerText();
+  };
+  const saved = readFileSync(join(folder, "receipt.json"), "utf8");
+  assert.match(await verdictOn(saved), /^Good: an inference receipt.*passed the re-run/s);
+  await screenshot("verify");
+  const receipt = JSON.parse(saved);
+  const forgeries = {
+    content: { output: btoa('{"text":"Lyon","finish":"stop"}') },
+    summary: { cost: "1" },
+    response: { responseSignature: receipt.requestSignature },
+  };
+  for (const [name, change] of Object.entries(forgeries)) {
+    assert.match(await verdictOn(JSON.stringify({ ...receipt, ...change })), new RegExp(`^Rejected.*“${name}”`, "s"));
+  }
+  if (foreignReceipt) assert.match(await verdictOn(readFileSync(foreignReceipt)), /^Undecided: an inference receipt with valid signatures/);
+}
+
 async function pagesLeadWithTheModels() {
   for (const [name, width] of [["", 1040], ["", 360], ["market", 1040], ["market", 360]]) {
     await page.setViewportSize({ width, height: 740 });
@@ -114,6 +137,7 @@ try {
   await page.click("#close");
   const refund = await page.getByText("was refunded to your wallet").textContent();
   assert.equal(wallet.asked.filter((method) => /sign|send/.test(method)).length, 1, "the wallet signs once");
+  await verifyPageChecksTheReceipt();
   await pagesLeadWithTheModels();
   process.stdout.write(JSON.stringify({ session, refund: /\$([\d.]+)/.exec(refund)[1] }));
 } catch (error) {

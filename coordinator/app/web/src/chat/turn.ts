@@ -1,5 +1,5 @@
 // One question and its answer: the signed request, and the checks of what the device signed.
-import { type Hex, hash, toBytes, toHex, utf8 } from "../protocol/bytes";
+import { fromBase64, type Hex, hash, toBytes, toHex, utf8 } from "../protocol/bytes";
 import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION } from "../protocol/inference";
 import { type Domain, signerOf } from "../protocol/structs";
 import type { Receipt, Result } from "./api";
@@ -25,7 +25,6 @@ export interface Turn {
 }
 
 const toBase64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
-const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 
 function requestBody(model: string, earlier: Turn[], question: string): string {
   const messages = earlier

@@ -34,6 +34,8 @@ export function toBytes(text: Hex): Uint8Array {
   return out;
 }
 
+export const fromBase64 = (text: string): Uint8Array => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+
 export const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 export function uint(value: bigint | number, bytes: number): Hex {

@@ -15,9 +15,16 @@ export const INFERENCE_RESPONSE = new Struct<"request" | "outputHash" | "inputTo
   "InferenceResponse(bytes32 request,bytes32 session,bytes32 outputHash,bytes32 transcriptHash,uint32 inputTokens," +
     "uint32 outputTokens,uint96 amount,uint96 auditFee)",
 );
+export const INFERENCE_TURN = new Struct(
+  "InferenceTurn(bytes32 session,bytes32 payloadHash,uint96 amountMax,uint8 flags,uint40 issuedAt,uint64 cachedPrice," +
+    "bytes32 predecessor,uint64 run,uint96 runSpent)",
+);
+export const AUDIT_RESULT = new Struct("AuditResult(bytes32 request,bytes32 transcriptHash,uint8 outcome)");
+export const ENCLAVE = new Struct("Enclave(address device,bytes32 model,address signer,bytes32 sealKey)");
 export const SESSION_CLOSE = new Struct("SessionClose(bytes32 session)");
 
 export const AUDIT_FLAG = 1;
+export const SEALED_FLAG = 2;
 /** Rules version 1 and the tier `full`. */
 export const FULL_TIER_FLAGS = 0x14;
 
@@ -28,6 +35,8 @@ export interface Prices {
 }
 
 /** The price of a response, rounded up to a whole base unit. */
-export function amountOf(prices: Prices, inputTokens: bigint, outputTokens: bigint): bigint {
-  return (BigInt(prices.inputPrice) * inputTokens + BigInt(prices.outputPrice) * outputTokens + 999_999n) / 1_000_000n;
+export function amountOf(prices: Prices, inputTokens: bigint, outputTokens: bigint, cachedTokens = 0n, cachedPrice = prices.inputPrice): bigint {
+  const saving = BigInt(prices.inputPrice) - BigInt(cachedPrice);
+  const discount = saving > 0n ? saving * cachedTokens : 0n;
+  return (BigInt(prices.inputPrice) * inputTokens - discount + BigInt(prices.outputPrice) * outputTokens + 999_999n) / 1_000_000n;
 }

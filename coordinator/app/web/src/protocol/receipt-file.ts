@@ -121,8 +121,8 @@ export function textOf(file: Uint8Array): string {
 }
 
 /** The text of a file that an editor may have saved with a byte order mark or in UTF-16. */
-export function savedTextOf(file: Uint8Array): string {
-  if (file.length > BYTES_MAX) fail(`at most ${BYTES_MAX} bytes`, file.length);
+export function savedTextOf(file: Uint8Array, bytesMax = BYTES_MAX): string {
+  if (file.length > bytesMax) fail(`at most ${bytesMax} bytes`, file.length);
   const [first, second] = file;
   const little = (first === 0xff && second === 0xfe) || second === 0;
   const big = (first === 0xfe && second === 0xff) || first === 0;

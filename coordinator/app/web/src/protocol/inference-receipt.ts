@@ -1,0 +1,162 @@
+// Checks the receipt of an inference request without the chain, as `assay verify` does; see docs/buy/receipts.md.
+import { fail, fromBase64, type Hex, hash, hex, toHex } from "./bytes";
+import {
+  AUDIT_FLAG,
+  AUDIT_RESULT,
+  amountOf,
+  ENCLAVE,
+  INFERENCE_REQUEST,
+  INFERENCE_RESPONSE,
+  INFERENCE_SESSION,
+  INFERENCE_TURN,
+  SEALED_FLAG,
+} from "./inference";
+import type { Check } from "./receipt";
+import { assayDomain, type Domain, signerOf, type Struct, type Text } from "./structs";
+
+export const INFERENCE_BYTES_MAX = 20 * 1024 * 1024;
+const FORMAT = "assay-inference-receipt/1";
+const AUDIT_RESULTS_MAX = 64;
+const PASSED = "1";
+
+interface ReceiptFile {
+  chainId: number;
+  market: string;
+  id: string;
+  session: string;
+  request: string;
+  requestSignature: string;
+  response: string;
+  responseSignature: string;
+  inputTokens: number;
+  outputTokens: number;
+  cost: string;
+  audit: { state: string; results: { result: string; signature: string }[] };
+  enclave?: string;
+  enclaveSignature?: string;
+  payload?: string;
+  output?: string;
+}
+
+/** A struct with its members and its digest. */
+interface Message {
+  values: Text;
+  digest: Hex;
+}
+
+export interface InferenceVerdict {
+  checks: Check[];
+  chainId: string;
+  market: Hex;
+  id: Hex;
+  session: Text;
+  request: Text;
+  response: Text;
+  /** What the file says. Only `auditors` and `passed` are backed by signatures. */
+  auditState: string;
+  auditors: Hex[];
+  passed: boolean;
+}
+
+export const isInferenceReceipt = (json: string): boolean => json.includes(`"${FORMAT}"`);
+
+function read(type: Struct, words: string, domain: Domain): Message {
+  const values = type.parse(words);
+  return { values, digest: type.digest(values, domain) };
+}
+
+const check = (name: string, passed: boolean, detail: string): Check => ({ name, passed, detail });
+
+/** Throws if the text is not such a receipt. */
+export async function verifyInferenceReceipt(json: string): Promise<InferenceVerdict> {
+  const file = JSON.parse(json) as ReceiptFile;
+  if (!Array.isArray(file.audit?.results) || file.audit.results.length > AUDIT_RESULTS_MAX) fail("a list of audit results", "none");
+  const domain = assayDomain(String(file.chainId), hex(file.market, 20, true));
+  const isTurn = file.request.length === 2 + 64 * INFERENCE_TURN.fields.length;
+  const session = read(INFERENCE_SESSION, file.session, domain);
+  const request = read(isTurn ? INFERENCE_TURN : INFERENCE_REQUEST, file.request, domain);
+  const response = read(INFERENCE_RESPONSE, file.response, domain);
+  const results = file.audit.results.map((each) => ({ ...read(AUDIT_RESULT, each.result, domain), signature: each.signature }));
+  const auditors = await Promise.all(results.map((each) => signerOf(each.digest, each.signature)));
+  const isAboutResponse = ({ values }: Message) =>
+    values["request"] === request.digest && values["transcriptHash"] === response.values["transcriptHash"];
+  const checks = [
+    ...(await signatures(file, session, request, response)),
+    ...(await enclave(file, domain, session, request, response)),
+    check("price", isPriced(file, session.values, request.values, response.values), "the charge does not follow from the signed prices"),
+    ...content(file, request.values, response.values),
+    check("summary", isSummarised(file, request, response.values), "a readable field differs from the signed messages"),
+    check("audit", results.every(isAboutResponse) && !auditors.includes(null), "an audit result is not about this response"),
+  ];
+  return {
+    checks,
+    chainId: domain.chainId,
+    market: domain.verifyingContract,
+    id: request.digest,
+    session: session.values,
+    request: request.values,
+    response: response.values,
+    auditState: String(file.audit.state),
+    auditors: [...new Set(auditors.filter((key) => key !== null))],
+    passed: results.length > 0 && results.every(({ values }) => values["outcome"] === PASSED),
+  };
+}
+
+async function signatures(file: ReceiptFile, session: Message, request: Message, response: Message): Promise<Check[]> {
+  const asked = (await signerOf(request.digest, file.requestSignature)) === session.values["signer"];
+  const answered = (await signerOf(response.digest, file.responseSignature)) === session.values["device"];
+  const answers = response.values["request"] === request.digest && response.values["session"] === session.digest;
+  return [
+    check("request", asked && request.values["session"] === session.digest, "the session's signer did not sign this request"),
+    check("response", answered && answers, "the session's device did not sign this response to the request"),
+  ];
+}
+
+async function enclave(file: ReceiptFile, domain: Domain, session: Message, request: Message, response: Message): Promise<Check[]> {
+  if (file.enclave === undefined) {
+    const isSealed = (Number(request.values["flags"]) & SEALED_FLAG) !== 0;
+    return isSealed ? [check("enclave", false, "a sealed response has no enclave signature")] : [];
+  }
+  const { values } = read(ENCLAVE, file.enclave, domain);
+  const fits = values["device"] === session.values["device"] && values["model"] === session.values["model"];
+  const signed = (await signerOf(response.digest, file.enclaveSignature ?? "")) === values["signer"];
+  return [check("enclave", fits && signed, "the device's enclave did not countersign the response")];
+}
+
+/** Without the output, the number of cached tokens is not known, and any possible one is allowed. */
+function isPriced(file: ReceiptFile, session: Text, request: Text, response: Text): boolean {
+  const number = (values: Text, name: string) => BigInt(values[name] ?? 0);
+  const prices = { inputPrice: session["inputPrice"] ?? "", outputPrice: session["outputPrice"] ?? "" };
+  const [input, amount, fee] = [number(response, "inputTokens"), number(response, "amount"), number(response, "auditFee")];
+  const price = (cached: bigint) => amountOf(prices, input, number(response, "outputTokens"), cached, request["cachedPrice"]);
+  const exact = file.output === undefined || request["cachedPrice"] === undefined || amount === price(cachedTokens(file.output));
+  const feeIsAsked = fee === 0n || (Number(request["flags"]) & AUDIT_FLAG) !== 0;
+  const allowed = amount + fee <= number(request, "amountMax") && amount + fee <= number(session, "budget");
+  return exact && price(input) <= amount && amount <= price(0n) && feeIsAsked && allowed;
+}
+
+function cachedTokens(output: string): bigint {
+  try {
+    return BigInt(JSON.parse(new TextDecoder().decode(fromBase64(output))).cached ?? 0);
+  } catch {
+    return 0n;
+  }
+}
+
+function content(file: ReceiptFile, request: Text, response: Text): Check[] {
+  if (file.payload === undefined && file.output === undefined) return [];
+  const payload = fromBase64(file.payload ?? "");
+  const outputHash = hash(toHex(payload.subarray(0, 32)), toHex(fromBase64(file.output ?? "")));
+  const signed = hash(toHex(payload)) === request["payloadHash"] && outputHash === response["outputHash"];
+  return [check("content", signed, "the question or the answer is not the signed one")];
+}
+
+function isSummarised(file: ReceiptFile, request: Message, response: Text): boolean {
+  const cost = BigInt(response["amount"] ?? 0) + BigInt(response["auditFee"] ?? 0);
+  return (
+    file.id === request.digest &&
+    String(file.inputTokens) === response["inputTokens"] &&
+    String(file.outputTokens) === response["outputTokens"] &&
+    file.cost === String(cost)
+  );
+}
