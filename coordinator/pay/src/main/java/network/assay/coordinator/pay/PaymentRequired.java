@@ -9,9 +9,15 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param error why it was not served, for people
  * @param url of the resource
+ * @param model that the request names, for catalogs; empty for none
  */
 public record PaymentRequired(
-    String error, String url, String description, String mimeType, List<Requirements> accepts) {
+    String error,
+    String url,
+    String description,
+    String mimeType,
+    List<Requirements> accepts,
+    String model) {
   /** Bounds of payment-identifier's id. */
   private static final String IDENTIFIER_SCHEMA =
       """
@@ -29,6 +35,12 @@ public record PaymentRequired(
 
   public PaymentRequired {
     accepts = List.copyOf(accepts);
+  }
+
+  /** For a request that names no model. */
+  public PaymentRequired(
+      String error, String url, String description, String mimeType, List<Requirements> accepts) {
+    this(error, url, description, mimeType, accepts, "");
   }
 
   /** The header's value. */
@@ -51,6 +63,7 @@ public record PaymentRequired(
       approval.putObject("info").put("version", "1");
       approval.set("schema", X402.JSON.readTree(APPROVAL_SCHEMA));
     }
+    Discovery.of(url, model).ifPresent(discovery -> extensions.set(Discovery.EXTENSION, discovery));
     return X402.encode(out);
   }
 }

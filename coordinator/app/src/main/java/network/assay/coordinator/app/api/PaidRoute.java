@@ -19,7 +19,7 @@ import network.assay.coordinator.pay.X402;
 @Parameter(
     name = "Authorization",
     in = ParameterIn.HEADER,
-    description = "`Bearer 0x…`: the wallet that pays")
+    description = "Optional. `Bearer 0x…` names the wallet that pays.")
 @Parameter(
     name = X402.SIGNATURE,
     in = ParameterIn.HEADER,

@@ -264,6 +264,11 @@ public final class ContractsInferenceChain implements InferenceChain {
   }
 
   @Override
+  public Sent forward(Bytes32 session, ExactPayment onward) {
+    return send("forward", session, chain.transfer(onward.authorization(), onward.signature()));
+  }
+
+  @Override
   public Sent refundDeposit(Bytes32 session, Address payer, long refundableAt) {
     return send("refund", session, chain.giveBack(session, payer, refundableAt));
   }

@@ -101,6 +101,9 @@ public interface InferenceChain {
   /** Submits the signed transfer that pays into a session's deposit address. */
   Sent transfer(Bytes32 session, ExactPayment payment);
 
+  /** Submits the transfer from a forwarding address to a session's deposit address. */
+  Sent forward(Bytes32 session, ExactPayment onward);
+
   /** Returns the tokens at the deposit address of a session that never opened. */
   Sent refundDeposit(Bytes32 session, Address payer, long refundableAt);
 

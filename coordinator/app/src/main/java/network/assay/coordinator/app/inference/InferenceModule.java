@@ -75,7 +75,8 @@ public final class InferenceModule implements AutoCloseable {
                     with.waitingMax(), Math.ceilDiv(with.waitingMax(), 4), Router.PRICE_SPREAD),
                 with.clockMs()),
             new AuditLimits(oracles));
-    keeper = new SessionKeeper(chain, sessionStore, offers, executor);
+    PurchaseQuotes quotes = new PurchaseQuotes(chain, offers, with.key());
+    keeper = new SessionKeeper(chain, sessionStore, offers, quotes, executor);
     sessions = new Sessions(chain, offers, sessionStore, keeper);
     diagnosis = new SaleDiagnosis(this, oracles, with.clockMs());
     probes = new Probes(this, with.key(), with.clockMs());
@@ -92,7 +93,8 @@ public final class InferenceModule implements AutoCloseable {
             new RequestedAudits(chain, oracles, receipts),
             interrupted);
     purchases =
-        new Purchases(chain, offers, sessionStore, sessions, relay, with.key(), with.clockMs());
+        new Purchases(
+            chain, quotes, offers, sessionStore, sessions, relay, with.key(), with.clockMs());
     agents =
         new AgentInferenceService(chain, models, offers, with.authenticate(), with.key().address());
   }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -21,6 +22,7 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.coordinator.pay.ExactPayment;
+import network.assay.coordinator.pay.ForwardingAddress;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.oracle.inference.routing.Router;
 
@@ -41,6 +43,9 @@ final class PurchaseQuotes {
 
   private static final long DEPOSIT_S = 86_400;
 
+  /** One dollar, above which x402's clients refuse to pay unless they are configured. */
+  private static final BigInteger USUAL_CAP = BigInteger.valueOf(1_000_000);
+
   private static final int SESSION_BYTES = Bytes32.SIZE * InferenceSession.TYPE.fields().size();
 
   private final InferenceChain chain;
@@ -55,6 +60,13 @@ final class PurchaseQuotes {
     BigInteger amount() {
       return session.budget().add(spare);
     }
+
+    /** A quote for an unknown payer becomes that of the wallet that signed. */
+    Quote paidBy(Address payer) {
+      return session.consumer().isZero()
+          ? new Quote(withConsumer(session, payer), spare, refundableAt)
+          : this;
+    }
   }
 
   PurchaseQuotes(InferenceChain chain, OfferBook book, Secp256k1.PrivateKey key) {
@@ -68,6 +80,8 @@ final class PurchaseQuotes {
   /**
    * Validates the request, and quotes its maximum cost on the two best devices, or the deposit if
    * that is more.
+   *
+   * @param payer zero if the client did not name its wallet
    */
   Requirements quote(Purchases.Ask ask, Address payer) {
     long nowS = chain.nowS();
@@ -82,6 +96,9 @@ final class PurchaseQuotes {
             .chooseIfAny(payer)
             .filter(_ -> market.params().clears())
             .map(other -> candidates.costMax(other).max(cost));
+    if (payer.isZero() && ask.deposit().signum() == 0 && cost.compareTo(USUAL_CAP) <= 0) {
+      second = second.filter(other -> cost.add(other).compareTo(USUAL_CAP) <= 0);
+    }
     BigInteger wanted = ask.deposit().max(market.depositMin());
     BigInteger budget = cost.max(second.isPresent() ? wanted.shiftRight(1) : wanted);
     BigInteger spare = second.map(wanted.subtract(budget)::max).orElse(BigInteger.ZERO);
@@ -102,6 +119,18 @@ final class PurchaseQuotes {
             expiry,
             random.nextLong(Long.MAX_VALUE));
     return requirements(new Quote(session, spare, nowS + REFUNDABLE_S), ask);
+  }
+
+  /** Where a session is paid if it was quoted for an unknown payer. */
+  ForwardingAddress forwarding(InferenceSession session) {
+    return new ForwardingAddress(
+        secret, withConsumer(session, Address.ZERO).digest(market.domain()));
+  }
+
+  private static InferenceSession withConsumer(InferenceSession session, Address consumer) {
+    Map<String, String> fields = new HashMap<>(session.toText());
+    fields.put("consumer", consumer.hex());
+    return InferenceSession.fromWords(InferenceSession.TYPE.wordsFromText(fields));
   }
 
   /** The secret that spends a session's deposit. */
@@ -134,7 +163,9 @@ final class PurchaseQuotes {
         Requirements.network(market.chainId()),
         quote.amount(),
         token.verifyingContract(),
-        market.depositAddress(quote.session(), quote.refundableAt()),
+        quote.session().consumer().isZero()
+            ? forwarding(quote.session()).address()
+            : market.depositAddress(quote.session(), quote.refundableAt()),
         SIGNATURE_S,
         extra);
   }

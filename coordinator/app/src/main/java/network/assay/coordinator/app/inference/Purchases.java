@@ -60,13 +60,14 @@ public final class Purchases {
 
   Purchases(
       InferenceChain chain,
+      PurchaseQuotes quotes,
       OfferBook book,
       SessionStore store,
       Sessions sessions,
       RequestRelay relay,
       Secp256k1.PrivateKey key,
       LongSupplier clockMs) {
-    this.quotes = new PurchaseQuotes(chain, book, key);
+    this.quotes = quotes;
     this.book = book;
     this.chain = chain;
     this.market = chain.terms();
@@ -76,7 +77,10 @@ public final class Purchases {
     this.relay = new PaidRelay(quotes, failover, relay, clockMs);
   }
 
-  /** The payment that this request needs. Refuses whatever can be refused. */
+  /**
+   * The payment that this request needs, from any wallet if the payer is zero. Refuses whatever can
+   * be refused.
+   */
   public Requirements quote(Ask ask, Address payer) {
     return quotes.quote(ask, payer);
   }
@@ -87,12 +91,14 @@ public final class Purchases {
    * @throws Unpaid if the payment is not valid, so the client may sign another
    */
   public StoredSession accept(Ask ask, PaymentPayload payment) {
-    Quote quote = quotes.read(payment.accepted(), ask);
+    Quote offered = quotes.read(payment.accepted(), ask);
+    ExactPayment transfer = ExactPayment.of(payment);
+    Quote quote = offered.paidBy(transfer.payer());
     Bytes32 id = quote.session().digest(market.domain());
     if (store.find(id).isEmpty()) {
       long nowS = chain.nowS();
-      ExactPayment transfer = ExactPayment.of(payment);
-      Optional<Fault> fault = fault(quote, ask, payment, nowS).or(() -> simulate(quote, transfer));
+      Optional<Fault> fault =
+          fault(offered, ask, payment, nowS).or(() -> simulate(quote, transfer));
       // A concurrent request with the same payment makes the simulation fail.
       if (fault.isPresent() && store.find(id).isEmpty()) {
         throw new Unpaid(transfer.payer(), fault.get());
@@ -132,7 +138,7 @@ public final class Purchases {
   private Optional<Fault> fault(Quote quote, Ask ask, PaymentPayload payment, long nowS) {
     ExactPayment transfer = ExactPayment.of(payment);
     Address payer = quote.session().consumer();
-    if (!transfer.payer().equals(payer)) {
+    if (!payer.isZero() && !transfer.payer().equals(payer)) {
       return Optional.of(
           new Fault(
               "payer_mismatch",

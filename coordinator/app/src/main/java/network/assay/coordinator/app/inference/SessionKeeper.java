@@ -23,10 +23,17 @@ final class SessionKeeper {
   private final InferenceChain chain;
   private final SessionStore store;
   private final OfferBook book;
+  private final PurchaseQuotes quotes;
   private final Executor executor;
   private final Map<Bytes32, CompletableFuture<StoredSession>> running = new ConcurrentHashMap<>();
 
-  SessionKeeper(InferenceChain chain, SessionStore store, OfferBook book, Executor executor) {
+  SessionKeeper(
+      InferenceChain chain,
+      SessionStore store,
+      OfferBook book,
+      PurchaseQuotes quotes,
+      Executor executor) {
+    this.quotes = quotes;
     this.book = book;
     this.chain = chain;
     this.store = store;
@@ -54,7 +61,7 @@ final class SessionKeeper {
     executor.execute(() -> {
       try {
         StoredSession session = store.find(id).orElseThrow();
-        new SessionSteps(chain.marketOf(session.terms(), id), store, book).step(session);
+        new SessionSteps(chain.marketOf(session.terms(), id), store, book, quotes).step(session);
         StoredSession updated = store.find(id).orElseThrow();
         running.remove(id, mine);
         mine.complete(updated);

@@ -4,13 +4,17 @@ import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.InferenceState.Phase;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Signature;
 import network.assay.coordinator.app.chain.Sender;
 import network.assay.coordinator.app.chain.Sender.Sent;
 import network.assay.coordinator.app.inference.StoredSession.State;
+import network.assay.coordinator.pay.ExactPayment;
+import network.assay.coordinator.pay.TransferAuthorization;
 
 /** The next transaction of a stored session on its market. */
-record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
+record SessionSteps(
+    InferenceChain chain, SessionStore store, OfferBook book, PurchaseQuotes quotes) {
   /** How soon this coordinator notices that someone else has ended a session on chain. */
   private static final long RECHECK_S = 60;
 
@@ -46,11 +50,9 @@ record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
           Signature.of(session.payment().signatures()));
     }
     if (session.purchase().isPresent() && !isFunded(session)) {
-      Sent transfer = chain.transfer(session.id(), session.purchase().get().transfer());
-      if (transfer instanceof Sender.Included included) {
-        store.setTransfer(session.id(), included.txHash());
-      } else if (!isFunded(session)) { // Anyone may have submitted the same transfer first.
-        return transfer;
+      Optional<Sent> failure = fund(session, session.purchase().get().transfer());
+      if (failure.isPresent()) {
+        return failure.get();
       }
     }
     return session.spare().signum() > 0
@@ -58,13 +60,51 @@ record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
         : chain.open(session.terms(), session.payment());
   }
 
+  /**
+   * Brings the client's payment to the deposit address, and returns the transaction that failed.
+   */
+  private Optional<Sent> fund(StoredSession session, ExactPayment payment) {
+    Sent last = chain.transfer(session.id(), payment);
+    if (last instanceof Sender.Included included) {
+      store.setTransfer(session.id(), included.txHash());
+    }
+    if (awaitsForwarding(session, payment)) {
+      last = forward(session, payment);
+    }
+    // Anyone may have submitted the same transfer first.
+    return last instanceof Sender.Included || isFunded(session)
+        ? Optional.empty()
+        : Optional.of(last);
+  }
+
+  private boolean awaitsForwarding(StoredSession session, ExactPayment payment) {
+    TransferAuthorization paid = payment.authorization();
+    return !paid.to().equals(depositAddress(session))
+        && chain.tokenBalance(paid.to()).compareTo(paid.value()) >= 0;
+  }
+
+  private Sent forward(StoredSession session, ExactPayment payment) {
+    return chain.forward(
+        session.id(),
+        quotes
+            .forwarding(session.terms())
+            .onward(
+                chain.terms().token(),
+                depositAddress(session),
+                payment.authorization().value(),
+                session.id()));
+  }
+
   private boolean isFunded(StoredSession session) {
     return deposited(session).compareTo(session.terms().budget().add(session.spare())) >= 0;
   }
 
   private BigInteger deposited(StoredSession session) {
-    return chain.tokenBalance(
-        chain.terms().depositAddress(session.terms(), session.payment().validBefore()));
+    return chain.tokenBalance(depositAddress(session));
+  }
+
+  private Address depositAddress(StoredSession session) {
+    return chain.terms().depositAddress(session.terms(), session.payment().validBefore());
   }
 
   private Optional<Sent> windDown(StoredSession session, InferenceState.Session onChain) {
@@ -121,6 +161,9 @@ record SessionSteps(InferenceChain chain, SessionStore store, OfferBook book) {
     long refundableAt = session.payment().validBefore();
     if (session.purchase().isPresent() && chain.nowS() < refundableAt) {
       store.refuse(session.id(), session.refusal(), refundableAt);
+    } else if (session.purchase().isPresent()
+        && awaitsForwarding(session, session.purchase().get().transfer())) {
+      var _ = forward(session, session.purchase().get().transfer());
     } else if (session.purchase().isEmpty()
         || deposited(session).signum() == 0
         || chain.refundDeposit(session.id(), session.terms().consumer(), refundableAt)

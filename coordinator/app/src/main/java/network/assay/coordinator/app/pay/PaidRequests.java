@@ -105,11 +105,12 @@ public final class PaidRequests {
     }
   }
 
-  /** The wallet that the API key names. Refunds go to it. */
+  /** The wallet that the API key names, if it does. */
   public static Optional<Address> payerOf(HttpServletRequest request) {
     return Optional.ofNullable(request.getHeader("Authorization"))
         .filter(key -> key.startsWith("Bearer 0x") && key.length() == "Bearer ".length() + 42)
-        .map(key -> Address.fromHex(key.substring("Bearer ".length())));
+        .map(key -> Address.fromHex(key.substring("Bearer ".length())))
+        .filter(payer -> !payer.isZero());
   }
 
   @Schema(description = "The job and its receipt, or the session and what it owes")
@@ -214,12 +215,12 @@ public final class PaidRequests {
 
   private ResponseEntity<?> required(
       Asked asked, Optional<Address> payer, String error, String response) {
-    Address who = payer.orElseThrow(PaidRequests::noPayer);
-    Optional<Requirements> session = sessions.flatMap(scheme -> scheme.price(who, asked.work()));
+    Optional<Requirements> session =
+        payer.flatMap(who -> sessions.flatMap(scheme -> scheme.price(who, asked.work())));
     List<Requirements> ways = new ArrayList<>();
     Optional<RefusedException> busy = Optional.empty();
     try {
-      ways.addAll(desk.prices(who, asked.work(), asked.holder()));
+      ways.addAll(desk.prices(payer.orElse(Address.ZERO), asked.work(), asked.holder()));
     } catch (RefusedException e) {
       if (session.isEmpty()) {
         throw e;
@@ -232,7 +233,9 @@ public final class PaidRequests {
         ResponseEntity.status(busy.isPresent() ? 503 : 402)
             .header(
                 X402.REQUIRED,
-                new PaymentRequired(error, asked.url(), "Verified compute", JSON, ways).encode())
+                new PaymentRequired(
+                        error, asked.url(), "Verified compute", JSON, ways, asked.work().model())
+                    .encode())
             .header("Cache-Control", "no-store");
     if (!response.isEmpty()) {
       out.header(X402.RESPONSE, response);
@@ -246,13 +249,6 @@ public final class PaidRequests {
 
   private static boolean isBusy(RefusedException refused) {
     return refused.refusals().stream().anyMatch(refusal -> refusal.filter() == Filter.CAPACITY);
-  }
-
-  /** The refusal of a request whose API key is not a wallet's address. */
-  public static RefusedException noPayer() {
-    return RefusedException.unauthorized(
-        "NO_PAYER",
-        "Use the address of the paying wallet as the API key (Authorization: Bearer 0x…). Refunds go to it.");
   }
 
   /** The body of a 402. */

@@ -116,6 +116,9 @@ public final class PaymentFollower {
         if (state.equals("DUE")) {
           yield new Pending(hash, "the transfer is pending");
         }
+        if (forwards(payment, "forward/")) {
+          yield new Pending(hash, "the transfer is being forwarded to its deposit address");
+        }
         if (state.equals("FAILED") && waiting(payment).compareTo(payment.order().amount()) < 0) {
           String reason = end.map(Outbox.End::reason).orElse("refused");
           set(payment, State.REFUSED, reason);
@@ -125,6 +128,24 @@ public final class PaymentFollower {
       }
       case ORDERED, REFUSED, CLOSED -> work(payment, hash);
     };
+  }
+
+  /** Sends on a payment that waits at its forwarding address. True while that transfer is due. */
+  private boolean forwards(Payment payment, String keyPrefix) {
+    String key = keyPrefix + payment.orderHash().hex();
+    Optional<Outbox.End> known = database.transaction(tx -> Outbox.end(tx, key));
+    if (known.isPresent()) {
+      return known.get().state().equals("DUE");
+    }
+    Optional<Outbox.Entry> onward =
+        desk.onward(payment.order())
+            .map(call ->
+                new Outbox.Entry(key, Outbox.Kind.PAY, JobIds.of(payment.orderHash(), 1), call));
+    if (onward.isPresent()
+        && database.transaction(tx -> Outbox.add(tx, onward.get(), clockMs.getAsLong()))) {
+      intake.wake();
+    }
+    return onward.isPresent();
   }
 
   private String hash(Bytes32 orderHash, Optional<Outbox.End> end) {
@@ -236,6 +257,9 @@ public final class PaymentFollower {
             .isPresent();
     if (transferOwed) {
       return; // its own time ends before this, so it ends soon
+    }
+    if (forwards(payment, "forward-late/")) {
+      return;
     }
     if (waiting(payment).signum() == 0) {
       set(payment, State.CLOSED, "its deposit address is empty");

@@ -6,7 +6,9 @@ import static network.assay.coordinator.app.problem.RefusedException.malformed;
 
 import java.math.BigInteger;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ import network.assay.coordinator.app.store.Payments.State;
 import network.assay.coordinator.match.HardwareAsk;
 import network.assay.coordinator.pay.ExactPayment;
 import network.assay.coordinator.pay.Fault;
+import network.assay.coordinator.pay.ForwardingAddress;
 import network.assay.coordinator.pay.PaymentPayload;
 import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.UptoPayment;
@@ -97,6 +100,8 @@ public final class PaymentService {
    * The price of this work now, and where this payer pays it; then, where the chain has x402's
    * proxy, the maximum that he may sign for instead.
    *
+   * @param payer zero if the client did not name its wallet; any wallet can then pay the exact
+   *     price
    * @param holder who asks, for what one may keep: where he calls from
    * @throws network.assay.coordinator.app.problem.RefusedException NO_OFFER where nobody would do
    *     it
@@ -105,7 +110,7 @@ public final class PaymentService {
     QuoteService.Quoted quoted = quotes.quote(ask(work, ANY_PRICE), holder);
     BigInteger price = quoted.order().amount();
     Requirements exact = terms(ExactPayment.SCHEME, payer, work, quoted, price);
-    if (!takesMaximum()) {
+    if (payer.isZero() || !takesMaximum()) {
       return List.of(exact);
     }
     BigInteger most = price.multiply(HEADROOM).min(ANY_PRICE);
@@ -199,8 +204,46 @@ public final class PaymentService {
     return Order.fromWords(words);
   }
 
+  private static Order withConsumer(Order order, Address consumer) {
+    Map<String, String> members = new HashMap<>(order.toText());
+    members.put("consumer", consumer.hex());
+    return Order.fromWords(Order.TYPE.wordsFromText(members));
+  }
+
+  /** An order that was quoted for an unknown payer becomes that of the wallet that signed. */
+  private Order paidBy(Order quoted, PaymentPayload paid) {
+    if (!quoted.consumer().isZero() || !paid.accepted().scheme().equals(ExactPayment.SCHEME)) {
+      return quoted;
+    }
+    Order order = withConsumer(quoted, ExactPayment.of(paid).payer());
+    return heldSecret(quoted).isPresent()
+        ? withResultKey(order, ResultSealing.publicKey(resultSecret(order)))
+        : order;
+  }
+
+  private ForwardingAddress forwarding(Order order) {
+    return new ForwardingAddress(
+        secret, hash(withResultKey(withConsumer(order, Address.ZERO), Bytes32.ZERO)));
+  }
+
+  /**
+   * The transfer to the order's deposit address, if its payment waits at its forwarding address.
+   */
+  Optional<Call> onward(Order order) {
+    ForwardingAddress forwarding = forwarding(order);
+    if (chain.tokenBalance(forwarding.address()).compareTo(order.amount()) < 0) {
+      return Optional.empty();
+    }
+    ExactPayment transfer =
+        forwarding.onward(
+            chain.deployment().tokenDomain(), payTo(order), order.amount(), hash(order));
+    return Optional.of(call(transfer, order.amount()));
+  }
+
   private Address payTo(Order order) {
-    return Deposits.of(chain.deployment(), order, hash(order), order.orderDeadline());
+    return order.consumer().isZero()
+        ? forwarding(order).address()
+        : Deposits.of(chain.deployment(), order, hash(order), order.orderDeadline());
   }
 
   Bytes32 hash(Order order) {
@@ -217,14 +260,15 @@ public final class PaymentService {
    *     it for the maximum any more: nothing was sent, either
    */
   public Payment take(PaymentPayload paid, Work work, String holder) {
-    Order order = order(paid, work);
+    Order quoted = order(paid, work);
+    Order order = paidBy(quoted, paid);
     Bytes32 orderHash = hash(order);
     Optional<Payment> known = known(paid, order, orderHash);
     if (known.isPresent()) {
       return known.get();
     }
     chain.requireGas();
-    WalletPayment wallet = checked(order, paid);
+    WalletPayment wallet = checked(order, payTo(quoted), paid);
     Bytes32 quote = Bytes32.fromHex(paid.accepted().extra("quote"));
     BigInteger due = order.amount();
     if (wallet instanceof UptoPayment) {
@@ -245,7 +289,7 @@ public final class PaymentService {
             order.orderDeadline(),
             State.PAYING,
             null),
-        transfer(order, wallet, due));
+        transfer(quoted, wallet, due));
   }
 
   /**
@@ -306,9 +350,13 @@ public final class PaymentService {
    * @throws Unpaid where it is not
    */
   WalletPayment checked(Order order, PaymentPayload paid) {
+    return checked(order, payTo(order), paid);
+  }
+
+  private WalletPayment checked(Order order, Address payTo, PaymentPayload paid) {
     WalletPayment wallet = WalletPayment.of(paid);
     Address payer = wallet.payer();
-    Requirements want = want(order, paid.accepted().scheme());
+    Requirements want = want(order, paid.accepted().scheme(), payTo);
     Optional<Fault> fault =
         payer.equals(order.consumer())
             ? wallet.fault(want, chain.nowS(), chain.pace(), () -> signatureFault(wallet))
@@ -367,6 +415,10 @@ public final class PaymentService {
 
   /** What pays for an order of ours by a scheme. */
   Requirements want(Order order, String scheme) {
+    return want(order, scheme, payTo(order));
+  }
+
+  private Requirements want(Order order, String scheme, Address payTo) {
     Deployment at = chain.deployment();
     SortedMap<String, String> extra = new TreeMap<>();
     if (scheme.equals(UptoPayment.SCHEME)) {
@@ -377,7 +429,7 @@ public final class PaymentService {
         Requirements.network(at.chainId()),
         order.amount(),
         at.token(),
-        payTo(order),
+        payTo,
         SIGNED_S,
         extra);
   }

@@ -297,14 +297,23 @@ final class FakeMarket implements InferenceChain {
   @Override
   public Sent transfer(Bytes32 session, ExactPayment payment) {
     steps.add("transfer " + payment.signature());
+    return move(session, "transfer", payment);
+  }
+
+  private Sent move(Bytes32 session, String action, ExactPayment payment) {
     return mine(
         session,
-        "transfer",
+        action,
         simulateTransfer(payment),
         () -> {
           pay(payment.payer(), payment.authorization().value().negate());
           pay(payment.authorization().to(), payment.authorization().value());
         });
+  }
+
+  @Override
+  public Sent forward(Bytes32 session, ExactPayment onward) {
+    return move(session, "forward", onward);
   }
 
   @Override

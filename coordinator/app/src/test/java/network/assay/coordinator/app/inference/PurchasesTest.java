@@ -20,9 +20,11 @@ import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.inference.FakeDevice.Behaviour;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
+import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.X402;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -107,7 +109,6 @@ class PurchasesTest extends X402Test {
     assertThat(empty.error().path("param").asString()).isEqualTo("text");
     rig.send(request(WHOLE, "Assay-Audit", "maybe")).assertError(400, "INVALID_REQUEST");
     rig.send(request("{".getBytes(UTF_8))).assertError(400, "MALFORMED_JSON");
-    rig.send(request(WHOLE).setHeader("Authorization", "Bearer sk-1")).assertError(401, "NO_PAYER");
 
     rig.disconnectAll();
     Reply away = rig.send(request(WHOLE));
@@ -285,5 +286,53 @@ class PurchasesTest extends X402Test {
                 .asString())
         .isEqualTo("all-MiniLM-L6-v2");
     rig.get("/v1/models/nothing").assertError(404, "UNKNOWN_MODEL");
+  }
+
+  private HttpRequest.Builder keyless(String... headers) {
+    return request(WHOLE, headers).setHeader("Authorization", "Bearer sk-unused");
+  }
+
+  private JsonNode keylessQuote() {
+    return decode(rig.send(keyless()).header(X402.REQUIRED)).at("/accepts/0");
+  }
+
+  private static Bytes32 sessionOf(JsonNode quote, Address payer) {
+    return new PurchaseQuotes.Quote(terms(quote), BigInteger.ZERO, 0)
+        .paidBy(payer)
+        .session()
+        .digest(FakeMarket.DOMAIN);
+  }
+
+  @Test
+  void withoutAnApiKeyTheWalletThatSignedPaysOnceAndGetsTheRefund() {
+    JsonNode quote = keylessQuote();
+    String payment = sign(quote, wallet, 1);
+    for (int i = 0; i < 2; i++) {
+      Reply reply = rig.send(keyless(X402.SIGNATURE, payment));
+      assertThat(reply.json().path("text").asString()).as(reply.raw().body()).isEqualTo("one two");
+    }
+    Bytes32 session = sessionOf(quote, wallet.address());
+    rig.awaitTransactions(session, "transfer", "forward", "open", "end");
+    rig.module.keeper().advance(session).join();
+    rig.market.charge(session, BigInteger.valueOf(6));
+    rig.market.time.addAndGet(FakeMarket.NOTICE_S + 1);
+    rig.awaitTransactions(session, "transfer", "forward", "open", "end", "close");
+    assertThat(rig.market.tokenBalance(wallet.address()))
+        .isEqualTo(WALLET.subtract(BigInteger.valueOf(6)));
+    assertThat(rig.market.tokenBalance(Requirements.read(quote).payTo())).isZero();
+  }
+
+  @Test
+  void aPriceForAnyWalletCannotBePaidToAnotherAddressOrForLess() {
+    JsonNode quote = keylessQuote();
+    ObjectNode elsewhere =
+        ((ObjectNode) quote.deepCopy())
+            .put("payTo", Requirements.read(keylessQuote()).payTo().hex());
+    for (JsonNode changed :
+        List.of(elsewhere, ((ObjectNode) quote.deepCopy()).put("amount", "1"))) {
+      rig.send(keyless(X402.SIGNATURE, sign(changed, wallet, 1)))
+          .assertError(402, "PAYMENT_REQUIRED");
+    }
+    assertThat(rig.market.tokenBalance(wallet.address())).isEqualTo(WALLET);
   }
 }

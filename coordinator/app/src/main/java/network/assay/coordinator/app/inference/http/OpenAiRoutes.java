@@ -33,10 +33,13 @@ import network.assay.oracle.inference.workload.Workload;
 import org.springframework.http.MediaType;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Serves OpenAI's routes for manifest models, paid with x402; see docs/buy/x402.md. */
 final class OpenAiRoutes {
   private static final String AUDIT_HEADER = "Assay-Audit";
+  private static final int USUAL_ANSWER_TOKENS = 4_096;
 
   private final InferenceModule inference;
   private final Purchases purchases;
@@ -72,11 +75,17 @@ final class OpenAiRoutes {
     return model.map(listed -> {
       Workload workload = workload(listed, request.getRequestURI());
       Set<String> ignored = new TreeSet<>();
+      byte[] cleaned = workload.clean(body, field -> ignored.add(field.replace(' ', '_')));
       return new Target(
           name,
           workload,
           new Purchases.Ask(
-              listed, workload.clean(body, ignored::add), wantsAudit(request), deposit(request)),
+              listed,
+              listed.manifest().isCheckpoint() && namesNobody(request)
+                  ? withTokenLimit(cleaned)
+                  : cleaned,
+              wantsAudit(request),
+              deposit(request)),
           ignored);
     });
   }
@@ -96,6 +105,21 @@ final class OpenAiRoutes {
                         "This coordinator cannot serve models of kind "
                             + model.manifest().kind()
                             + ".")));
+  }
+
+  private boolean namesNobody(HttpServletRequest request) {
+    return PaidRequests.payerOf(request).isEmpty()
+        && purchases.sessionOfKey(request.getHeader("Authorization")).isEmpty();
+  }
+
+  /**
+   * A checkpoint's answer may fill its context, and that maximum can exceed a client's default cap.
+   */
+  private static byte[] withTokenLimit(byte[] body) {
+    ObjectNode request = (ObjectNode) JsonMapper.shared().readTree(body);
+    return request.hasNonNull("max_tokens") || request.hasNonNull("max_completion_tokens")
+        ? body
+        : JsonMapper.shared().writeValueAsBytes(request.put("max_tokens", USUAL_ANSWER_TOKENS));
   }
 
   private static boolean wantsAudit(HttpServletRequest request) {
@@ -159,7 +183,7 @@ final class OpenAiRoutes {
           deposit
               .map(session -> session.terms().consumer())
               .or(() -> PaidRequests.payerOf(request))
-              .orElseThrow(PaidRequests::noPayer);
+              .orElse(Address.ZERO);
       requirePayment(target, payer, X402.SIGNATURE + " header is required", request, response);
       return;
     }
@@ -187,7 +211,8 @@ final class OpenAiRoutes {
             request.getRequestURL().toString(),
             "Verified inference. What the request does not use is refunded.",
             MediaType.APPLICATION_JSON_VALUE,
-            List.of(purchases.quote(target.ask(), payer)));
+            List.of(purchases.quote(target.ask(), payer)),
+            target.name());
     response.setStatus(HttpServletResponse.SC_PAYMENT_REQUIRED);
     response.setHeader(X402.REQUIRED, required.encode());
     OpenAiReply.writeJson(response, PaidRequests.paymentRequiredBody(error));
