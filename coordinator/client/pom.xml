@@ -18,6 +18,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <!-- The proxy's server. The JDK's own cannot tell that a waiting client has disconnected. -->
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId></dependency>
+    <dependency><groupId>io.modelcontextprotocol.sdk</groupId><artifactId>mcp</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>

@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
       RentCommand.class,
       ModelCommands.class,
       ProxyCommand.class,
+      McpCommand.class,
       FinetuneCommand.class,
       ProgramCommands.class
     })

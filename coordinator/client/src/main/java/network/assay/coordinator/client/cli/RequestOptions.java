@@ -144,6 +144,13 @@ final class RequestOptions {
         options::isPrivate);
   }
 
+  /** For a program, which is never asked to agree to an image. */
+  Work toWork(SandboxDefaults.Traffic wanted, Predicate<Path> isPrivate) {
+    traffic = wanted;
+    return toWork(
+        Optional.ofNullable(System.getenv("ASSAY_IMAGE")), Optional::empty, _ -> false, isPrivate);
+  }
+
   /**
    * What is to be bought.
    *
