@@ -7,12 +7,14 @@ import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
+import network.assay.oracle.models.embeddings.RerankWorkload;
 
 /** The kinds of model, in the order in which an import tries them. */
 public final class Workloads {
   private static final List<Workload> ALL =
       List.of(
           new EmbeddingsWorkload(),
+          new RerankWorkload(),
           new ChatWorkload(),
           new CheckpointWorkload(false),
           new CheckpointWorkload(true));

@@ -19,6 +19,8 @@ public final class HubModels {
   /** The embedding model that a development network sells. */
   public static final String SMALL_EMBEDDINGS = "sentence-transformers/all-MiniLM-L6-v2";
 
+  public static final String RERANKER = "cross-encoder/ms-marco-MiniLM-L6-v2";
+
   private HubModels() {}
 
   /**

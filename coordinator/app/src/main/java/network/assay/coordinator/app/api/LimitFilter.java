@@ -26,7 +26,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
  */
 public final class LimitFilter extends OncePerRequestFilter {
   private static final Set<String> INFERENCE =
-      Set.of("/v1/inference/requests", "/v1/chat/completions", "/v1/embeddings");
+      Set.of("/v1/inference/requests", "/v1/chat/completions", "/v1/embeddings", "/v1/rerank");
 
   /** Tokenising a body of this size costs about as much as a small request. */
   private static final int BYTES_PER_REQUEST = 8 * 1024;

@@ -64,8 +64,13 @@ public final class RequestRelay {
   record Submission(
       InferenceSession session, SignedMessage<InferenceRequest> request, byte[] payload) {}
 
-  /** A checked response. Output and transcript are encrypted if the request was sealed. */
-  public record Delivery(InferenceReceipt receipt, byte[] output, byte[] transcript) {}
+  /**
+   * A checked response. Output and transcript are encrypted if the request was sealed.
+   *
+   * @param truncation says which inputs the model did not read whole
+   */
+  public record Delivery(
+      InferenceReceipt receipt, byte[] output, byte[] transcript, Optional<String> truncation) {}
 
   /** Receives each delta as it arrives. */
   @FunctionalInterface
@@ -233,7 +238,10 @@ public final class RequestRelay {
       ResponseCheck check = new ResponseCheck(chain.terms(), model, submission, enclave, result);
       InferenceReceipt receipt = accept(check, submission, streamed.toString());
       return new Delivery(
-          receipt, result.getOutput().toByteArray(), result.getTranscript().toByteArray());
+          receipt,
+          result.getOutput().toByteArray(),
+          result.getTranscript().toByteArray(),
+          truncation(model, submission));
     } catch (RequestRefused e) {
       LOG.warn("Device {}: {}", session.device(), e.getMessage());
       book.penalize(session.device());
@@ -317,5 +325,11 @@ public final class RequestRelay {
           check.opening(Payload.parse(submission.payload())));
     }
     return stored;
+  }
+
+  private static Optional<String> truncation(ModelDirectory.Loaded model, Submission submission) {
+    return submission.request().message().sealed()
+        ? Optional.empty()
+        : model.codec().truncation(Payload.parse(submission.payload()).body());
   }
 }

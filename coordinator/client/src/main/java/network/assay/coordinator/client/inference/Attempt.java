@@ -132,6 +132,7 @@ record Attempt(
     InferenceReceipt receipt = receive(exchange, reservation, format);
     client.budget().charge(reservation, receipt.cost());
     client.receipts().add(receipt);
+    exchange.truncation().ifPresent(purchase::reportCut);
     byte[] output = receipt.content().orElseThrow().output();
     Usage usage = Exchange.usage(receipt);
     try {

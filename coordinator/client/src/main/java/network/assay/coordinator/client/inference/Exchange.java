@@ -43,6 +43,7 @@ final class Exchange {
   private final Optional<RequestCodec> codec;
 
   private final Optional<Conversations.Turn> turn;
+  private Optional<String> truncation = Optional.empty();
 
   Exchange(
       Eip712Domain domain,
@@ -81,6 +82,11 @@ final class Exchange {
 
   Budget.Reservation reservation() {
     return reservation;
+  }
+
+  /** Which input the model did not read whole. It is known once the response has arrived. */
+  Optional<String> truncation() {
+    return truncation;
   }
 
   /** Whether a device refuses to start on it because of its age. */
@@ -140,6 +146,10 @@ final class Exchange {
       throw Errors.invalidResponse("The audit fee is not the market's.");
     }
     codec.ifPresent(exact -> checkSealed(exact, receipt, output, result.path("transcript")));
+    truncation =
+        codec
+            .flatMap(exact -> exact.truncation(payload.body()))
+            .or(result.path("truncated")::stringValueOpt);
     turn.ifPresent(each -> each.answered(output, response.amount()));
     return receipt;
   }

@@ -53,8 +53,10 @@ public final class InferenceClient implements AutoCloseable {
 
   private static final int WARNINGS_MAX = 256;
   private static final int FIELD_CHARS_MAX = 80;
+  private static final int SENTENCE_CHARS_MAX = 200;
 
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean warnedOfCut = new AtomicBoolean();
   private final Purchase.Context parts;
   private final DataFolder data;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -143,7 +145,8 @@ public final class InferenceClient implements AutoCloseable {
   }
 
   private Purchase.Caller caller(Consumer<ObjectNode> listener) {
-    return new Purchase.Caller(listener, () -> {}, () -> false, this::warnOfIgnored);
+    return new Purchase.Caller(
+        listener, () -> {}, () -> false, this::warnOfIgnored, this::warnOfCut);
   }
 
   /**
@@ -162,6 +165,21 @@ public final class InferenceClient implements AutoCloseable {
           .accept("\"" + name + "\" is not supported, and is left out of requests.");
     }
     return name;
+  }
+
+  /** Warns of the first cut input, and returns the sentence in a form that is safe in a header. */
+  String warnOfCut(String sentence) {
+    String safe =
+        sentence
+            .substring(0, Math.min(sentence.length(), SENTENCE_CHARS_MAX))
+            .replaceAll("[^ -~]", "_");
+    if (!warnedOfCut.getAndSet(true)) {
+      parts
+          .settings()
+          .warnings
+          .accept(safe + " Add \"truncate\": false to have such requests refused.");
+    }
+    return safe;
   }
 
   Budget budget() {

@@ -2,26 +2,30 @@ package network.assay.coordinator.client.inference;
 
 import java.math.BigInteger;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.stream.Stream;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Lets batches and fine-tuning jobs spend from a client's budget. */
-record JobWallet(InferenceClient client, boolean audit) implements JobRoutes.Wallet {
+record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit)
+    implements JobRoutes.Wallet {
   @Override
   public List<String> routes() {
-    return client.routes();
+    return Stream.concat(client.routes().stream(), apis.keySet().stream())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   @Override
   public ObjectNode buy(String route, ObjectNode request) {
-    return client
-        .complete(
-            new ApiRequest(
-                route, MarketApi.JSON.writeValueAsBytes(request), audit, Optional.empty()))
-        .response();
+    BatchCall call = new BatchCall(client, request, audit);
+    Api api = apis.get(route);
+    return api == null ? call.buy(route, request) : call.serve(api);
   }
 
   @Override

@@ -146,10 +146,7 @@ public record ModelOffer(
     BigInteger amount =
         bound
             .map(most ->
-                prices()
-                    .amount(
-                        Math.min(contextTokens, most.inputTokens()),
-                        Math.min(contextTokens, most.outputTokens())))
+                prices().amount(inputTokensMax(most), Math.min(contextTokens, most.outputTokens())))
             .orElseGet(
                 () -> prices().amount(contextTokens + 2L * request.body().length, contextTokens));
     return amount.add(auditFee(request.audit(), amount)).max(BigInteger.ONE);
@@ -157,5 +154,14 @@ public record ModelOffer(
 
   BigInteger auditFee(boolean audit, BigInteger amount) {
     return audit ? amount.multiply(BigInteger.valueOf(terms.auditFactor())) : BigInteger.ZERO;
+  }
+
+  /**
+   * The context limits a conversation. A request without an answer has many inputs of that size.
+   */
+  private long inputTokensMax(Usage bound) {
+    return bound.outputTokens() == 0
+        ? bound.inputTokens()
+        : Math.min(contextTokens, bound.inputTokens());
   }
 }

@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.service.PublicAddresses;
 import network.assay.coordinator.client.inference.internal.ImageFetcher;
 import network.assay.coordinator.client.inference.internal.RequestImages;
+import network.assay.oracle.inference.chat.request.HistoryRepair;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Workload;
@@ -34,10 +35,11 @@ record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape
     Workload workload = workload(client, given.route(), tree.path("model").stringValue());
     Predicate<InetAddress> allowed =
         client.settings().privateImages ? _ -> true : PublicAddresses::isPublic;
+    HistoryRepair repair = new HistoryRepair(ignored);
     byte[] body =
         workload.readsImages()
-            ? new RequestImages(new ImageFetcher(allowed)).inline(tree, given.body())
-            : given.body();
+            ? new RequestImages(new ImageFetcher(allowed), repair).inline(tree, given.body())
+            : withoutEarlierImages(tree, given.body(), repair);
     byte[] signed =
         bounded(
             workload.clean(bounded(body, Payload.BODY_BYTES_MAX), ignored), Payload.BODY_BYTES_MAX);
@@ -45,6 +47,15 @@ record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape
         new ApiRequest(given.route(), signed, given.audit(), given.device()),
         workload,
         RequestShape.of(tree, body.length));
+  }
+
+  /** An earlier photo can make a request too large for the cleaning that would remove it. */
+  private static byte[] withoutEarlierImages(JsonNode tree, byte[] body, HistoryRepair repair) {
+    if (body.length <= Payload.BODY_BYTES_MAX) {
+      return body;
+    }
+    repair.leaveOutUnreadable(tree.path("messages"), false);
+    return JSON.writeValueAsBytes(tree);
   }
 
   /** Several kinds of model serve the chat route, and only the offers say which this one is. */

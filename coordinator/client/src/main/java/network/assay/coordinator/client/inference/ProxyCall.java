@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Choices;
+import network.assay.oracle.inference.chat.request.HistoryRepair;
 import network.assay.oracle.inference.workload.Fields;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -38,8 +38,7 @@ final class ProxyCall implements ApiCall {
   /** Buys the request as the client wrote it. */
   void forward(String route) {
     if (route.equals(CHAT) && request().node().path("n").asLong(1) != 1) {
-      new Choices(this, UnaryOperator.identity())
-          .serve(Choices.split((ObjectNode) request().node()));
+      Choices.serveChat(this);
       return;
     }
     Completion completion = buy(route, body, chunk -> event("", chunk.toString()));
@@ -54,6 +53,7 @@ final class ProxyCall implements ApiCall {
   public Fields request() {
     if (request == null) {
       request = new Fields(PreparedRequest.parse(body), "");
+      new HistoryRepair(this::ignore).replaceLoneSurrogates(request.node());
     }
     return request;
   }
@@ -67,11 +67,16 @@ final class ProxyCall implements ApiCall {
     Completion completion =
         client.buy(
             new ApiRequest(route, json, audit, Optional.empty()),
-            new Purchase.Caller(chunks, reply::expectEvents, reply::isGone, this::ignore));
+            new Purchase.Caller(
+                chunks, reply::expectEvents, reply::isGone, this::ignore, this::reportCut));
     cost = cost.add(completion.receipt().cost());
     reply.header("Assay-Receipt", receipts.add(completion.receipt().id().hex()).toString());
     reply.header("Assay-Cost", cost.toString());
     return completion;
+  }
+
+  private void reportCut(String sentence) {
+    reply.header("Assay-Truncated", client.warnOfCut(sentence));
   }
 
   @Override

@@ -1,24 +1,32 @@
 package network.assay.coordinator.client.inference;
 
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import network.assay.coordinator.client.proxy.Api;
+import network.assay.coordinator.client.proxy.Choices;
 import network.assay.coordinator.client.proxy.completions.CompletionsApi;
+import network.assay.coordinator.client.proxy.internal.Pages;
 import network.assay.coordinator.client.proxy.messages.MessagesApi;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.coordinator.client.proxy.responses.ResponsesApi;
 import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The proxy's routes. A new API is one package under {@code proxy}, and one entry here. */
 final class ProxyRoutes {
   private static final String MODELS = "/v1/models";
   private static final String RESPONSES = "/v1/responses";
+  private static final Pattern STORED_RESPONSE =
+      Pattern.compile(RESPONSES + "/([^/]+)(/input_items)?");
 
   /** What answers a request, and how its errors look. */
   record Route(Consumer<ProxyCall> action, Function<RequestRefused, ObjectNode> error) {
@@ -35,29 +43,51 @@ final class ProxyRoutes {
   private final InferenceClient client;
   private final ResponseStore responses;
   private final Map<String, Route> posts = new TreeMap<>();
+  private final Map<String, Api> chatApis = new HashMap<>();
 
   ProxyRoutes(InferenceClient client, ResponseStore responses) {
     this.client = client;
     this.responses = responses;
     client.routes().forEach(route -> posts.put(route, Route.released(call -> call.forward(route))));
     if (posts.containsKey(ProxyCall.CHAT)) {
-      posts.put("/v1/completions", Route.of(new CompletionsApi()));
-      posts.put(RESPONSES, Route.of(new ResponsesApi(responses)));
+      ResponsesApi responsesApi = new ResponsesApi(responses);
+      chatApis.put("/v1/completions", new CompletionsApi());
+      chatApis.put(RESPONSES, responsesApi);
+      chatApis.forEach((path, api) -> posts.put(path, Route.of(api)));
+      chatApis.put(ProxyCall.CHAT, Choices::serveChat);
+      posts.put(RESPONSES + "/input_tokens", Route.of(responsesApi::countTokens));
       posts.put("/v1/messages", Route.of(MessagesApi.CREATE));
       posts.put("/v1/messages/count_tokens", Route.of(MessagesApi.COUNT_TOKENS));
     }
   }
 
-  /** Clients differ in whether they add /v1 to the base URL, so it may be missing or doubled. */
+  /** OpenAI's APIs that buy chat completions, by path. A batch can use each. */
+  Map<String, Api> chatApis() {
+    return chatApis;
+  }
+
+  /**
+   * Clients differ in whether they add /v1 to the base URL, so it may be missing or doubled.
+   * Cohere's add /v2.
+   */
   static String normalise(String rawPath) {
-    return "/v1/" + rawPath.replaceFirst("^/*(v1/+){0,2}", "").replaceAll("(?i)%2F", "/");
+    return "/v1/"
+        + rawPath.replaceFirst("^/*(v1(/+|$)){0,2}(v2/(?=rerank))?", "").replaceAll("(?i)%2F", "/");
   }
 
   static boolean takesImages(String path) {
-    return path.equals(ProxyCall.CHAT) || path.equals(RESPONSES) || path.startsWith("/v1/messages");
+    return path.equals(ProxyCall.CHAT)
+        || path.startsWith(RESPONSES)
+        || path.startsWith("/v1/messages");
   }
 
-  Route find(String method, String path) {
+  /**
+   * Finds the route of a request.
+   *
+   * @param rawPath as the client sent it
+   */
+  Route find(String method, String rawPath, Map<String, String> query) {
+    String path = normalise(rawPath);
     Route post = method.equals("POST") ? posts.get(path) : null;
     if (post != null) {
       return post;
@@ -74,19 +104,27 @@ final class ProxyRoutes {
     if (method.equals("GET") && path.startsWith(MODELS + "/")) {
       return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
     }
-    if ((method.equals("GET") || method.equals("DELETE")) && path.startsWith(RESPONSES + "/")) {
-      String id = path.substring(RESPONSES.length() + 1);
-      return Route.of(
-          call -> call.json(method.equals("GET") ? responses.get(id) : responses.delete(id)));
+    Matcher stored = STORED_RESPONSE.matcher(path);
+    if (stored.matches()
+        && (method.equals("GET") || (method.equals("DELETE") && stored.group(2) == null))) {
+      return Route.of(call -> call.json(stored(method, stored, query)));
     }
     return Route.released(_ -> {
       throw new RequestRefused(
           404,
           "unknown_url",
           "",
-          "The proxy does not serve %s %s. It serves GET %s and POST %s."
-              .formatted(method, path, MODELS, String.join(", ", posts.keySet())));
+          "The proxy does not serve %s %s. It serves GET %s, POST %s, and /v1/files, /v1/batches and /v1/fine_tuning/jobs."
+              .formatted(method, rawPath, MODELS, String.join(", ", posts.keySet())));
     });
+  }
+
+  private JsonNode stored(String method, Matcher path, Map<String, String> query) {
+    String id = path.group(1);
+    if (path.group(2) != null) {
+      return Pages.of(responses.inputItems(id), query, Pages.USUAL_LIMIT);
+    }
+    return method.equals("GET") ? responses.get(id) : responses.delete(id);
   }
 
   private ObjectNode model(String name) {

@@ -53,7 +53,8 @@ public final class ProxyServer implements AutoCloseable {
     this.slots = new Semaphore(client.settings().requestsMax);
     this.memory = new Semaphore(client.settings().bufferedBytesMax);
     this.routes = new ProxyRoutes(client, responses);
-    this.jobs = new JobRoutes(client.settings().folder, new JobWallet(client, auditAll));
+    this.jobs =
+        new JobRoutes(client.settings().folder, new JobWallet(client, routes.chatApis(), auditAll));
     this.vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -69,6 +70,8 @@ public final class ProxyServer implements AutoCloseable {
                 .setIdleTimeout(IDLE_TIMEOUT_S));
     vertx.setPeriodic(
         1, Duration.ofHours(1).toMillis(), _ -> Thread.startVirtualThread(responses::prune));
+    vertx.setPeriodic(
+        1, Duration.ofHours(1).toMillis(), _ -> Thread.startVirtualThread(jobs::prune));
   }
 
   /**
@@ -144,6 +147,7 @@ public final class ProxyServer implements AutoCloseable {
       long timeout = vertx.setTimer(UPLOAD_TIMEOUT.toMillis(), _ -> request.connection().close());
       try {
         admit();
+        readQuery();
       } catch (RequestRefused refused) {
         refusal = refused;
       }
@@ -184,6 +188,14 @@ public final class ProxyServer implements AutoCloseable {
       }
     }
 
+    private void readQuery() {
+      try {
+        request.params().forEach(fields::putIfAbsent);
+      } catch (IllegalArgumentException e) {
+        throw RequestRefused.invalid("", "The URL's query is malformed: " + e.getMessage());
+      }
+    }
+
     private boolean isPreflight() {
       return request.method().name().equals("OPTIONS") && request.headers().contains("Origin");
     }
@@ -205,7 +217,7 @@ public final class ProxyServer implements AutoCloseable {
       ProxyRoutes.Route route =
           JobRoutes.PATH.matcher(path).matches()
               ? ProxyRoutes.Route.of(_ -> serveJob())
-              : routes.find(request.method().name(), path);
+              : routes.find(request.method().name(), String.valueOf(request.path()), fields);
       long keepAlive =
           vertx.setPeriodic(client.settings().keepAlivePeriod.toMillis(), _ -> reply.keepAlive());
       try {
@@ -231,7 +243,6 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private void serveJob() {
-      request.params().forEach(fields::putIfAbsent);
       request.formAttributes().forEach(fields::putIfAbsent);
       jobs.serve(
           new JobRoutes.Request(request.method().name(), path, fields, body.getBytes()),

@@ -64,12 +64,14 @@ final class Purchase {
    *
    * @param onStream called once it is known that the response will be a stream
    * @param ignored receives the fields that are removed from the request
+   * @param cut receives a sentence if the model did not read all of an input
    */
   record Caller(
       Consumer<ObjectNode> listener,
       Runnable onStream,
       BooleanSupplier gone,
-      Consumer<String> ignored) {}
+      Consumer<String> ignored,
+      Consumer<String> cut) {}
 
   private final Context client;
   private final ApiRequest request;
@@ -347,6 +349,10 @@ final class Purchase {
     if (caller.gone.getAsBoolean()) {
       throw new CancellationException("The client has disconnected.");
     }
+  }
+
+  void reportCut(String sentence) {
+    caller.cut.accept(sentence);
   }
 
   void send(ObjectNode event) {

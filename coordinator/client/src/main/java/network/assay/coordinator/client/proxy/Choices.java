@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.proxy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -20,12 +21,18 @@ public final class Choices {
   private final UnaryOperator<ObjectNode> translation;
   private final ObjectNode usage = JsonNodeFactory.instance.objectNode();
   private final ArrayNode choices = JsonNodeFactory.instance.arrayNode();
+  private final List<ObjectNode> finishingChunks = new ArrayList<>();
   private String id = "";
 
   /** The translation is applied to each chunk, or to the whole response. */
   public Choices(ApiCall call, UnaryOperator<ObjectNode> translation) {
     this.call = call;
     this.translation = translation;
+  }
+
+  /** Serves a chat request with any number of choices. */
+  public static void serveChat(ApiCall call) {
+    new Choices(call, UnaryOperator.identity()).serve(split((ObjectNode) call.request().node()));
   }
 
   /**
@@ -60,15 +67,23 @@ public final class Choices {
     }
   }
 
+  /** OpenAI's Java SDK ends a stream once every choice that it has seen is finished. */
   private void pass(ObjectNode chunk, boolean isLast) {
-    if (!isLast) {
-      chunk.remove("usage");
-    } else if (chunk.path("usage") instanceof ObjectNode total) {
-      add(total, usage);
+    if (chunk.path("usage") instanceof ObjectNode total) {
+      if (isLast) {
+        add(total, usage);
+        finishingChunks.forEach(this::send);
+        send(chunk);
+      }
+    } else if (chunk.at("/choices/0/finish_reason").isString()) {
+      finishingChunks.add(chunk);
+    } else {
+      send(chunk);
     }
-    if (isLast || !chunk.path("choices").isEmpty()) {
-      call.event("", translation.apply(chunk).toString());
-    }
+  }
+
+  private void send(ObjectNode chunk) {
+    call.event("", translation.apply(chunk).toString());
   }
 
   private ObjectNode numbered(ObjectNode envelope) {

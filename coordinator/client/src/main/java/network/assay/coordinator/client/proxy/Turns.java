@@ -22,9 +22,26 @@ public final class Turns {
   /** It belongs to the assistant's next text or call. */
   private String reasoning = "";
 
+  private boolean inHistory;
+
+  /** No further text joins the first so many messages. */
+  private int closed;
+
   public Turns(ApiCall call, ObjectNode chat) {
     this.call = call;
     this.messages = chat.putArray("messages");
+  }
+
+  /**
+   * Starts a message of the request. In an earlier one, a part that no model reads is left out
+   * instead of refused.
+   */
+  public void begin(boolean isLatest) {
+    inHistory = !isLatest;
+    // An earlier image must not become a part of the latest question.
+    if (messages.path(messages.size() - 1).path("content").isArray()) {
+      closed = messages.size();
+    }
   }
 
   /** Adds a text to the role's current message, or starts one. */
@@ -42,16 +59,24 @@ public final class Turns {
   /** Adds a string, a content part or a list of parts. */
   public void add(String role, Fields content) {
     if (parts(content).stream().noneMatch(Turns::isImage)) {
-      add(role, text(content));
+      add(role, readable(content));
       return;
     }
     for (Fields part : parts(content)) {
       if (isImage(part)) {
         addImage(current(role), part);
       } else {
-        add(role, text(part));
+        add(role, readable(part));
       }
     }
+  }
+
+  private String readable(Fields content) {
+    return inHistory && content.node().isContainer()
+        ? parts(content).stream()
+            .map(part -> textOrNote(part, "earlier content"))
+            .collect(Collectors.joining("\n"))
+        : text(content);
   }
 
   /** Keeps an earlier reasoning trace for a model whose template shows it. */
@@ -105,15 +130,15 @@ public final class Turns {
         "content",
         parts.stream()
             .filter(part -> !isImage(part))
-            .map(this::resultText)
+            .map(part -> textOrNote(part, "tool result"))
             .collect(Collectors.joining("\n")));
     parts.stream().filter(Turns::isImage).forEach(part -> addImage(message, part));
   }
 
-  private String resultText(Fields part) {
+  private String textOrNote(Fields part, String place) {
     return textOf(part)
         .orElseGet(() -> {
-          call.ignore("tool result of type " + part.get("type").text());
+          call.ignore(place + " of type " + part.get("type").text());
           return RequestCleaner.LEFT_OUT;
         });
   }
@@ -131,6 +156,9 @@ public final class Turns {
   }
 
   private static Optional<String> textOf(Fields part) {
+    if (part.get("type").is("tool_reference")) {
+      return Optional.of("The tool " + part.get("tool_name").text() + " is now available.");
+    }
     return part.node().isContainer()
         ? Stream.of("text", "refusal")
             .map(part::get)
@@ -195,7 +223,11 @@ public final class Turns {
     String role =
         !instructs ? given : messages.isEmpty() || lastRole().equals("system") ? "system" : "user";
     JsonNode last = messages.path(messages.size() - 1);
-    boolean continues = lastRole().equals(role) && !role.equals("tool") && !last.has("tool_calls");
+    boolean continues =
+        lastRole().equals(role)
+            && !role.equals("tool")
+            && !last.has("tool_calls")
+            && messages.size() > closed;
     return withReasoning(continues ? (ObjectNode) last : messages.addObject().put("role", role));
   }
 

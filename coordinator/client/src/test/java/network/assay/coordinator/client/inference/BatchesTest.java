@@ -10,6 +10,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 class BatchesTest {
   @AutoClose private final FakeCoordinator market = new FakeCoordinator();
@@ -130,6 +133,93 @@ class BatchesTest {
           .contains("line 3", "custom_id");
       assertThat(call(proxy, "/files/lock/content", "")).contains("not_found");
       assertThat(market.sessions).isEmpty();
+    }
+  }
+
+  private JsonNode upload(ProxyServer proxy, String name, String lifetimeS) throws Exception {
+    String form =
+        Map.of(
+                "purpose",
+                "batch",
+                "expires_after[anchor]",
+                "created_at",
+                "expires_after[seconds]",
+                lifetimeS)
+            .entrySet()
+            .stream()
+            .map(field ->
+                "--b\r\nContent-Disposition: form-data; name=\"%s\"\r\n\r\n%s\r\n"
+                    .formatted(field.getKey(), field.getValue()))
+            .collect(Collectors.joining());
+    String file =
+        "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\""
+            + name
+            + "\"\r\n\r\n{}\r\n--b--\r\n";
+    Thread.sleep(2); // Ids sort by the millisecond of their creation.
+    return MarketApi.JSON.readTree(call(proxy, "/files", form + file));
+  }
+
+  private void expire(Path record) {
+    MarketApi.JSON.writeValue(
+        record, ((ObjectNode) MarketApi.JSON.readTree(record)).put("expires_at", 1));
+  }
+
+  @Test
+  @Timeout(120)
+  void filesAreOrderedHaveSavableNamesAndExpire() throws Exception {
+    try (var client = market.client(folder).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      assertThat(upload(proxy, "a", "59").at("/error/param").asString()).isEqualTo("expires_after");
+      JsonNode first = upload(proxy, "receipts/a.json", "3600");
+      String second = upload(proxy, "b", "3600").path("id").asString();
+      upload(proxy, "c", "3600");
+      assertThat(first.path("expires_at").asLong())
+          .isEqualTo(first.path("created_at").asLong() + 3_600);
+      assertThat(names(proxy, "order=asc")).containsExactly("receipts_a.json", "b", "c");
+
+      expire(folder.resolve("files/" + second + ".json"));
+      assertThat(call(proxy, "/files/" + second + "/content", "")).contains("has expired");
+      assertThat(names(proxy, "purpose=batch")).containsExactly("c", "receipts_a.json");
+      assertThat(names(proxy, "after=" + second))
+          .as("after a file that is gone")
+          .containsExactly("receipts_a.json");
+      try (var _ = ProxyServer.start(client, 0, false)) {
+        while (Files.exists(folder.resolve("files/" + second))) {
+          Thread.sleep(20);
+        }
+      }
+    }
+  }
+
+  private List<String> names(ProxyServer proxy, String query) throws Exception {
+    return MarketApi.JSON
+        .readTree(call(proxy, "/files?" + query, ""))
+        .findValuesAsString("filename");
+  }
+
+  @Test
+  @Timeout(120)
+  void anExpiredBatchKeepsItsResultsAndNamesWhatItNeverSent() throws Exception {
+    try (var client = market.client(folder).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      String id = create(proxy, IntStream.range(0, 20)).path("id").asString();
+      while (market.requests.size() < 8) {
+        Thread.sleep(20);
+      }
+      expire(folder.resolve("batches/" + id + ".json"));
+      released.complete(true);
+
+      JsonNode batch = ended(proxy, id);
+      assertThat(batch.path("status").asString()).isEqualTo("expired");
+      assertThat(batch.path("model").asString()).isEqualTo("acme/echo");
+      assertThat(batch.at("/request_counts/completed").asInt())
+          .isEqualTo(market.requests.size())
+          .isBetween(8, 9);
+      assertThat(
+              call(proxy, "/files/" + batch.path("error_file_id").asString() + "/content", "")
+                  .lines())
+          .hasSize(20 - market.requests.size())
+          .allMatch(line -> line.contains("batch_expired"));
     }
   }
 }

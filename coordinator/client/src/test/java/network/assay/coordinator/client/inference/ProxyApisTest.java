@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -17,6 +18,7 @@ import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.chat.request.CheckpointRequest;
 import network.assay.oracle.inference.chat.request.Message;
+import network.assay.oracle.inference.chat.request.RequestCleaner;
 import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -26,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** The translations, with a device whose answers the test chooses. */
@@ -331,5 +335,149 @@ class ProxyApisTest {
     assertThat(List.of(responses, messages))
         .allSatisfy(other -> assertThat(other.path("messages")).isEqualTo(chat.path("messages")))
         .allMatch(other -> other.path("reasoning_effort").asString().equals("low"));
+  }
+
+  @Test
+  void everyChoiceOpensBeforeAnyFinishesAndTheUsageHasAChunkOfItsOwn() throws Exception {
+    List<JsonNode> chunks = events("/chat/completions", "'n':2," + HELLO);
+    assertThat(chunks.subList(chunks.size() - 3, chunks.size()))
+        .extracting(chunk ->
+            chunk.at("/choices/0/index")
+                + " "
+                + chunk.at("/choices/0/finish_reason")
+                + " "
+                + chunk.has("usage"))
+        .containsExactly("0 \"stop\" false", "1 \"stop\" false", "1 null true");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "/messages | 'max_tokens':9 | | true",
+        "/chat/completions | 'continue_final_message':true,'add_generation_prompt':false | | true",
+        "/chat/completions | 'reasoning_effort':'high' | ,'prefix':true | true",
+        "/chat/completions | 'max_tokens':9 | | false",
+        "/chat/completions | 'continue_final_message':true,'response_format':{'type':'json_object'} | | false"
+      })
+  void aFinalAssistantTurnIsContinuedWhereTheApiSaysSo(
+      String path, String fields, String mark, boolean continues) throws Exception {
+    String last = "{'role':'assistant','content':'Well'" + Objects.toString(mark, "") + "}";
+    assertThat(
+            post(path, fields + ",'messages':[{'role':'user','content':'hi'}," + last + "]")
+                .statusCode())
+        .isEqualTo(200);
+    assertThat(signed().form().continues()).isEqualTo(continues);
+    assertThat(signed().thinks()).isFalse();
+  }
+
+  @Test
+  void tokenIdsAreOnePromptOrSeveral() throws Exception {
+    assertThat(json("/completions", "'prompt':[1,2]").path("choices")).hasSize(1);
+    assertThat(json("/completions", "'prompt':[[1,2],[3]]").path("choices")).hasSize(2);
+    assertThat(signed().form().tokens()).containsExactly(3);
+    for (String wrong :
+        List.of(
+            "'prompt':[[]]", "'prompt':[1,-2]", "'prompt':[1,'a']", "'prompt':[1],'echo':true")) {
+      assertThat(post("/completions", wrong).statusCode()).as(wrong).isEqualTo(400);
+    }
+    assertThat(market.payloads).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "/chat/completions | messages | {'type':'image_url','image_url':{'url':'http://127.0.0.1:1/a.png'}}",
+        "/chat/completions | messages | {'type':'input_audio','input_audio':{'data':'AA=='}}",
+        "/messages | messages | {'type':'image','source':{'type':'base64','data':'AA=='}}",
+        "/messages | messages | {'type':'document','source':{'type':'base64','data':'AA=='}}",
+        "/responses | input | {'type':'input_file','file_id':'file-1'}"
+      })
+  void anUnreadablePartIsRefusedInTheQuestionAndLeftOutOfTheHistory(
+      String path, String field, String part) throws Exception {
+    String start = "'max_tokens':9,'" + field + "':[{'role':'user','content':[" + part + "]}";
+    assertThat(post(path, start + "]").statusCode()).isEqualTo(400);
+
+    HttpResponse<String> later = post(path, start + ",{'role':'user','content':'half \\ud83d'}]");
+    assertThat(later.headers().firstValue("Assay-Ignored").orElseThrow())
+        .contains("earlier_content_of_type", "lone_surrogate");
+    assertThat(signed().messages().getLast().content())
+        .isEqualTo(RequestCleaner.LEFT_OUT + "\n\nhalf \uFFFD");
+    assertThat(market.payloads).hasSize(1);
+  }
+
+  @Test
+  void claudeCodesBillingLineIsDroppedAndItsDeferredToolsLoadWhenTheyAreFound() throws Exception {
+    String start =
+        """
+        'max_tokens':9,'system':[{'type':'text','text':'x-anthropic-billing-header: cc_version=1; cch=%s;'},\
+        {'type':'text','text':'You edit code.','cache_control':{'type':'ephemeral'}}],\
+        'tools':[{'name':'Notebook','defer_loading':true,'input_schema':{'type':'object'}},\
+        {'name':'Unused','defer_loading':true,'input_schema':{'type':'object'}},\
+        {'name':'ToolSearch','input_schema':{'type':'object'}}],'messages':[{'role':'user','content':'hi'}\
+        """;
+    post("/messages?beta=true", start.formatted("a1") + "]");
+    String system = signed().messages().getFirst().content();
+    post("/messages?beta=true", start.formatted("b2") + "]");
+    assertThat(signed().messages().getFirst().content())
+        .isEqualTo(system)
+        .startsWith("You edit code.")
+        .contains("ToolSearch")
+        .doesNotContain("Notebook");
+
+    String found =
+        """
+        ,{'role':'assistant','content':[{'type':'tool_use','id':'t','name':'ToolSearch','input':{}}]},\
+        {'role':'user','content':[{'type':'tool_result','tool_use_id':'t','content':[{'type':'tool_reference','tool_name':'Notebook'}]}]}]\
+        """;
+    assertThat(
+            post("/messages", start.formatted("c3") + found).headers().firstValue("Assay-Ignored"))
+        .isEmpty();
+    assertThat(signed().messages().getFirst().content())
+        .containsSubsequence("ToolSearch", "Notebook")
+        .doesNotContain("Unused");
+    assertThat(signed().messages().getLast().content())
+        .contains("The tool Notebook is now available.");
+  }
+
+  private JsonNode get(String path) throws Exception {
+    return MarketApi.JSON.readTree(
+        http.send(
+                HttpRequest.newBuilder(proxy.baseUrl().resolve(path)).build(),
+                HttpResponse.BodyHandlers.ofString())
+            .body());
+  }
+
+  @Test
+  void inputItemsArePagedAndCanBeReferredTo() throws Exception {
+    String id =
+        json(
+                "/responses",
+                "'input':[{'role':'user','content':'one'},{'role':'user','content':'two'}]")
+            .path("id")
+            .asString();
+    String items = "/v1/responses/" + id + "/input_items";
+    assertThat(get(items).findValuesAsString("text")).containsExactly("two", "one");
+    JsonNode first = get(items + "?order=asc&limit=1");
+    assertThat(first.path("has_more").asBoolean()).isTrue();
+    assertThat(
+            get(items + "?order=asc&after=" + first.path("last_id").asString())
+                .findValuesAsString("text"))
+        .containsExactly("two");
+
+    post(
+        "/responses",
+        "'input':[{'type':'item_reference','id':'" + first.path("first_id").asString() + "'}]");
+    assertThat(signed().messages().getLast().content()).isEqualTo("one");
+  }
+
+  @Test
+  void anUnknownPathIsQuotedAsItWasSent() throws Exception {
+    assertThat(get("/api/tags").at("/error/message").asString())
+        .contains("GET /api/tags.", "/v1/rerank", "/v1/batches");
+    assertThat(get("/v1").at("/error/message").asString()).contains("GET /v1.");
   }
 }

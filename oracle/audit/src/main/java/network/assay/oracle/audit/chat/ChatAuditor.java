@@ -105,6 +105,7 @@ public final class ChatAuditor implements Auditor {
     try {
       ChatRequest request = ChatRequest.parse(call.body(), call.rules().version());
       request.rawPrompt().ifPresent(read::append);
+      request.form().tokens().forEach(id -> read.append(id).append(' '));
       request
           .messages()
           .forEach(

@@ -49,7 +49,7 @@ public final class EmbeddingAuditor implements Auditor {
       for (int i = 0; i < references.length; i++) {
         int index = batch.get(i);
         float[] delivered = Vectors.decode(output, index, references[i].length);
-        double distance = Vectors.distance(delivered, references[i]);
+        double distance = encoder.distance(delivered, references[i]);
         if (distance > band
             && distance
                 > band
@@ -75,7 +75,7 @@ public final class EmbeddingAuditor implements Auditor {
   /** How far the vector moves when the input runs alone instead of in a batch, or the reverse. */
   private double variation(int[] ids, float[] reference, int firstBatchSize) {
     List<int[]> batch = firstBatchSize > 1 ? List.of(ids) : List.of(ids, ids);
-    return Vectors.distance(encoder.embedTogether(batch)[0], reference);
+    return encoder.distance(encoder.embedTogether(batch)[0], reference);
   }
 
   @Override

@@ -62,12 +62,17 @@ public final class ChatFormat implements ResponseFormat {
     nextChunk(!roleSent).ifPresent(events::add);
     events.add(envelope("chat.completion.chunk"));
     lastChoice(events.getLast(), answer, parser).putObject("delta");
-    if (request.includeUsage()) {
-      events.add(envelope("chat.completion.chunk"));
-      events.getLast().putArray("choices");
-    }
-    events.getLast().set("usage", usage(usage, answer));
+    events.add(usageChunk().set("usage", usage(usage, answer)));
     return events;
+  }
+
+  /**
+   * OpenAI's Java SDK reads only the usage of a chunk that has one, so the finish reason needs its
+   * own. A client that did not ask for the usage expects a choice in every chunk.
+   */
+  private ObjectNode usageChunk() {
+    ObjectNode chunk = chunk(NODES.objectNode());
+    return request.includeUsage() ? chunk.set("choices", NODES.arrayNode()) : chunk;
   }
 
   @Override

@@ -17,13 +17,15 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param texts empty where the request has token arrays
  * @param tokenArrays empty where the request has texts
+ * @param mayCut whether an input may be cut to the model's limit
  */
 public record EmbeddingRequest(
     List<String> texts,
     List<int[]> tokenArrays,
     TokenEncoding tokenEncoding,
     OptionalInt dimensions,
-    boolean base64) {
+    boolean base64,
+    boolean mayCut) {
   public static final String INPUT = "input";
   public static final String DIMENSIONS = "dimensions";
   public static final String TOKEN_ENCODING = "token_encoding";
@@ -61,7 +63,8 @@ public record EmbeddingRequest(
         tokenArrays,
         TokenEncoding.valueOf(encoding.toUpperCase(Locale.ROOT)),
         dimensions(request),
-        choice(request, "encoding_format", "float", "base64").equals(Optional.of("base64")));
+        choice(request, "encoding_format", "float", "base64").equals(Optional.of("base64")),
+        Truncation.isAllowed(request));
   }
 
   public int count() {
@@ -73,7 +76,7 @@ public record EmbeddingRequest(
     return RequestRefused.invalid(INPUT, "input[" + index + "] " + problem);
   }
 
-  private static JsonNode read(byte[] body) {
+  static JsonNode read(byte[] body) {
     try {
       if (JSON.readTree(body) instanceof ObjectNode request) {
         return request;

@@ -1,4 +1,4 @@
-/** OpenAI's embedding requests and responses. */
+/** Requests and responses of embedding models and rerankers. */
 @NullMarked
 package network.assay.oracle.inference.embeddings;
 

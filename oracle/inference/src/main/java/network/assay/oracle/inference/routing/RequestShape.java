@@ -33,7 +33,10 @@ public record RequestShape(long inputTokens, long outputTokens, int conversation
             .asLong(
                 request
                     .path("max_completion_tokens")
-                    .asLong(request.has("input") ? 0 : USUAL_OUTPUT_TOKENS));
+                    .asLong(
+                        request.has("input") || request.has("documents")
+                            ? 0
+                            : USUAL_OUTPUT_TOKENS));
     long imageBytes =
         request.path("messages").findValues("image_url").stream()
             .mapToLong(image ->

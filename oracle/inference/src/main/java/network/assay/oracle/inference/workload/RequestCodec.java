@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.workload;
 
+import java.util.Optional;
 import network.assay.oracle.verify.Finding;
 
 /** Parses requests and checks responses without running the model. Thread-safe. */
@@ -32,6 +33,11 @@ public interface RequestCodec extends AutoCloseable {
    */
   default long inputTokens(byte[] requestBody) {
     return usageMax(requestBody).inputTokens();
+  }
+
+  /** Says which inputs of a valid request are cut to the model's limit. Empty if none is. */
+  default Optional<String> truncation(byte[] requestBody) {
+    return Optional.empty();
   }
 
   /**

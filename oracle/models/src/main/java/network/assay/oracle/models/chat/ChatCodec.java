@@ -210,17 +210,7 @@ public final class ChatCodec implements PromptCodec {
         .forEach((id, amount) -> checkBias(id, amount > 0 && !request.rules().grammar().isEmpty()));
     boolean extended = version >= ChatRequest.EXTENDED;
     String traceEnd = markers.filter(_ -> request.thinks()).map(TraceMarkers::end).orElse("");
-    int[] tokens =
-        request
-            .rawPrompt()
-            .map(tokenizer::raw)
-            .orElseGet(() ->
-                tokenizer.prompt(
-                    request.messages(),
-                    markers.filter(_ -> extended),
-                    !traceEnd.isEmpty(),
-                    date,
-                    cacheKey));
+    int[] tokens = tokens(request, markers.filter(_ -> extended), date, cacheKey);
     if (tokens.length == 0) {
       throw RequestRefused.invalid("messages", "The request gives the model nothing to read.");
     }
@@ -231,6 +221,20 @@ public final class ChatCodec implements PromptCodec {
         Math.min(request.maxTokens().orElse(DEFAULT_MAX_TOKENS), most),
         traceEnd,
         extended);
+  }
+
+  private int[] tokens(
+      ChatRequest request, Optional<TraceMarkers> trace, PromptDate date, Bytes32 cacheKey) {
+    if (!request.form().tokens().isEmpty()) {
+      return request.form().tokensWithin(vocabulary().size());
+    }
+    if (request.rawPrompt().isPresent()) {
+      return tokenizer.raw(request.rawPrompt().get());
+    }
+    return request.form().continues()
+        ? tokenizer.continuation(request.messages(), trace, date, cacheKey)
+        : tokenizer.prompt(
+            request.messages(), trace, markers.isPresent() && request.thinks(), date, cacheKey);
   }
 
   /**

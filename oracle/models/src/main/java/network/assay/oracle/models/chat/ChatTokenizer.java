@@ -99,9 +99,25 @@ final class ChatTokenizer {
       PromptDate date,
       Bytes32 cacheKey) {
     String rendered = render(messages, thinks, date);
-    ArrayNode parts =
-        controlText.split(
-            markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered));
+    return tokenizeRendered(
+        markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered), cacheKey);
+  }
+
+  /** The tokens of a conversation whose last message is the start of the assistant's answer. */
+  int[] continuation(
+      List<Message> messages, Optional<TraceMarkers> markers, PromptDate date, Bytes32 cacheKey) {
+    if (messages.size() == 1) {
+      throw RequestRefused.invalid("messages", "A message must precede the one that is continued.");
+    }
+    String rendered = render(messages.subList(0, messages.size() - 1), false, date);
+    return tokenizeRendered(
+        markers.map(each -> each.finishPrompt(rendered, false)).orElse(rendered)
+            + controlText.escape(messages.getLast().content()),
+        cacheKey);
+  }
+
+  private int[] tokenizeRendered(String rendered, Bytes32 cacheKey) {
+    ArrayNode parts = controlText.split(rendered);
     return withOneStart(
         cacheKey.isZero() || rendered.length() < CACHED_CHARS_MIN
             ? tokenize(parts, true)

@@ -98,6 +98,7 @@ public final class CheckpointCodec implements RequestCodec, AnswerTokens {
           "tools",
           "This model was not trained to call tools. Leave them out, or use a JSON schema as \"response_format\".");
     }
+    var _ = request.chat().form().tokensWithin(vocabulary.size());
     if (!request.chat().options().bias().keySet().stream().allMatch(vocabulary::contains)) {
       throw RequestRefused.invalid(
           "logit_bias",
@@ -140,6 +141,9 @@ public final class CheckpointCodec implements RequestCodec, AnswerTokens {
   @Override
   public synchronized long inputTokens(byte[] requestBody) {
     CheckpointRequest request = request(requestBody);
+    if (!request.chat().form().tokens().isEmpty()) {
+      return request.chat().form().tokens().size();
+    }
     if (tokenizer == null) {
       tokenizer = new NativeTokenizer(model.path(Manifest.TOKENIZER));
     }

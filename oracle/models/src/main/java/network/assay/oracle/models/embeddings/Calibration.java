@@ -9,18 +9,23 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.oracle.inference.embeddings.EmbeddingRequest;
+import network.assay.oracle.inference.embeddings.RerankRequest;
 import network.assay.oracle.inference.embeddings.Vectors;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.embeddings.convert.OnnxFolder;
-import network.assay.oracle.models.embeddings.convert.Settings;
 import network.assay.oracle.models.embeddings.convert.WeightRounding;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Sets the band of a model above its honest variation and below a cheaper run. */
 final class Calibration {
   /** Leaves room for processors and GPUs that the calibration did not run on. */
   private static final double BAND_MIN = 5e-5;
+
+  /** The same for a reranker, in logits. */
+  private static final double LOGIT_BAND_MIN = 5e-4;
 
   private static final int HONEST_MARGIN = 10;
   private static final int CHEAPER_MARGIN = 2;
@@ -46,10 +51,7 @@ final class Calibration {
   private Calibration() {}
 
   static Manifest run(LocalModel model, Consumer<String> progress) {
-    List<int[]> inputs;
-    try (TextTokenizer tokenizer = new TextTokenizer(model, Settings.of(model.manifest()))) {
-      inputs = Stream.concat(TEXTS.stream(), Stream.of(LONG_TEXT)).map(tokenizer::encode).toList();
-    }
+    List<int[]> inputs = inputs(model);
     progress.accept("Measuring how honest runs vary");
     float[][] reference;
     try (Encoder plain = Encoder.open(model, 1, OptLevel.NO_OPT, false)) {
@@ -62,11 +64,12 @@ final class Calibration {
       float[][] padded = served.embedTogether(inputs.subList(0, TEXTS.size()));
       honest =
           Math.max(
-              distances(served.embed(inputs), reference).getMax(),
-              distances(padded, reference).getMax());
+              distances(served, served.embed(inputs), reference).getMax(),
+              distances(served, padded, reference).getMax());
       method.put("hardware", served.hardware());
     }
-    double band = Math.max(BAND_MIN, Double.parseDouble(Vectors.format(HONEST_MARGIN * honest)));
+    double band =
+        Math.max(bandMin(model), Double.parseDouble(Vectors.format(HONEST_MARGIN * honest)));
     method.put(
         "honest",
         "at most %s for %d texts: alone, batched and padded; 1 and 2 threads; with and without graph optimisation"
@@ -76,11 +79,27 @@ final class Calibration {
     return model.manifest().calibrated(Map.of(Manifest.DISTANCE, band), method);
   }
 
+  private static List<int[]> inputs(LocalModel model) {
+    List<String> texts = Stream.concat(TEXTS.stream(), Stream.of(LONG_TEXT)).toList();
+    Map<String, Object> request =
+        RerankWorkload.runs(model.manifest())
+            ? Map.of(
+                "query", "Which bridge is nearest to the ferry?", RerankRequest.DOCUMENTS, texts)
+            : Map.of(EmbeddingRequest.INPUT, texts);
+    try (EmbeddingCodec codec = new EmbeddingCodec(model)) {
+      return codec.tokenize(JsonMapper.shared().writeValueAsBytes(request));
+    }
+  }
+
+  private static double bandMin(LocalModel model) {
+    return RerankWorkload.runs(model.manifest()) ? LOGIT_BAND_MIN : BAND_MIN;
+  }
+
   /** Most models have the least band. A wider one must be near this machine's own calibration. */
   static void requireSound(LocalModel model) {
     double stated = model.manifest().band(Manifest.DISTANCE);
-    if (stated < BAND_MIN
-        || (stated > BAND_MIN
+    if (stated < bandMin(model)
+        || (stated > bandMin(model)
             && stated > HONEST_MARGIN * run(model, _ -> {}).band(Manifest.DISTANCE))) {
       throw new ModelException(
           "The band of %s, %s, cannot tell a cheat from an honest provider. List the model again."
@@ -92,7 +111,7 @@ final class Calibration {
   private static String cheaperRun(
       LocalModel model, List<int[]> inputs, float[][] reference, double band) {
     for (int bits : MANTISSA_BITS) {
-      double nearest = distances(embedRounded(model, bits, inputs), reference).getMin();
+      double nearest = roundedDistances(model, bits, inputs, reference).getMin();
       if (nearest > CHEAPER_MARGIN * band) {
         return "at least %s with weights rounded to %d mantissa bits"
             .formatted(Vectors.format(nearest), bits);
@@ -103,20 +122,22 @@ final class Calibration {
             .formatted(model.manifest().name(), Vectors.format(band)));
   }
 
-  private static float[][] embedRounded(LocalModel model, int mantissaBits, List<int[]> inputs) {
+  private static DoubleSummaryStatistics roundedDistances(
+      LocalModel model, int mantissaBits, List<int[]> inputs, float[][] reference) {
     try (OnnxFolder copies = OnnxFolder.copied(model)) {
       WeightRounding.round(copies, mantissaBits);
       try (Encoder cheaper = Encoder.open(copies.model(), 1, OptLevel.NO_OPT, false)) {
-        return cheaper.embed(inputs);
+        return distances(cheaper, cheaper.embed(inputs), reference);
       }
     } catch (IOException e) {
       throw new ModelException("Cannot write a temporary copy of the model: " + e.getMessage(), e);
     }
   }
 
-  private static DoubleSummaryStatistics distances(float[][] vectors, float[][] reference) {
+  private static DoubleSummaryStatistics distances(
+      Encoder encoder, float[][] vectors, float[][] reference) {
     return IntStream.range(0, vectors.length)
-        .mapToDouble(i -> Vectors.distance(vectors[i], reference[i]))
+        .mapToDouble(i -> encoder.distance(vectors[i], reference[i]))
         .summaryStatistics();
   }
 }

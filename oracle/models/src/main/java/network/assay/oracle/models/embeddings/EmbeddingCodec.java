@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import network.assay.oracle.inference.embeddings.EmbeddingRequest;
 import network.assay.oracle.inference.embeddings.Vectors;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -20,65 +19,72 @@ import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.models.embeddings.convert.Settings;
 import network.assay.oracle.verify.Finding;
 
-/** Parses embedding requests and checks answers. The transcript is each input's token count. */
+/**
+ * Parses the requests of an embedding model or a reranker, and checks answers. A reranker's vectors
+ * have one number. The transcript is each input's token count.
+ */
 public final class EmbeddingCodec implements RequestCodec {
   private final Settings settings;
-  private final TextTokenizer tokenizer;
-  private final TokenArrays tokenArrays;
-  private final ParsedRequests<List<int[]>> parsed = new ParsedRequests<>();
+  private final EncoderInputs.Reader reader;
+  private final ParsedRequests<EncoderInputs> parsed = new ParsedRequests<>();
 
   EmbeddingCodec(LocalModel model) {
     this.settings = Settings.of(model.manifest());
-    this.tokenizer = new TextTokenizer(model, settings);
-    this.tokenArrays = new TokenArrays(tokenizer, settings.vocabulary());
+    this.reader =
+        RerankWorkload.runs(model.manifest()) ? new PairReader(model) : new TextReader(model);
   }
 
   /** The ids that the model reads for each input of a valid request. */
   public List<int[]> tokenize(byte[] requestBody) {
+    return inputs(requestBody).ids();
+  }
+
+  private EncoderInputs inputs(byte[] requestBody) {
     return parsed.get(requestBody, this::parse);
   }
 
-  private List<int[]> parse(byte[] requestBody) {
-    EmbeddingRequest request = EmbeddingRequest.parse(requestBody);
-    requireFit(request);
-    List<int[]> inputs =
-        request.texts().isEmpty()
-            ? tokenArrays.read(request.tokenArrays(), request.tokenEncoding())
-            : request.texts().stream().map(tokenizer::encode).toList();
-    for (int i = 0; i < inputs.size(); i++) {
-      int[] ids = inputs.get(i);
-      if (ids.length == 0 || Arrays.stream(ids).anyMatch(id -> id >= settings.vocabulary())) {
-        throw EmbeddingRequest.invalidInput(
-            i, "has no tokens, or a token that the model has no weights for.");
+  private EncoderInputs parse(byte[] requestBody) {
+    EncoderInputs inputs = reader.read(requestBody);
+    for (int i = 0; i < inputs.ids().size(); i++) {
+      int[] ids = inputs.ids().get(i);
+      if (ids.length == 0
+          || Arrays.stream(ids).anyMatch(id -> Encoder.tokenOf(id) >= settings.vocabulary())) {
+        throw RequestRefused.invalid(
+            inputs.field(),
+            inputs.field()
+                + "["
+                + i
+                + "] has no tokens, or a token that the model has no weights for.");
       }
     }
     return inputs;
-  }
-
-  private void requireFit(EmbeddingRequest request) {
-    int dimensions = settings.dimensions();
-    if (request.dimensions().orElse(dimensions) != dimensions) {
-      throw RequestRefused.invalid(
-          EmbeddingRequest.DIMENSIONS,
-          "This model's vectors have %d dimensions. Leave out dimensions, or set it to %d."
-              .formatted(dimensions, dimensions));
-    }
-    int inputsMax = Answer.BYTES_MAX / (dimensions * Float.BYTES + Integer.BYTES);
-    if (request.count() > inputsMax) {
-      throw RequestRefused.invalid(
-          EmbeddingRequest.INPUT,
-          "The request has %d inputs. Send at most %d at a time to this model."
-              .formatted(request.count(), inputsMax));
-    }
   }
 
   public static Answer answer(List<int[]> inputs, float[][] vectors) {
     return new Answer(Vectors.encode(vectors), transcript(inputs), usage(inputs));
   }
 
+  /**
+   * Refuses a cut that the request forbids. {@link #check} does not, because a released agent
+   * answers such a request in good faith.
+   */
   @Override
   public Usage usageMax(byte[] requestBody) {
-    return usage(tokenize(requestBody));
+    EncoderInputs inputs = inputs(requestBody);
+    Optional<String> overflow = inputs.overflow().filter(_ -> !inputs.mayCut());
+    if (overflow.isPresent()) {
+      throw new RequestRefused(
+          400,
+          RequestRefused.TOO_LONG,
+          inputs.field(),
+          overflow.get() + " The request forbids a cut.");
+    }
+    return usage(inputs.ids());
+  }
+
+  @Override
+  public Optional<String> truncation(byte[] requestBody) {
+    return inputs(requestBody).overflow().map(overflow -> overflow + " The rest was cut off.");
   }
 
   @Override
@@ -145,6 +151,6 @@ public final class EmbeddingCodec implements RequestCodec {
 
   @Override
   public void close() {
-    tokenizer.close();
+    reader.close();
   }
 }

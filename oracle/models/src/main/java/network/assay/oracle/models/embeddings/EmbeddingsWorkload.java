@@ -1,21 +1,17 @@
 package network.assay.oracle.models.embeddings;
 
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import network.assay.oracle.inference.embeddings.EmbeddingFormat;
 import network.assay.oracle.inference.embeddings.EmbeddingRequest;
 import network.assay.oracle.inference.manifest.LocalModel;
-import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Workload;
-import network.assay.oracle.models.embeddings.convert.EmbeddingConverter;
+import network.assay.oracle.models.embeddings.convert.EncoderKind;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Text embeddings, as sentence-transformers computes them. */
@@ -32,7 +28,7 @@ public final class EmbeddingsWorkload implements Workload {
 
   @Override
   public Importer importer() {
-    return new EmbeddingImporter();
+    return new EncoderImporter(EncoderKind.EMBEDDINGS);
   }
 
   @Override
@@ -60,39 +56,6 @@ public final class EmbeddingsWorkload implements Workload {
     } catch (ModelException e) {
       codec.close();
       throw e;
-    }
-  }
-
-  private static final class EmbeddingImporter implements Importer {
-    @Override
-    public List<String> select(List<String> listing, Optional<String> precision) {
-      return EmbeddingConverter.select(listing);
-    }
-
-    @Override
-    public List<String> refine(Path source, List<String> selected) {
-      return EmbeddingConverter.refine(source, selected);
-    }
-
-    @Override
-    public void check(Path source, List<String> selected, Optional<String> precision) {
-      EmbeddingConverter.check(source, selected, precision);
-    }
-
-    @Override
-    public Converted convert(
-        Path source,
-        List<String> selected,
-        Optional<String> precision,
-        Path target,
-        Consumer<String> progress) {
-      progress.accept("Converting the model to ONNX");
-      return EmbeddingConverter.convert(source, selected, precision, target);
-    }
-
-    @Override
-    public Manifest calibrate(LocalModel model, Consumer<String> progress) {
-      return Calibration.run(model, progress);
     }
   }
 

@@ -18,10 +18,12 @@ final class Head {
   private static final String BIAS = "linear.bias";
 
   private final Settings settings;
+  private final boolean scores;
   private final List<UnaryOperator<float[]>> steps = new ArrayList<>();
 
   Head(LocalModel model) {
     this.settings = Settings.of(model.manifest());
+    this.scores = RerankWorkload.runs(model.manifest());
     for (Settings.Step step : settings.steps()) {
       steps.add(
           step == Settings.Step.NORMALIZE
@@ -52,6 +54,13 @@ final class Head {
           "The model did not produce " + settings.dimensions() + " finite numbers.");
     }
     return vector;
+  }
+
+  /** A logit may be near zero, so a reranker's distance is not relative. */
+  double distance(float[] vector, float[] reference) {
+    return scores
+        ? Math.abs((double) vector[0] - reference[0])
+        : Vectors.distance(vector, reference);
   }
 
   private static float[] normalize(float[] vector) {

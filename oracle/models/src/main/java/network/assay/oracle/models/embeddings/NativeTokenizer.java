@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 import network.assay.oracle.inference.manifest.ModelException;
 
 /**
@@ -38,6 +39,25 @@ public final class NativeTokenizer implements AutoCloseable {
       long encoding = LIBRARY.encode(handle, text, addSpecialTokens);
       try {
         return Arrays.stream(LIBRARY.getTokenIds(encoding)).mapToInt(id -> (int) id).toArray();
+      } finally {
+        LIBRARY.deleteEncoding(encoding);
+      }
+    });
+  }
+
+  /**
+   * Two texts with their special tokens. Ids of the second segment have {@link
+   * Encoder#SECOND_TEXT}.
+   */
+  int[] encodePair(String first, String second) {
+    return guard.use(() -> {
+      long encoding = LIBRARY.encodeDual(handle, first, second, true);
+      try {
+        long[] ids = LIBRARY.getTokenIds(encoding);
+        long[] types = LIBRARY.getTypeIds(encoding);
+        return IntStream.range(0, ids.length)
+            .map(at -> (int) ids[at] | (types[at] == 0 ? 0 : Encoder.SECOND_TEXT))
+            .toArray();
       } finally {
         LIBRARY.deleteEncoding(encoding);
       }

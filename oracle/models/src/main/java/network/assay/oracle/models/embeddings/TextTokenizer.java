@@ -34,7 +34,7 @@ final class TextTokenizer implements AutoCloseable {
   }
 
   /** The ids that the model reads for a text. */
-  int[] encode(String text) {
+  EncoderInputs.Input encode(String text) {
     String prepared = strip(withoutLoneSurrogates(settings.prompt() + text));
     return frame(
         tokenizer.encode(
@@ -42,7 +42,7 @@ final class TextTokenizer implements AutoCloseable {
   }
 
   /** The ids that the model reads for its own ids, which may lack the special tokens. */
-  int[] complete(int[] ids) {
+  EncoderInputs.Input complete(int[] ids) {
     return frame(
         isFramed(ids) ? Arrays.copyOfRange(ids, prefix.length, ids.length - suffix.length) : ids);
   }
@@ -61,16 +61,16 @@ final class TextTokenizer implements AutoCloseable {
     tokenizer.close();
   }
 
-  private int[] frame(int[] content) {
+  private EncoderInputs.Input frame(int[] content) {
     int kept = Math.min(content.length, contentTokensMax);
     int[] ids = Arrays.copyOf(prefix, prefix.length + kept + suffix.length);
     System.arraycopy(content, 0, ids, prefix.length, kept);
     System.arraycopy(suffix, 0, ids, prefix.length + kept, suffix.length);
-    return ids;
+    return new EncoderInputs.Input(ids, ids.length + content.length - kept);
   }
 
   /** JavaScript's text splitters cut emoji in half, and the native library needs valid Unicode. */
-  private static String withoutLoneSurrogates(String text) {
+  static String withoutLoneSurrogates(String text) {
     int[] points =
         text.codePoints()
             .map(c -> Character.getType(c) == Character.SURROGATE ? 0xFFFD : c)

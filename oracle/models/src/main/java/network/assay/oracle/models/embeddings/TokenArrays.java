@@ -44,11 +44,11 @@ final class TokenArrays {
   }
 
   /** The ids that the model reads for each array. */
-  List<int[]> read(List<int[]> arrays, TokenEncoding stated) {
+  List<EncoderInputs.Input> read(List<int[]> arrays, TokenEncoding stated) {
     boolean unstated = stated == TokenEncoding.UNSTATED;
     if (stated == TokenEncoding.MODEL
         || (unstated && arrays.stream().allMatch(tokenizer::isFramed))) {
-      List<int[]> ids =
+      List<EncoderInputs.Input> ids =
           IntStream.range(0, arrays.size()).mapToObj(i -> own(arrays.get(i), i)).toList();
       if (unstated && arrays.stream().allMatch(TokenArrays::isCanonical)) {
         throw RequestRefused.invalid(
@@ -68,7 +68,7 @@ final class TokenArrays {
     return texts.stream().map(tokenizer::encode).toList();
   }
 
-  private int[] own(int[] ids, int index) {
+  private EncoderInputs.Input own(int[] ids, int index) {
     if (Arrays.stream(ids).anyMatch(id -> id >= vocabulary)) {
       throw EmbeddingRequest.invalidInput(
           index, "has an id outside the model's vocabulary of " + vocabulary + " tokens.");

@@ -23,6 +23,7 @@ import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.inference.workload.Importer;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
+import network.assay.oracle.models.embeddings.RerankWorkload;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.verify.attest.Hashes;
 
@@ -213,7 +214,13 @@ public final class ModelImport {
 
   /** Cached by content, so that other spellings of the same import share one calibration. */
   private Manifest calibrate(LocalModel draft, Consumer<String> progress) throws IOException {
-    String key = key(ManifestJson.hash(draft.manifest().named("")).hex());
+    // Rerankers came later. Their importer must not change the key of any other model's
+    // calibration.
+    Stream<Workload> importers =
+        store.workloads().stream()
+            .filter(each ->
+                !(each instanceof RerankWorkload) || each.kind().equals(draft.manifest().kind()));
+    String key = key(importers, ManifestJson.hash(draft.manifest().named("")).hex());
     return folder.exclusively(
         key,
         _ -> {
@@ -234,10 +241,12 @@ public final class ModelImport {
 
   /** A cache key that changes with the parts and with any importer's version. */
   private String key(String... parts) {
+    return key(store.workloads().stream(), parts);
+  }
+
+  private static String key(Stream<Workload> importers, String... parts) {
     Stream<String> versions =
-        store.workloads().stream()
-            .map(workload -> workload.kind() + " " + workload.importer().version())
-            .sorted();
+        importers.map(workload -> workload.kind() + " " + workload.importer().version()).sorted();
     String text = Stream.concat(Stream.of(parts), versions).collect(Collectors.joining("\n"));
     return Hashes.sha256Hex(text.getBytes(StandardCharsets.UTF_8));
   }

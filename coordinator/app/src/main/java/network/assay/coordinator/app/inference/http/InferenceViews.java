@@ -134,13 +134,15 @@ final class InferenceViews {
     }
   }
 
-  record Result(ObjectNode receipt, String output, @Nullable String transcript) {
+  record Result(
+      ObjectNode receipt, String output, @Nullable String transcript, @Nullable String truncated) {
     static Result of(RequestRelay.Delivery delivery) {
       boolean sealed = delivery.receipt().request().message().sealed();
       return new Result(
           delivery.receipt().toTree(),
           base64(delivery.output()),
-          sealed ? base64(delivery.transcript()) : null);
+          sealed ? base64(delivery.transcript()) : null,
+          delivery.truncation().orElse(null));
     }
   }
 

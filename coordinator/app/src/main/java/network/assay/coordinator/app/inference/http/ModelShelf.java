@@ -20,6 +20,7 @@ import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.models.chat.ChatWorkload;
+import network.assay.oracle.models.embeddings.RerankWorkload;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -120,12 +121,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
     String request =
         (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")
             + "curl http://127.0.0.1:8484%s \\\n  -d '{\"model\": \"%s\", %s}'"
-                .formatted(
-                    model.workload().route(),
-                    name,
-                    chats
-                        ? "\"messages\": [{\"role\": \"user\", \"content\": \"Hello\"}]"
-                        : "\"input\": \"Hello\"");
+                .formatted(model.workload().route(), name, example(manifest.kind(), chats));
     return new Row(
         name,
         manifest.kind(),
@@ -138,6 +134,15 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         inference.auditRecords().of(id),
         request,
         manifest.calibration().getOrDefault(Manifest.RULES_OUT, ""));
+  }
+
+  private static String example(String kind, boolean chats) {
+    if (chats) {
+      return "\"messages\": [{\"role\": \"user\", \"content\": \"Hello\"}]";
+    }
+    return kind.equals(RerankWorkload.KIND)
+        ? "\"query\": \"Which is a fruit?\", \"documents\": [\"A hammer\", \"An apple\"]"
+        : "\"input\": \"Hello\"";
   }
 
   private static Seller seller(OfferBook.Available each) {

@@ -80,6 +80,7 @@ final class OpenAiReply implements PaidRelay.Reply {
 
   void finish(RequestRelay.Delivery delivery) throws IOException {
     if (!format().streams()) {
+      delivery.truncation().ifPresent(sentence -> response.setHeader("Assay-Truncated", sentence));
       writeJson(
           response, withReceipt(format().whole(delivery.output(), usage(delivery)), delivery));
       return;

@@ -1,7 +1,10 @@
 package network.assay.coordinator.client.inference.internal;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.Payload;
+import network.assay.oracle.inference.chat.request.HistoryRepair;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
@@ -12,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
  * Puts a chat request's images into its body, small enough for a signed request. Only the consumer
  * does this: providers and oracles never fetch a URL.
  */
-public record RequestImages(ImageFetcher fetcher) {
+public record RequestImages(ImageFetcher fetcher, HistoryRepair repair) {
   /** The most bytes of a request before its images are scaled down. */
   public static final int BODY_BYTES_MAX = 48_000_000;
 
@@ -31,27 +34,41 @@ public record RequestImages(ImageFetcher fetcher) {
 
   /** Returns the same array if the request has no image. Changes the tree. */
   public byte[] inline(JsonNode request, byte[] body) {
-    List<Fields> urls =
-        new Fields(request, "")
-            .get("messages").items(Integer.MAX_VALUE).stream()
-                .map(message -> message.get("content"))
-                .filter(content -> content.node().isArray())
-                .flatMap(content -> content.items(Integer.MAX_VALUE).stream())
-                .filter(part -> part.get("type").is("image_url"))
-                .map(RequestImages::imageOf)
-                .toList();
-    if (urls.size() > IMAGES_MAX) {
-      throw urls.get(IMAGES_MAX)
+    List<Fields> messages = new Fields(request, "").get("messages").items(Integer.MAX_VALUE);
+    List<Fields> images = messages.stream().flatMap(RequestImages::imageParts).toList();
+    if (images.size() > IMAGES_MAX) {
+      throw images
+          .get(IMAGES_MAX)
           .refuse("exceeds the limit of " + IMAGES_MAX + " images in one request");
     }
-    List<Part> parts =
-        urls.stream()
-            .map(image ->
-                new Part(
-                    (ObjectNode) image.node(),
-                    new Picture(image.get("url"), fetcher.read(image.get("url")))))
-            .toList();
-    return parts.isEmpty() ? body : fitted(request, parts);
+    List<Part> parts = new ArrayList<>();
+    for (int at = 0; at < messages.size(); at++) {
+      for (Fields part : imageParts(messages.get(at)).toList()) {
+        try {
+          parts.add(read(imageOf(part)));
+        } catch (RequestRefused refused) {
+          if (HistoryRepair.isQuestion(request.path("messages"), at)) {
+            throw refused;
+          }
+          // Such as a link that has expired since its turn.
+          repair.leaveOut(
+              (ObjectNode) part.node(), messages.get(at).node().path("role").asString(""));
+        }
+      }
+    }
+    return images.isEmpty() ? body : fitted(request, parts);
+  }
+
+  private static Stream<Fields> imageParts(Fields message) {
+    Fields content = message.get("content");
+    return content.node().isArray()
+        ? content.items(Integer.MAX_VALUE).stream().filter(part -> part.get("type").is("image_url"))
+        : Stream.empty();
+  }
+
+  private Part read(Fields image) {
+    return new Part(
+        (ObjectNode) image.node(), new Picture(image.get("url"), fetcher.read(image.get("url"))));
   }
 
   /** Some clients give the URL in place of the object that holds it. */

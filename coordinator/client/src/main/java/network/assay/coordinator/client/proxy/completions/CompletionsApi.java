@@ -51,10 +51,11 @@ public final class CompletionsApi implements Api {
           .put("top_logprobs", request.get("logprobs").integer(0, SamplerOptions.TOP_K_MAX));
     }
     Fields prompt = request.get("prompt");
+    boolean isList = prompt.node().isArray() && !prompt.node().path(0).isNumber();
     List<ObjectNode> requests =
-        (prompt.node().isArray() ? prompt.items(Choices.COUNT_MAX) : List.of(prompt))
+        (isList ? prompt.items(Choices.COUNT_MAX) : List.of(prompt))
             .stream()
-                .flatMap(each -> Choices.split(chat.put("prompt", each.text())).stream())
+                .flatMap(each -> Choices.split(chat.set("prompt", textOrTokens(each))).stream())
                 .toList();
     if (requests.isEmpty() || requests.size() > Choices.COUNT_MAX) {
       throw prompt.refuse("and \"n\" must make 1 to " + Choices.COUNT_MAX + " choices");
@@ -65,11 +66,22 @@ public final class CompletionsApi implements Api {
           .get("echo")
           .refuse("cannot be combined with \"logprobs\": the prompt's probabilities are not sold");
     }
+    if (echoes && requests.stream().anyMatch(each -> each.path("prompt").isArray())) {
+      throw request.get("echo").refuse("needs the prompt as text");
+    }
     new Choices(
             call,
             envelope ->
-                translate(envelope, index -> requests.get(index).path("prompt").asString(), echoes))
+                translate(
+                    envelope, index -> requests.get(index).path("prompt").asString(""), echoes))
         .serve(requests);
+  }
+
+  private static JsonNode textOrTokens(Fields prompt) {
+    if (!prompt.node().isString() && !prompt.node().isArray()) {
+      throw prompt.refuse("must be a string or an array of token ids");
+    }
+    return prompt.node();
   }
 
   private static ObjectNode translate(

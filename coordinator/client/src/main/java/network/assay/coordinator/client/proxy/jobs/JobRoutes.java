@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.proxy.internal.Pages;
 import network.assay.coordinator.client.text.JsonLines;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JacksonException;
@@ -54,7 +56,15 @@ public final class JobRoutes implements AutoCloseable {
    * @param fields of the query and the form, and an upload's {@code filename}
    */
   @SuppressWarnings("ArrayRecordComponent")
-  public record Request(String method, String path, Map<String, String> fields, byte[] body) {}
+  public record Request(String method, String path, Map<String, String> fields, byte[] body) {
+    private String field(String name) {
+      return fields.getOrDefault(name, "");
+    }
+
+    private ObjectNode page(List<ObjectNode> newestFirst) {
+      return Pages.of(newestFirst, fields, Pages.USUAL_LIMIT);
+    }
+  }
 
   private interface Task {
     void run(String id) throws IOException, InterruptedException;
@@ -82,6 +92,15 @@ public final class JobRoutes implements AutoCloseable {
     tunings.records().all().stream()
         .filter(TuningJobs::isOpen)
         .forEach(job -> start(job, tunings::run));
+  }
+
+  /** Deletes the files that have expired. */
+  public void prune() {
+    try {
+      files.deleteExpired();
+    } catch (IOException | RequestRefused e) {
+      wallet.warn("Expired files cannot be deleted: " + e);
+    }
   }
 
   private ObjectNode start(ObjectNode object, Task task) {
@@ -131,36 +150,34 @@ public final class JobRoutes implements AutoCloseable {
   }
 
   private JsonNode answer(String route, String id, Request request) throws IOException {
-    String purpose = request.fields.getOrDefault("purpose", "");
+    String purpose = request.field("purpose");
     return switch (route) {
       case "POST files" -> upload(request, purpose);
-      case "GET files" ->
-          Records.page(
-              files.records().all().stream()
-                  .filter(
-                      file -> purpose.isEmpty() || file.path("purpose").asString().equals(purpose))
-                  .toList(),
-              request.fields);
-      case "GET files/ID" -> files.records().get(id);
+      case "GET files" -> Pages.of(files.list(purpose), request.fields, Pages.LIMIT_MAX);
+      case "GET files/ID" -> files.get(id);
       case "DELETE files/ID" -> files.delete(id);
       case "POST batches" ->
           start(
               batches.create(CoordinatorApi.JSON.readValue(request.body, ObjectNode.class)),
               batches::run);
-      case "GET batches" -> Records.page(batches.records().all(), request.fields);
+      case "GET batches" -> request.page(batches.records().all());
       case "GET batches/ID" -> batches.records().get(id);
       case "POST batches/ID/cancel" -> batches.cancel(id);
       case "POST fine_tuning/jobs" ->
           start(
               tunings.create(CoordinatorApi.JSON.readValue(request.body, ObjectNode.class)),
               tunings::run);
-      case "GET fine_tuning/jobs" -> Records.page(tunings.records().all(), request.fields);
+      case "GET fine_tuning/jobs" -> request.page(tunings.list(request.fields));
       case "GET fine_tuning/jobs/ID" -> tunings.records().get(id);
-      case "GET fine_tuning/jobs/ID/events" -> Records.page(tunings.events(id), request.fields);
+      case "GET fine_tuning/jobs/ID/events" -> request.page(tunings.events(id));
+      case "GET fine_tuning/jobs/ID/checkpoints" -> request.page(tunings.checkpoints(id));
       case "POST fine_tuning/jobs/ID/cancel" -> tunings.end(id, "cancelled", _ -> {});
       default ->
           throw new RequestRefused(
-              404, "unknown_url", "", "The proxy does not serve " + route + ".");
+              404,
+              "unknown_url",
+              "",
+              "The proxy does not serve " + request.method + " " + request.path + ".");
     };
   }
 
@@ -173,7 +190,12 @@ public final class JobRoutes implements AutoCloseable {
     if (name == null || purpose.isEmpty()) {
       throw RequestRefused.invalid("file", "Send a multipart form with \"file\" and \"purpose\".");
     }
-    return files.add(name, purpose, out -> out.write(request.body));
+    OptionalLong lifetimeS =
+        Uploads.lifetimeS(
+            "expires_after",
+            request.field("expires_after[anchor]"),
+            request.field("expires_after[seconds]"));
+    return files.add(name, purpose, lifetimeS, out -> out.write(request.body));
   }
 
   @Override

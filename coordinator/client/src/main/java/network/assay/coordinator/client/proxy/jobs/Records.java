@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -136,26 +135,5 @@ final class Records {
     } catch (JacksonException _) {
       return Stream.empty();
     }
-  }
-
-  /** OpenAI's list, with {@code after} and {@code limit}. */
-  static ObjectNode page(List<ObjectNode> all, Map<String, String> query) {
-    int from =
-        all.stream()
-                .map(each -> each.path("id").asString())
-                .toList()
-                .indexOf(query.getOrDefault("after", ""))
-            + 1;
-    String limit = query.getOrDefault("limit", "");
-    int to =
-        Math.min(
-            all.size(), from + (limit.matches("[1-9]\\d{0,4}") ? Integer.parseInt(limit) : 20));
-    ObjectNode list =
-        CoordinatorApi.JSON
-            .createObjectNode()
-            .put("object", "list")
-            .put("has_more", to < all.size());
-    list.putArray("data").addAll(all.subList(from, to));
-    return list;
   }
 }

@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.finetune.Examples;
@@ -26,6 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
   private static final FineTuning.Settings DEFAULT = FineTuning.Settings.DEFAULT;
   private static final int OFFER_WAIT_S = 300;
+  private static final Pattern METADATA_KEY = Pattern.compile("metadata\\[(.*)]");
 
   ObjectNode create(ObjectNode request) {
     if (!request.at("/method/type").asString("supervised").equals("supervised")) {
@@ -100,6 +104,27 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
         });
   }
 
+  /** Newest first. A query selects by {@code metadata[KEY]=VALUE}, or by {@code metadata=null}. */
+  List<ObjectNode> list(Map<String, String> query) {
+    return records.all().stream()
+        .filter(job ->
+            query.entrySet().stream().allMatch(filter -> matches(job.path("metadata"), filter)))
+        .toList();
+  }
+
+  private static boolean matches(JsonNode metadata, Map.Entry<String, String> filter) {
+    Matcher key = METADATA_KEY.matcher(filter.getKey());
+    return key.matches()
+        ? metadata.path(key.group(1)).asString("").equals(filter.getValue())
+        : !filter.equals(Map.entry("metadata", "null")) || metadata.isEmpty();
+  }
+
+  /** A checkpoint is a model that can be used, and only a job's result becomes one. */
+  List<ObjectNode> checkpoints(String id) {
+    var _ = records.get(id);
+    return List.of();
+  }
+
   List<ObjectNode> events(String id) {
     List<ObjectNode> events = new ArrayList<>();
     records.readLog(records.get(id).path("id").asString(), events::add);
@@ -126,7 +151,11 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
         if (name.startsWith("adapter_") || name.startsWith("receipts/")) {
           results.add(
               files
-                  .add(name, "fine-tune-results", out -> Files.copy(folder.resolve(name), out))
+                  .add(
+                      name,
+                      "fine-tune-results",
+                      OptionalLong.empty(),
+                      out -> Files.copy(folder.resolve(name), out))
                   .path("id"));
         }
       }

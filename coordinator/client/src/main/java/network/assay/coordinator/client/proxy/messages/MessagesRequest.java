@@ -2,6 +2,7 @@ package network.assay.coordinator.client.proxy.messages;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Turns;
@@ -27,21 +28,24 @@ final class MessagesRequest {
           "cache_control",
           "service_tier");
 
+  /**
+   * Claude Code starts its system prompt with this line for Anthropic's accounts. It differs
+   * between conversations, so nothing after it could be cached.
+   */
+  private static final Pattern BILLING_LINE =
+      Pattern.compile("\\Ax-anthropic-billing-header:[^\\n]*\\n*");
+
   private MessagesRequest() {}
 
   static ObjectNode toChat(ApiCall call) {
     Fields request = call.request();
     ObjectNode chat = call.startChat(SAME, TRANSLATED);
-    Turns turns = new Turns(call, chat);
-    if (!request.get("system").isAbsent()) {
-      turns.add("system", Turns.text(request.get("system")));
-    }
-    for (Fields message : request.get("messages").items(ApiCall.ITEMS_MAX)) {
-      Fields content = message.get("content");
-      for (Fields block :
-          content.node().isArray() ? content.items(ApiCall.ITEMS_MAX) : List.of(content)) {
-        add(turns, message.get("role").text(), block);
-      }
+    addConversation(request, new Turns(call, chat));
+    JsonNode last = chat.path("messages").path(chat.path("messages").size() - 1);
+    if (last.path("role").asString("").equals("assistant")
+        && !last.has("tool_calls")
+        && !last.path("content").asString("").isEmpty()) {
+      chat.put("continue_final_message", true);
     }
     // In this API, a model thinks only on request, whatever the effort.
     if (chat.has("thinking") && !request.get("thinking").get("type").is("disabled")) {
@@ -52,7 +56,7 @@ final class MessagesRequest {
           .ifPresent(effort -> chat.put("reasoning_effort", effort));
     }
     request.node().optional("stop_sequences").ifPresent(stops -> chat.set("stop", stops));
-    request.get("tools").items(ApiCall.ITEMS_MAX).forEach(tool -> addTool(call, chat, tool));
+    DeferredTools.offered(request).forEach(tool -> addTool(call, chat, tool));
     if (chat.has("tools") && !request.get("tool_choice").isAbsent()) {
       choose(chat, request.get("tool_choice"));
     }
@@ -69,6 +73,21 @@ final class MessagesRequest {
     return chat;
   }
 
+  private static void addConversation(Fields request, Turns turns) {
+    if (!request.get("system").isAbsent()) {
+      turns.add("system", BILLING_LINE.matcher(Turns.text(request.get("system"))).replaceFirst(""));
+    }
+    List<Fields> messages = request.get("messages").items(ApiCall.ITEMS_MAX);
+    for (int at = 0; at < messages.size(); at++) {
+      turns.begin(at == messages.size() - 1);
+      Fields content = messages.get(at).get("content");
+      for (Fields block :
+          content.node().isArray() ? content.items(ApiCall.ITEMS_MAX) : List.of(content)) {
+        add(turns, messages.get(at).get("role").text(), block);
+      }
+    }
+  }
+
   private static void add(Turns turns, String role, Fields block) {
     switch (block.node().path("type").asString("")) {
       case "tool_use" ->
@@ -78,7 +97,10 @@ final class MessagesRequest {
               .put("arguments", block.get("input").node().toString());
       case "tool_result" -> turns.addResult(block.get("tool_use_id"), block.get("content"));
       case "thinking" -> turns.addReasoning(block.node().path("thinking").asString(""));
-      case "redacted_thinking", "server_tool_use", "web_search_tool_result" -> {}
+      case "redacted_thinking",
+          "server_tool_use",
+          "web_search_tool_result",
+          "tool_search_tool_result" -> {}
       default ->
           turns.add(
               role,

@@ -13,11 +13,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.service.NewFiles;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Keeps each response with its input for 30 days, so that later requests can refer to it.
@@ -26,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 public final class ResponseStore {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final Duration AGE_MAX = Duration.ofDays(30);
-  private static final Pattern ID = Pattern.compile("(?:resp|[a-z]{2,3}_\\d{1,4})_([0-9a-f]{64})");
+  private static final Pattern ID = Pattern.compile("(?:resp|[a-z]{2,4}_\\d{1,4})_([0-9a-f]{64})");
 
   /**
    * Each file repeats the instructions and the tools, so a history is larger than its conversation.
@@ -43,6 +45,11 @@ public final class ResponseStore {
 
   public JsonNode get(String id) {
     return reader().read(id, "").path("response");
+  }
+
+  /** The items of a response's own input, newest first. */
+  public List<ObjectNode> inputItems(String id) {
+    return InputItems.of(id, reader().read(id, "").path("input"));
   }
 
   /** Returns OpenAI's confirmation. */
@@ -102,9 +109,10 @@ public final class ResponseStore {
     }
 
     JsonNode item(String id) {
-      return read(id, "input")
-          .at("/response/output")
-          .valueStream()
+      JsonNode stored = read(id, "input");
+      return Stream.concat(
+              stored.at("/response/output").valueStream(),
+              InputItems.of(stored.at("/response/id").asString(), stored.path("input")).stream())
           .filter(item -> item.path("id").asString().equals(id))
           .findFirst()
           .orElseThrow(() -> missing("input"));

@@ -31,4 +31,13 @@ public final class ResponsesApi implements Api {
       writer.fail(refused);
     }
   }
+
+  /** Counts the input of a request, free of charge. */
+  public void countTokens(ApiCall call) {
+    ObjectNode chat = new ResponsesRequest(call, store).toChat();
+    call.json(
+        chat.objectNode()
+            .put("object", "response.input_tokens")
+            .put("input_tokens", call.inputTokens(chat)));
+  }
 }

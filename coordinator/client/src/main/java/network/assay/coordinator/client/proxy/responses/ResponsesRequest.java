@@ -114,6 +114,7 @@ final class ResponsesRequest {
     ResponseStore.Reader stored = store.reader();
     Fields previous = request.get("previous_response_id");
     if (!previous.isAbsent()) {
+      turns.begin(false);
       stored
           .history(previous.text())
           .forEach(item -> add(turns, new Fields(item, previous.path())));
@@ -132,7 +133,11 @@ final class ResponsesRequest {
     if (input.isEmpty() && previous.isAbsent()) {
       throw given.refuse("must be a string, or hold at least one item");
     }
-    new Fields(input, "input").items(ApiCall.ITEMS_MAX).forEach(item -> add(turns, item));
+    List<Fields> items = new Fields(input, "input").items(ApiCall.ITEMS_MAX);
+    for (int at = 0; at < items.size(); at++) {
+      turns.begin(at == items.size() - 1);
+      add(turns, items.get(at));
+    }
   }
 
   private void add(Turns turns, Fields item) {

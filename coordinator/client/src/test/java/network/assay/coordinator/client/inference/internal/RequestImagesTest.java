@@ -28,6 +28,7 @@ import javax.imageio.ImageIO;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.service.PublicAddresses;
 import network.assay.oracle.inference.chat.request.CheckpointRequest;
+import network.assay.oracle.inference.chat.request.HistoryRepair;
 import network.assay.oracle.inference.chat.request.ImageHeader;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.junit.jupiter.api.AfterEach;
@@ -95,7 +96,9 @@ class RequestImagesTest {
     Stream.of(urls)
         .forEach(url ->
             parts.addObject().put("type", "image_url").putObject("image_url").put("url", url));
-    byte[] body = new RequestImages(new ImageFetcher(allowed)).inline(request, new byte[0]);
+    byte[] body =
+        new RequestImages(new ImageFetcher(allowed), new HistoryRepair(_ -> {}))
+            .inline(request, new byte[0]);
     return CheckpointRequest.parse(body, true, request.objectNode()).images().stream()
         .map(url -> ImageHeader.bytesOf(url).orElseThrow())
         .toList();

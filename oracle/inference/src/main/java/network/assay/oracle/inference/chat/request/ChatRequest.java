@@ -21,13 +21,15 @@ import tools.jackson.databind.node.ObjectNode;
  * A validated request to {@code /v1/chat/completions}.
  *
  * @param messages include the instructions of {@code rules}
- * @param rawPrompt text to continue without the chat template; there are no messages then
+ * @param rawPrompt text to continue without the chat template; there are no messages then. It is an
+ *     empty text if {@code form} has the prompt's tokens.
  * @param thinks whether a reasoning model writes a trace before its answer
  * @param includeUsage whether a stream ends with a chunk that holds only the usage
  */
 public record ChatRequest(
     List<Message> messages,
     Optional<String> rawPrompt,
+    PromptForm form,
     OutputRules rules,
     float temperature,
     float topP,
@@ -111,16 +113,21 @@ public record ChatRequest(
 
   /** The same under the rules of a given version. */
   public static ChatRequest parse(byte[] body, int version) {
-    return parse(new Fields(read(body), ""), version >= EXTENDED);
+    ObjectNode request = read(body);
+    if (version < PromptForm.RULES_VERSION) {
+      return parse(new Fields(request, ""), version >= EXTENDED, PromptForm.USUAL);
+    }
+    PromptForm form = PromptForm.parse(new Fields(request, ""));
+    return parse(new Fields(request.without(PromptForm.CONTINUE), ""), true, form);
   }
 
-  static ChatRequest parse(Fields request, boolean extended) {
+  static ChatRequest parse(Fields request, boolean extended, PromptForm form) {
     refuseUnsupported(request, extended);
     OutputRules rules = OutputRules.parse(request, extended);
     Optional<String> rawPrompt =
         Optional.of(request.get("prompt"))
             .filter(prompt -> !prompt.isAbsent() && request.get("messages").isAbsent())
-            .map(Fields::text);
+            .map(prompt -> form.tokens().isEmpty() ? prompt.text() : "");
     Fields effort = request.get("reasoning_effort");
     Fields seed = request.get("seed");
     Fields streamOptions = request.get("stream_options");
@@ -132,11 +139,15 @@ public record ChatRequest(
             ? List.of()
             : Conversation.parse(request.get("messages"), rules.instructions()),
         rawPrompt,
+        form,
         rules,
         (float) request.get("temperature").number(0, 2, 1),
         (float) request.get("top_p").number(0, 1, 1),
         extended ? SamplerOptions.parse(request) : SamplerOptions.DEFAULT,
-        rawPrompt.isEmpty() && !effort.isAbsent() && !effort.text().equals("none"),
+        rawPrompt.isEmpty()
+            && !form.continues()
+            && !effort.isAbsent()
+            && !effort.text().equals("none"),
         seed.isAbsent()
             ? OptionalLong.empty()
             : OptionalLong.of(seed.integer(Long.MIN_VALUE, Long.MAX_VALUE)),
@@ -151,6 +162,7 @@ public record ChatRequest(
     return new ChatRequest(
         messages,
         rawPrompt,
+        form,
         other,
         temperature,
         topP,

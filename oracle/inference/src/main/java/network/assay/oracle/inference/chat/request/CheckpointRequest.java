@@ -38,6 +38,7 @@ public record CheckpointRequest(
           "parallel_tool_calls",
           "response_format",
           "reasoning_effort",
+          PromptForm.CONTINUE,
           TEMPLATE_ARGUMENTS);
   private static final int TEMPLATE_ARGUMENTS_MAX = 16;
   private static final int SCHEMA_DEPTH_MAX = 64;
@@ -60,17 +61,23 @@ public record CheckpointRequest(
     CheckpointMessages messages = new CheckpointMessages(readsImages);
     Set<String> custom = new HashSet<>();
     Map<String, Set<String>> tools = Map.of();
+    PromptForm form = PromptForm.parse(request);
     if (request.get("prompt").isAbsent() || !request.get("messages").isAbsent()) {
       conversation.set("messages", messages.read(request.get("messages")));
       tools = addTools(request, conversation, custom);
       addFormat(request.get("response_format"), conversation);
       addReasoning(request, conversation);
+      if (form.continues()) {
+        conversation.put(PromptForm.CONTINUE, true).put("add_generation_prompt", false);
+      }
     } else if (!request.get("tools").isAbsent() || !request.get("response_format").isAbsent()) {
       throw request.get("prompt").refuse("cannot be combined with tools or a response format");
-    } else {
+    } else if (form.tokens().isEmpty()) {
       conversation.put("prompt", request.get("prompt").text());
+    } else {
+      form.tokens().forEach(conversation.putArray("prompt")::add);
     }
-    ChatRequest chat = ChatRequest.parse(sampling(request, defaults), true);
+    ChatRequest chat = ChatRequest.parse(sampling(request, defaults), true, form);
     return new CheckpointRequest(
         chat.with(new OutputRules("", "", OutputRules.Calls.NOWHERE, custom)),
         conversation,

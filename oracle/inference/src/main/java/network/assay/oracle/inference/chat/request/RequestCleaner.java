@@ -17,8 +17,8 @@ import tools.jackson.databind.node.ObjectNode;
  * gives each feature one spelling.
  */
 public final class RequestCleaner {
-  /** Stands for a part of a tool's result that the model cannot read. */
-  public static final String LEFT_OUT = "[Left out: this model reads only text.]";
+  /** Stands for a part of a message that the model cannot read. */
+  public static final String LEFT_OUT = "[Left out: this model cannot read this content.]";
 
   private static final Set<String> FIELDS = ChatRequest.fields(true);
 
@@ -61,8 +61,12 @@ public final class RequestCleaner {
 
   private void run() {
     JsonNode templateArguments = request.path(CheckpointRequest.TEMPLATE_ARGUMENTS).deepCopy();
+    HistoryRepair repair = new HistoryRepair(ignored);
+    repair.replaceLoneSurrogates(request);
+    repair.leaveOutUnreadable(request.path("messages"), target == Target.VISION_CHECKPOINT);
     reasoning();
     tools();
+    boolean continues = continues();
     Optional.ofNullable(request.remove("repeat_penalty"))
         .ifPresent(value -> request.putIfAbsent("repetition_penalty", value));
     if (request.path("top_k").isIntegralNumber()
@@ -74,6 +78,9 @@ public final class RequestCleaner {
     }
     keepOnly(request, "", FIELDS);
     keepTemplateArguments(templateArguments);
+    if (continues) {
+      continueWithoutThinking();
+    }
     keepOnly(request.path("stream_options"), "stream_options.", ChatRequest.STREAM_FIELDS);
     keepOnly(request.path("response_format"), "response_format.", Set.of("type", "json_schema"));
     keepOnly(
@@ -83,8 +90,36 @@ public final class RequestCleaner {
     for (JsonNode message : request.path("messages")) {
       renameReasoning(message);
       keepOnly(message, "messages[].", Conversation.MESSAGE_FIELDS);
-      leaveOutToolImages(message);
+      repair.completeResult(message);
       message.path("tool_calls").forEach(RequestCleaner::customAsFunction);
+      if (target != Target.GGUF) {
+        message.path("tool_calls").forEach(repair::repairArguments);
+      }
+    }
+  }
+
+  /** vLLM asks for this with a field of the request. DeepSeek and Mistral mark the message. */
+  private boolean continues() {
+    JsonNode last = request.path("messages").path(request.path("messages").size() - 1);
+    boolean asked =
+        request.path(PromptForm.CONTINUE).booleanValue(false)
+            || last.path("prefix").booleanValue(false);
+    if (!asked || !PromptForm.canContinue(request)) {
+      return false;
+    }
+    request.remove(List.of(PromptForm.CONTINUE, "add_generation_prompt"));
+    ((ObjectNode) last).remove("prefix");
+    return true;
+  }
+
+  /** A reasoning trace would have to precede the text that is continued. */
+  private void continueWithoutThinking() {
+    request.put(PromptForm.CONTINUE, true).remove("reasoning_effort");
+    if (target != Target.GGUF) {
+      request
+          .withObjectProperty(CheckpointRequest.TEMPLATE_ARGUMENTS)
+          .put("enable_thinking", false)
+          .put("thinking", false);
     }
   }
 
@@ -162,19 +197,6 @@ public final class RequestCleaner {
     if (target != Target.GGUF && message.path("reasoning").isString()) {
       ((ObjectNode) message)
           .putIfAbsent("reasoning_content", ((ObjectNode) message).remove("reasoning"));
-    }
-  }
-
-  /** A refusal would fail every later turn of the conversation. */
-  private void leaveOutToolImages(JsonNode message) {
-    if (target == Target.VISION_CHECKPOINT || !message.path("role").asString("").equals("tool")) {
-      return;
-    }
-    for (JsonNode part : message.path("content")) {
-      if (part instanceof ObjectNode image && image.has("image_url")) {
-        ignored.accept("tool result of type image");
-        image.removeAll().put("type", "text").put("text", LEFT_OUT);
-      }
     }
   }
 

@@ -36,11 +36,13 @@ public final class EmbeddingConverter {
   private static final Pattern GENERATIVE_CLASS =
       Pattern.compile(".*(CausalLM|LMHeadModel|Generation)");
 
+  private final EncoderKind kind;
   private final Repository repository;
   private final Path target;
   private final Map<String, Path> files = new TreeMap<>();
 
-  private EmbeddingConverter(Repository repository, Path target) {
+  private EmbeddingConverter(EncoderKind kind, Repository repository, Path target) {
+    this.kind = kind;
     this.repository = repository;
     this.target = target;
   }
@@ -64,6 +66,9 @@ public final class EmbeddingConverter {
     if (!repository.has("modules.json") && GENERATIVE_CLASS.matcher(type).matches()) {
       return List.of();
     }
+    if (EncoderKind.of(source, selected) == EncoderKind.RERANKER) {
+      var _ = classifier(repository);
+    }
     boolean converts = architecture(repository).isPresent();
     return selected.stream()
         .filter(
@@ -72,25 +77,30 @@ public final class EmbeddingConverter {
   }
 
   /** See {@link Importer#check}. */
-  public static void check(Path source, List<String> selected, Optional<String> precision) {
+  public static void check(
+      EncoderKind kind, Path source, List<String> selected, Optional<String> precision) {
     if (!Set.of(PRECISION, "f32").contains(precision.orElse(PRECISION).toLowerCase(Locale.ROOT))) {
       throw new ModelException(
-          "Embedding models run in fp32, not in "
+          "Embedding models and rerankers run in fp32, not in "
               + precision.orElseThrow()
               + ". Leave out the quantisation.");
     }
     Repository repository = new Repository(source, selected);
     Optional<Architecture> _ = architecture(repository);
     Path _ = repository.path(TOKENIZER);
-    Recipe.read(repository).denseFiles().values().forEach(repository::path);
+    Recipe.read(kind, repository).denseFiles().values().forEach(repository::path);
   }
 
   /** See {@link Importer#convert}. */
   public static Importer.Converted convert(
-      Path source, List<String> selected, Optional<String> precision, Path target) {
-    check(source, selected, precision);
+      EncoderKind kind,
+      Path source,
+      List<String> selected,
+      Optional<String> precision,
+      Path target) {
+    check(kind, source, selected, precision);
     try {
-      return new EmbeddingConverter(new Repository(source, selected), target).convert();
+      return new EmbeddingConverter(kind, new Repository(source, selected), target).convert();
     } catch (IOException e) {
       throw new ModelException(
           "Cannot write the converted model to " + target + ": " + e.getMessage(), e);
@@ -110,8 +120,14 @@ public final class EmbeddingConverter {
     return written;
   }
 
+  private static Classifier classifier(Repository repository) {
+    JsonNode config = repository.json("config.json");
+    return Classifier.of(
+        config, Architecture.of(config).isPresent() && !repository.paths(SAFETENSORS).isEmpty());
+  }
+
   private Importer.Converted convert() throws IOException {
-    Recipe recipe = Recipe.read(repository);
+    Recipe recipe = Recipe.read(kind, repository);
     for (Map.Entry<String, String> dense : recipe.denseFiles().entrySet()) {
       copy(dense.getKey(), dense.getValue(), dense.getKey() + ".safetensors");
     }
@@ -148,7 +164,11 @@ public final class EmbeddingConverter {
     if (architecture.isPresent()) {
       try (SafeTensors weights = SafeTensors.open(repository.paths(SAFETENSORS));
           OnnxWriter onnx = new OnnxWriter(target)) {
-        new EncoderGraph(architecture.get(), repository.json("config.json"), weights, onnx).write();
+        new EncoderGraph(architecture.get(), repository.json("config.json"), weights, onnx)
+            .write(kind);
+        if (kind == EncoderKind.RERANKER) {
+          files.putAll(classifier(repository).write(weights, target));
+        }
       }
       files.put(Manifest.WEIGHTS, target.resolve(OnnxWriter.GRAPH_FILE));
       files.put(Settings.TENSORS, target.resolve(OnnxWriter.TENSORS_FILE));

@@ -44,10 +44,10 @@ final class EncoderGraph {
     }
   }
 
-  void write() throws IOException {
+  void write(EncoderKind kind) throws IOException {
     String ids = onnx.input("input_ids");
     String mask = onnx.input("attention_mask");
-    String hidden = embeddings(ids, mask);
+    String hidden = embeddings(ids, mask, kind);
     String bias = paddingBias(mask);
     if (weights.names().contains(prefix + RELATIVE_BIAS)) {
       bias = onnx.op("Add", bias, relativeBias(ids));
@@ -60,15 +60,11 @@ final class EncoderGraph {
     onnx.finish(hidden, "last_hidden_state");
   }
 
-  private String embeddings(String ids, String mask) throws IOException {
+  private String embeddings(String ids, String mask, EncoderKind kind) throws IOException {
     String words = copy(WORDS, Repository.size(config, "vocab_size"), width);
     String sum = onnx.op("Gather", words, ids);
     if (weights.names().contains(prefix + TOKEN_TYPES)) {
-      String firstType = onnx.tensor(width);
-      onnx.append(
-          weights.floats(
-              checked(TOKEN_TYPES, Repository.size(config, "type_vocab_size"), width), 0, width));
-      sum = onnx.op("Add", sum, firstType);
+      sum = onnx.op("Add", sum, tokenTypes(kind));
     }
     String table =
         copy(
@@ -77,6 +73,17 @@ final class EncoderGraph {
             width);
     sum = onnx.op("Add", sum, onnx.op("Gather", table, positions(ids, mask)));
     return layerNorm("embeddings.LayerNorm", sum);
+  }
+
+  /** A single text has only the first type. */
+  private String tokenTypes(EncoderKind kind) throws IOException {
+    int types = Repository.size(config, "type_vocab_size");
+    if (kind == EncoderKind.RERANKER && types > 1) {
+      return onnx.op("Gather", copy(TOKEN_TYPES, types, width), onnx.input("token_type_ids"));
+    }
+    String firstType = onnx.tensor(width);
+    onnx.append(weights.floats(checked(TOKEN_TYPES, types, width), 0, width));
+    return firstType;
   }
 
   private String positions(String ids, String mask) {

@@ -14,8 +14,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * @param denseFiles the weights of the dense steps, by role
  */
 record Recipe(Settings settings, int contextTokens, Map<String, String> denseFiles) {
-  static Recipe read(Repository repository) {
+  static Recipe read(EncoderKind kind, Repository repository) {
     JsonNode config = repository.json("config.json");
+    if (kind == EncoderKind.RERANKER) {
+      return new Recipe(Classifier.settings(config), contextTokens(repository, config), Map.of());
+    }
     List<Repository.Module> modules = repository.modules();
     JsonNode poolingConfig =
         modules.isEmpty()
