@@ -31,7 +31,7 @@ final class Prices {
   @Option(
       names = "--conversation-rerun-cost",
       description = "The same for a whole conversation, whose prefix both read once.")
-  double conversationRerunCost = 1.3;
+  double conversationRerunCost = 0.9;
 
   @Option(names = "--coordinator-cost", description = "Dollars that the coordinator costs a day.")
   double coordinatorCost = 3;

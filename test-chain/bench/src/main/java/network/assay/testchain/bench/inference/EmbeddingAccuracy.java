@@ -1,17 +1,12 @@
 package network.assay.testchain.bench.inference;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;
@@ -32,8 +27,6 @@ import tools.jackson.databind.json.JsonMapper;
 public final class EmbeddingAccuracy {
 
   private static final String SCRIPT = "reference_embeddings.py";
-  private static final int LIBRARY_MISSING = 3;
-  private static final int PEER_TIMEOUT_MINUTES = 15;
   private static final double BILLION = 1e9;
   private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -63,8 +56,8 @@ public final class EmbeddingAccuracy {
 
   /** Measures a calibrated model from the hub. */
   public static Result measure(LocalModel model) throws IOException, InterruptedException {
-    String python = System.getenv().getOrDefault("ASSAY_PYTHON", "python3");
-    return measure(model, model.manifest().source().repository(), python);
+    return measure(
+        model, model.manifest().source().repository(), SentenceTransformers.standard().python());
   }
 
   /** The peer loads {@code peerModel}, a hub id or a folder. */
@@ -74,15 +67,15 @@ public final class EmbeddingAccuracy {
     String name = "embeddings of " + manifest.name();
     long band = Math.round(manifest.band(Manifest.DISTANCE) * BILLION);
     String goal = name + ": distance to sentence-transformers";
-    Optional<JsonNode> found = runPeer(python, peerModel, manifest.source().revision());
+    SentenceTransformers library = new SentenceTransformers(python);
+    Optional<JsonNode> found =
+        library.run(
+            SCRIPT,
+            Map.of("model", peerModel, "revision", manifest.source().revision(), "texts", TEXTS));
     if (found.isEmpty()) {
-      String missing =
-          "not measured: "
-              + python
-              + " has no sentence-transformers. Set ASSAY_PYTHON to a Python that has it.";
       return new Result(
           Map.of(),
-          Map.of(name, missing),
+          Map.of(name, library.whyMissing()),
           List.of(new BenchReport.Goal(goal + " (not measured)", 0, band, "ppb", false)));
     }
     JsonNode peer = found.get();
@@ -138,43 +131,5 @@ public final class EmbeddingAccuracy {
       largest = Math.max(largest, Math.sqrt(differences / squares));
     }
     return Double.isNaN(largest) ? Double.POSITIVE_INFINITY : largest;
-  }
-
-  private static Optional<JsonNode> runPeer(String python, String model, String revision)
-      throws IOException, InterruptedException {
-    Path folder = Files.createTempDirectory("assay-embeddings");
-    try (InputStream script = EmbeddingAccuracy.class.getResourceAsStream(SCRIPT)) {
-      Files.copy(script, folder.resolve(SCRIPT));
-      Path request = folder.resolve("request.json");
-      Path result = folder.resolve("result.json");
-      Path log = folder.resolve("log");
-      JSON.writeValue(request, Map.of("model", model, "revision", revision, "texts", TEXTS));
-      ProcessBuilder command =
-          new ProcessBuilder(
-              python, folder.resolve(SCRIPT).toString(), request.toString(), result.toString());
-      command.environment().put("HF_HUB_DISABLE_TELEMETRY", "1");
-      int exitCode = exitCode(command.redirectErrorStream(true).redirectOutput(log.toFile()));
-      if (exitCode != 0 && exitCode != LIBRARY_MISSING) {
-        throw new IOException(
-            "sentence-transformers failed to run " + model + ":\n" + Files.readString(log));
-      }
-      return exitCode == 0 ? Optional.of(JSON.readTree(result)) : Optional.empty();
-    } finally {
-      CacheFiles.deleteTree(folder);
-    }
-  }
-
-  private static int exitCode(ProcessBuilder command) throws InterruptedException {
-    Process process;
-    try {
-      process = command.start();
-    } catch (IOException noPython) {
-      return LIBRARY_MISSING;
-    }
-    try {
-      return process.waitFor(PEER_TIMEOUT_MINUTES, TimeUnit.MINUTES) ? process.exitValue() : -1;
-    } finally {
-      process.destroyForcibly();
-    }
   }
 }

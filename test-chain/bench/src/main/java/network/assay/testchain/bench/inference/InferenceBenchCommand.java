@@ -31,7 +31,8 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
     COMMITTEE_13,
     OTHER_LOADS,
     AUDITS,
-    EMBEDDINGS
+    EMBEDDINGS,
+    RERANKER
   }
 
   @Option(
@@ -102,6 +103,12 @@ public final class InferenceBenchCommand extends BenchmarkCommand {
       EmbeddingAccuracy.Result part =
           EmbeddingAccuracy.measure(HubModels.prepare(HubModels.EMBEDDINGS, progress));
       results.add(new Results(part.figures(), part.peers(), part.goals()));
+    }
+    if (parts.contains(Part.RERANKER)) {
+      progress.say("a reranker beside sentence-transformers, and its audits");
+      results.add(
+          new RerankAccuracy(HubModels.prepare(HubModels.RERANKER, progress))
+              .measure(folder, progress));
     }
     return new BenchReport(
         "inference",
