@@ -22,7 +22,8 @@ if (bare.status !== 200) throw new Error(`${bare.status}: ${text}`);
 const first = JSON.parse(text);
 const firstMs = performance.now() - started;
 
-const openai = new OpenAI({ apiKey: wallet.address, baseURL: `${url}/v1`, fetch: payingFetch });
+// This key names no wallet, so the coordinator learns the payer from the payment.
+const openai = new OpenAI({ apiKey: "unused", baseURL: `${url}/v1`, fetch: payingFetch });
 const models = await openai.models.list();
 const second = await openai.embeddings.create({
   model: models.data.find((each) => each.id.startsWith("all-")).id,
@@ -31,7 +32,7 @@ const second = await openai.embeddings.create({
 
 const ordered = await payingFetch(`${url}/v1/jobs`, {
   method: "POST",
-  headers: { "content-type": "application/json", authorization: `Bearer ${wallet.address}` },
+  headers: { "content-type": "application/json" },
   body: process.env.ASSAY_JOB,
 });
 const job = await ordered.json();

@@ -244,6 +244,59 @@ abstract class ConsumerStories {
     }
   }
 
+  @Test
+  void theRequestsOfOtherClientsHaveTheirRightResults() throws IOException {
+    assumeTrue(Files.isDirectory(ClientRequests.FOLDER), "shared/inputs/client-requests is absent");
+    try (InferenceClient client = devnet.inferenceClient("other-clients").open();
+        ProxyServer proxy = ProxyServer.start(client, 0, false);
+        HttpClient http = HttpClient.newHttpClient()) {
+      new ClientRequests(client, proxy.baseUrl(), http).check();
+    }
+  }
+
+  @Test
+  void javaLibrariesWorkWithTheirDefaults(@TempDir Path folder) throws Exception {
+    JsonNode found;
+    try (InferenceClient client = devnet.inferenceClient("java-libraries").open();
+        ProxyServer proxy = ProxyServer.start(client, 0, false)) {
+      found =
+          new PublicClients(
+                  folder, Map.of("PROXY_URL", proxy.baseUrl().toString(), "CHAT_MODEL", CHAT))
+              .java("Clients.java");
+    }
+    for (String call :
+        List.of(
+            "openai stream",
+            "openai tool",
+            "anthropic stream",
+            "spring chat",
+            "spring stream",
+            "langchain4j stream")) {
+      assertThat(found.path(call).toString()).as(call).contains("Paris");
+    }
+    assertThat(found.path("openai choices"))
+        .hasSize(2)
+        .allMatch(text -> text.asString().contains("Paris"));
+    assertThat(found.path("openai input item").asString())
+        .isEqualTo("What is the capital of France?");
+    assertThat(found.at("/openai token counts/0")).isEqualTo(found.at("/openai token counts/1"));
+    assertThat(found.path("anthropic prefill").asString()).startsWith(" Paris");
+  }
+
+  @Test
+  void anX402ClientNeedsNoApiKeyAndItsWalletGetsTheRefund(@TempDir Path folder) throws Exception {
+    JsonNode found = runX402Client(devnet, folder, "keyless.mjs");
+    InferenceReceipt receipt = InferenceReceipt.parse(found.path("receipt"));
+
+    assertThat(found.at("/answer/choices/0/message/content").asString()).contains("Paris");
+    assertThat(found.at("/discovery/valid").asBoolean()).as("%s", found.path("discovery")).isTrue();
+    assertThat(found.at("/example/model").asString()).isEqualTo(CHAT);
+    assertThat(receipt.session().consumer()).isEqualTo(devnet.consumer().address());
+    later(() ->
+        assertThat(closed(receipt.request().message().session()).charged())
+            .isEqualTo(receipt.cost()));
+  }
+
   static JsonNode buyWithX402(Devnet devnet, Path folder) throws Exception {
     return runX402Client(devnet, folder, "listed.mjs");
   }
@@ -270,6 +323,7 @@ abstract class ConsumerStories {
   void theChatPageWorksWithOneSignature(@TempDir Path folder) throws Exception {
     Optional<Path> chromium = BrowserStoryTest.chromium();
     assumeTrue(chromium.isPresent(), "There is no browser. Install the package chromium.");
+    Path foreign = ClientRequests.FOLDER.resolve("receipt-chat-page.json");
     JsonNode shown =
         new PublicClients(folder, Map.of())
             .node(
@@ -279,7 +333,8 @@ abstract class ConsumerStories {
                 devnet.chain().rpc().toString(),
                 devnet.layout().keyFile("consumer").toString(),
                 chromium.get().toString(),
-                SCREENSHOTS.toString());
+                SCREENSHOTS.toString(),
+                Files.exists(foreign) ? foreign.toString() : "");
     var receipt = InferenceReceipt.parse(Files.readAllBytes(SCREENSHOTS.resolve("receipt.json")));
     assertThat(InferenceReceiptCheck.problems(receipt)).isEmpty();
     assertThat(receipt.content()).isPresent();

@@ -204,6 +204,20 @@ class ContainerJobTest {
     assertThat(ran.result()).isEmptyDirectory();
   }
 
+  @Test
+  @Tag("deep")
+  @Timeout(1_200)
+  void anAiAgentBuysAJobThroughMcpWithinItsBudgetAndItsFolder(@TempDir Path folder)
+      throws Exception {
+    use(homes.containsKey("bubblewrap") ? "bubblewrap" : "podman");
+    BigInteger before = devnet.contracts().money().tokenBalance(devnet.consumer().address());
+    try (McpStory story = new McpStory(devnet, image, folder)) {
+      story.run();
+    }
+    assertThat(devnet.contracts().money().tokenBalance(devnet.consumer().address()))
+        .isEqualTo(before.subtract(PRICE));
+  }
+
   private record Ran(Path result, String notes) {}
 
   /** Runs {@code assay run} to its end. */

@@ -50,7 +50,11 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     List<LocalModel> models;
     try {
-      models = List.of(HubModels.prepare(CHAT, progress), HubModels.prepare(EMBEDDINGS, progress));
+      models =
+          List.of(
+              HubModels.prepare(CHAT, progress),
+              HubModels.prepare(EMBEDDINGS, progress),
+              HubModels.prepare(HubModels.RERANKER, progress));
     } catch (ModelException e) {
       return Assumptions.abort("The model hub or llama.cpp is not available: " + e.getMessage());
     }
@@ -68,6 +72,7 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
             .providers()
             .forEach(provider -> devnet.awaitTokenOffer(client, provider.name(), CHAT));
         devnet.awaitTokenOffer(client, HONEST, EMBEDDINGS);
+        devnet.awaitTokenOffer(client, HONEST, HubModels.RERANKER);
       } catch (RuntimeException e) {
         devnet.close();
         hosted.close();

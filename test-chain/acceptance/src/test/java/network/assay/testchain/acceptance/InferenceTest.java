@@ -44,6 +44,7 @@ import network.assay.oracle.verify.attest.job.HardwareRules;
 import network.assay.oracle.verify.attest.policy.PolicyParser;
 import network.assay.oracle.verify.attest.x509.Cert;
 import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.HubModels;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
@@ -147,7 +148,16 @@ class InferenceTest extends ConsumerStories {
                       "{\"model\":\"" + EMBEDDINGS + "\",\"input\":[\"Grüße\",\"你好 🌍\"]}")
                   .audited());
       assertThat(vectors.response().at("/data/1/embedding")).hasSize(384);
-      for (Completion answer : List.of(chat, vectors)) {
+      String pairs =
+          "\"query\":\"Which is a fruit?\",\"documents\":[\"A hammer is a tool.\",\"An apple is a fruit.\"]";
+      Completion ranked =
+          client.complete(
+              ApiRequest.of(
+                      "/v1/rerank", "{\"model\":\"" + HubModels.RERANKER + "\"," + pairs + "}")
+                  .audited());
+      assertThat(ranked.response().at("/results/0/index").asInt()).isEqualTo(1);
+
+      for (Completion answer : List.of(chat, vectors, ranked)) {
         InferenceReceipt receipt = audited(client, answer);
         assertThat(receipt.audit().state()).isEqualTo(AuditState.PASSED);
         assertThat(verify(receipt)).containsIgnoringCase("passed");

@@ -2,10 +2,12 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
+import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,7 +52,7 @@ class OtherClientsTest {
   static void start() throws IOException {
     Progress progress = new Progress(new PrintWriter(System.out, true, UTF_8));
     List<LocalModel> models =
-        Stream.of(HubModels.CHAT, HubModels.SMALL_EMBEDDINGS)
+        Stream.of(HubModels.CHAT, HubModels.SMALL_EMBEDDINGS, HubModels.RERANKER)
             .map(name -> HubModels.prepare(name, progress))
             .toList();
     TokenSales sales =
@@ -85,6 +87,12 @@ class OtherClientsTest {
                 HubModels.CHAT,
                 "EMBEDDING_MODEL",
                 HubModels.SMALL_EMBEDDINGS,
+                "RERANK_MODEL",
+                HubModels.RERANKER,
+                "HF_HUB_DISABLE_TELEMETRY",
+                "1",
+                "HF_DATASETS_OFFLINE",
+                "1",
                 "OPENAI_AGENTS_DISABLE_TRACING",
                 "1",
                 "LITELLM_LOCAL_ANTHROPIC_BETA_HEADERS",
@@ -105,6 +113,25 @@ class OtherClientsTest {
     JsonNode results = clients.python(FRAMEWORKS, "frameworks.py");
     System.out.println(results);
     assertThat(results).hasSize(8).noneMatch(answer -> answer.asString().isBlank());
+  }
+
+  @Test
+  void lmEvalRunsAGenerationTaskAndCoheresClientsRerank() throws Exception {
+    JsonNode results = clients.python("evaluation.txt", "evaluation.py");
+    assertThat(results.path("lm-eval"))
+        .extracting(JsonNode::asString)
+        .containsExactly("Paris", "Rome", "Madrid");
+    assertThat(List.of(results.path("cohere-v1"), results.path("cohere-v2")))
+        .allMatch(best -> best.toString().equals("[1]"));
+  }
+
+  @Test
+  void theReportedLongEmbeddingIsNamedOrRefused() throws Exception {
+    assumeTrue(Files.isDirectory(ClientRequests.FOLDER), "shared/inputs/client-requests is absent");
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      new ClientRequests(client, proxy.baseUrl(), http)
+          .longEmbedding(HubModels.SMALL_EMBEDDINGS, 256);
+    }
   }
 
   @ParameterizedTest

@@ -55,6 +55,33 @@ final class PublicClients {
     return JsonMapper.shared().readTree(run(FOLDER, List.of(python.toString(), program)));
   }
 
+  /** Runs a program of clients/java, with the libraries of that folder's POM. */
+  JsonNode java(String program) throws Exception {
+    Path folder = FOLDER.resolve("java");
+    Path classPath = scratch.resolve("java.classpath");
+    environment.put("JAVA_HOME", System.getProperty("java.home"));
+    run(
+        folder,
+        List.of(
+            "mvn",
+            "--batch-mode",
+            "--quiet",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
+            "-Dmdep.outputFile=" + classPath));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return JsonMapper.shared()
+        .readTree(
+            run(
+                folder,
+                List.of(
+                    java,
+                    "-XX:TieredStopAtLevel=1",
+                    "-XX:+UseSerialGC",
+                    "-cp",
+                    Files.readString(classPath),
+                    program)));
+  }
+
   /** Installs the pinned packages into the user's cache, once for each version of the list. */
   private Path virtualEnvironment(String requirements) throws Exception {
     String version = Keccak.hash(Files.readAllBytes(FOLDER.resolve(requirements))).hex();

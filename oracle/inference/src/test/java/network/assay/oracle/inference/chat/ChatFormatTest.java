@@ -74,8 +74,10 @@ class ChatFormatTest {
       assertThat(String.join("", events.findValuesAsString("arguments")))
           .isEqualTo("{\"a\":\"}</tool_call>\"}".repeat(2));
       assertThat(events.findValuesAsString("id")).containsOnlyOnce("call_ab0", "call_ab1");
-      assertThat(events.get(events.size() - 2).at("/choices/0/finish_reason").asString()).isEqualTo("tool_calls");
-      assertThat(events.get(events.size() - 1).findValuesAsString("finish_reason")).containsExactly("");
+      assertThat(events.get(events.size() - 2).at("/choices/0/finish_reason").asString())
+          .isEqualTo("tool_calls");
+      assertThat(events.get(events.size() - 1).findValuesAsString("finish_reason"))
+          .containsExactly("");
     }
   }
 
