@@ -30,7 +30,7 @@ const second = await openai.embeddings.create({
   input: ["A king rules\n\na land.", "The bread is in the oven."],
 });
 
-const ordered = await payingFetch(`${url}/v1/jobs`, {
+const ordered = await payingFetch(`${url}/x402/jobs`, {
   method: "POST",
   headers: { "content-type": "application/json" },
   body: process.env.ASSAY_JOB,

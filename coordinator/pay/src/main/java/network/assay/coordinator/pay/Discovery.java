@@ -24,9 +24,9 @@ final class Discovery {
              "body": {"model": "", "query": "Which is a fruit?", "documents": ["A hammer", "An apple"]},
              "fields": {"model": "string", "query": "string", "documents": "array"},
              "response": {"results": [{"index": 1, "relevance_score": 0.9}]}},
-           "/v1/jobs": {
-             "body": {"spec": {}, "inputBase64": "SGVsbG8=", "resultKey": "0x…"},
-             "fields": {"spec": "object", "inputBase64": "string", "resultKey": "string"},
+           "/jobs": {
+             "body": {"spec": "{…}", "inputBase64": "SGVsbG8=", "grade": "accepted", "resultKey": "0x…"},
+             "fields": {"spec": "string", "inputBase64": "string", "grade": "string", "resultKey": "string"},
              "response": {"orderHash": "0x…", "jobId": "0x…"}}}
           """);
 

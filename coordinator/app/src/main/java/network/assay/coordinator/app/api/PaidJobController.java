@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.api;
 
+import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -16,7 +17,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** {@code POST /v1/jobs} with a wallet's address as the API key: a job paid over HTTP 402. */
+/** A job that is paid over HTTP 402. */
 @RestController
 public class PaidJobController {
   private final PaidRequests paid;
@@ -48,5 +49,24 @@ public class PaidJobController {
     Work work =
         Work.job(body.spec().getBytes(StandardCharsets.UTF_8), input, grade, body.resultKey());
     return paid.serve(PaidRequests.Asked.of(request, work), (_, _, proof) -> proof);
+  }
+
+  /** Without an API key, {@code POST /v1/jobs} takes a signed order. */
+  @PaidRoute
+  @Operation(
+      summary =
+          "Any job at a fixed price, paid with x402 and without an API key; see docs/buy/x402.md")
+  @ApiResponse(
+      responseCode = "200",
+      description = "Ordered",
+      content = @Content(schema = @Schema(implementation = PaidRequests.Proof.class)))
+  @ApiResponse(
+      responseCode = "202",
+      description = "Paid, and not ordered yet",
+      content = @Content(schema = @Schema(implementation = PaidRequests.PendingResponse.class)))
+  @PostMapping("/x402/jobs")
+  ResponseEntity<?> buyJob(
+      @JsonBody(bytesMax = JobController.BODY_BYTES_MAX) PaidJob body, HttpServletRequest request) {
+    return submit(body, request);
   }
 }
