@@ -41,6 +41,7 @@ import network.assay.oracle.models.vllm.RendererServer;
 import network.assay.oracle.verify.Finding;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -197,10 +198,44 @@ class TemplatesTest {
       assertThat(JSON.readTree(joined(events, "/tool_calls/0/function/arguments")))
           .as(turn)
           .isEqualTo(JSON.readTree(ARGUMENTS));
-      assertThat(joined(events.subList(0, events.size() - 2), "/reasoning_content").strip())
+      assertThat(joined(events.subList(0, events.size() - 3), "/reasoning_content").strip())
           .as(turn)
           .isEqualTo("A trial run is safest.");
       assertThat(joined(events, "/content")).as(turn).isBlank();
+    }
+  }
+
+  @Test
+  void aFinalTurnIsContinuedAndABrokenHistoryIsRepaired(@TempDir Path folder) throws Exception {
+    String template = Files.readString(templates.resolve("Qwen-Qwen3-0.6B.jinja"));
+    CheckpointDraft draft =
+        new CheckpointDraft(
+            files(template, folder), Parsers.of("Qwen3ForCausalLM", template), LocalDate.EPOCH);
+    try (RendererServer server = RendererServer.acquire(draft.setup(), Optional.empty(), _ -> {});
+        RenderingCodec codec =
+            new RenderingCodec(
+                draft.describe(new Renderer(server::url, TIMEOUT), _ -> {}),
+                Optional.empty(),
+                TIMEOUT,
+                _ -> {})) {
+      ObjectNode request = conversation(4).put("continue_final_message", true);
+      request
+          .withObject("/messages/2/tool_calls/0/function")
+          .put("arguments", "{\"path\": \"cut o");
+      request
+          .withArrayProperty("messages")
+          .addObject()
+          .put("role", "assistant")
+          .put("content", "I removed");
+
+      assertThat(text(codec, codec.prompt(call(request)).tokens()))
+          .contains("invalid_json")
+          .endsWith("</think>\n\nI removed");
+      assertThat(joined(deliver(codec, call(request), " three files."), "/content"))
+          .isEqualTo(" three files.");
+      assertThat(
+              codec.prompt(call((ObjectNode) JSON.readTree("{\"prompt\": [2705, 28]}"))).tokens())
+          .containsExactly(2705, 28);
     }
   }
 
