@@ -17,6 +17,7 @@ Assay: verified GPU compute, paid straight from a wallet
   $1 run           order a job, wait for it and fetch the result
   $1 job           order, follow, stop or dispute a job step by step
   $1 mcp           give an AI agent tools to buy jobs, within a budget
+  $1 usage         show what you spent, by day and by model
   $1 models        list, add and download models
   $1 verify        check a receipt
   $1 attest        verify TEE evidence and manage vendor collateral
@@ -60,7 +61,7 @@ select_command() {
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
-    job | run | rent | mcp | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
+    job | run | rent | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | device | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, which needs the optimising compiler.
     stats) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;

@@ -54,7 +54,7 @@ public final class CoordinatorApi implements AutoCloseable {
   }
 
   /** A table, as text. */
-  String csv(String path) {
+  public String csv(String path) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path)).header("accept", "text/csv").GET();
     return new String(send(request, CSV_BYTES_MAX), StandardCharsets.UTF_8);

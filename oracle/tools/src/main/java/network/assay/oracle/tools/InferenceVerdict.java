@@ -1,5 +1,6 @@
 package network.assay.oracle.tools;
 
+import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
@@ -193,6 +194,15 @@ final class InferenceVerdict {
     };
   }
 
+  /** The consumer wrote the name, so only one that a manifest could have is shown. */
+  private Optional<String> modelName() {
+    return receipt.modelName().filter(name -> name.matches("[\\w./-]{1,200}"));
+  }
+
+  private Instant requestedAt() {
+    return Instant.ofEpochSecond(receipt.request().message().issuedAt());
+  }
+
   Map<String, Object> toJson() {
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("accepted", exitCode() == 0);
@@ -201,6 +211,8 @@ final class InferenceVerdict {
     out.put("id", receipt.id().hex());
     out.put("device", receipt.session().device().hex());
     out.put("model", receipt.session().model().hex());
+    modelName().ifPresent(name -> out.put("modelName", name));
+    out.put("requestedAt", requestedAt().toString());
     out.put("cost", receipt.cost().toString());
     out.put("audited", audit.isPresent());
     out.put("audit", auditSentence());
@@ -216,6 +228,7 @@ final class InferenceVerdict {
     }
     InferenceResponse response = receipt.response().message();
     out.printf("request %s%n", receipt.id());
+    out.printf("made at %s%s%n", requestedAt(), modelName().map(name -> ", for " + name).orElse(""));
     out.printf("model %s on device %s%n", receipt.session().model(), receipt.session().device());
     out.printf(
         "%d input and %d output tokens for $%s%n",

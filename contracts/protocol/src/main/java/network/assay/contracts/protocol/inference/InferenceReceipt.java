@@ -130,6 +130,11 @@ public record InferenceReceipt(
         : OptionalLong.empty();
   }
 
+  /** The name or id under which the signed request asked for its model. Empty if this copy has no content. */
+  public Optional<String> modelName() {
+    return content.flatMap(known -> InferenceReceiptJson.modelName(known.payload().body()));
+  }
+
   /** The receipt as a tree, to embed in another document. */
   public ObjectNode toTree() {
     return InferenceReceiptJson.write(this);

@@ -114,6 +114,14 @@ final class InferenceReceiptJson {
     }
   }
 
+  static Optional<String> modelName(byte[] request) {
+    try {
+      return JsonMapper.shared().readTree(request).path("model").stringValueOpt();
+    } catch (JacksonException _) {
+      return Optional.empty();
+    }
+  }
+
   private static void writeAudit(Audit audit, ObjectNode out) {
     out.put("state", audit.state().jsonName()).put("audited", audit.state().audited());
     ArrayNode results = out.putArray("results");

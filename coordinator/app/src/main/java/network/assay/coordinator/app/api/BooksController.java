@@ -1,5 +1,8 @@
 package network.assay.coordinator.app.api;
 
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.ProtocolException;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import java.math.BigDecimal;
@@ -125,8 +128,10 @@ public class BooksController {
       String with =
           job.path("imageName")
               .asString(job.path("image").asString(job.path("model").asString("")));
-      return (job.path("workload").asString("") + " " + with).strip();
-    } catch (JacksonException e) {
+      String workload = job.path("workload").asString("");
+      boolean rents = workload.equals("container") && JobSpec.parse(spec).has(ContainerFeature.RENTAL);
+      return ((rents ? "rental" : workload) + " " + with).strip();
+    } catch (JacksonException | ProtocolException e) {
       return ""; // what was taken before a change of the format
     }
   }

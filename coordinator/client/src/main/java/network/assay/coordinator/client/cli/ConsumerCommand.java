@@ -40,6 +40,7 @@ import picocli.CommandLine.Spec;
       ModelCommands.class,
       ProxyCommand.class,
       McpCommand.class,
+      UsageCommand.class,
       FinetuneCommand.class,
       ProgramCommands.class
     })

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli;
 
+import network.assay.contracts.service.Amounts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -174,6 +175,11 @@ final class ProxyCommand implements Callable<Integer> {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
       announce(server, client, endpoints != null, apiKey.isPresent());
       stopRequested.await();
+      spec.commandLine()
+          .getErr()
+          .println(
+              "This proxy spent %s on inference. Closing its sessions, which returns the unspent escrow. See assay usage."
+                  .formatted(Amounts.dollars(client.spent())));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (BindException e) {
@@ -297,12 +303,14 @@ final class ProxyCommand implements Callable<Integer> {
     started.put("wallet", options.signer().address().hex());
     started.put("budget", Long.toString(baseUnits("--budget", budget)));
     started.put("receipts", client.receiptFolder().toAbsolutePath().toString());
+    started.put("usageUrl", server.baseUrl().resolve("/usage"));
     started.put("models", models);
     String text =
         """
         The proxy spends at most $%s from %s. Stop it with Ctrl-C.
           export OPENAI_BASE_URL=%s OPENAI_API_KEY=%s
         Models: %s
+        Usage: %s
         Receipts: %s%s\
         """
             .formatted(
@@ -313,7 +321,7 @@ final class ProxyCommand implements Callable<Integer> {
                 models.isEmpty()
                     ? "no acceptable offer yet"
                     : String.join(", ", models).replaceAll("\\p{Cntrl}", "?"),
-                client.receiptFolder(),
+                started.get("usageUrl"), client.receiptFolder(),
                 hasChain ? "" : "\nWithout --rpc, model names are not checked against the chain.");
     PrintWriter out = spec.commandLine().getOut();
     out.println(options.json() ? CoordinatorApi.JSON.writeValueAsString(started) : text);

@@ -101,6 +101,10 @@ final class ProxyCall implements ApiCall {
     reply.json(200, response);
   }
 
+  void page(String html) {
+    reply.page(html);
+  }
+
   @Override
   public boolean hasStarted() {
     return reply.hasStarted();

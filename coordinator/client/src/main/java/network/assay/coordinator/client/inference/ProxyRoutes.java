@@ -1,5 +1,16 @@
 package network.assay.coordinator.client.inference;
 
+import java.io.IOException;
+import java.time.LocalDate;
+import java.io.UncheckedIOException;
+import network.assay.coordinator.client.usage.internal.UsagePage;
+import network.assay.coordinator.client.usage.internal.UsageReader;
+import java.time.ZoneOffset;
+import network.assay.coordinator.client.proxy.Choices;
+import java.util.HashMap;
+import tools.jackson.databind.JsonNode;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -104,6 +115,9 @@ final class ProxyRoutes {
     if (method.equals("GET") && path.startsWith(MODELS + "/")) {
       return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
     }
+    if (method.equals("GET") && path.equals("/v1/usage")) {
+      return Route.released(call -> call.page(usagePage()));
+    }
     Matcher stored = STORED_RESPONSE.matcher(path);
     if (stored.matches()
         && (method.equals("GET") || (method.equals("DELETE") && stored.group(2) == null))) {
@@ -117,6 +131,19 @@ final class ProxyRoutes {
           "The proxy does not serve %s %s. It serves GET %s, POST %s, and /v1/files, /v1/batches and /v1/fine_tuning/jobs."
               .formatted(method, rawPath, MODELS, String.join(", ", posts.keySet())));
     });
+  }
+
+  private String usagePage() {
+    InferenceClient.Builder settings = client.settings();
+    LocalDate today = LocalDate.ofInstant(settings.clock.instant(), ZoneOffset.UTC);
+    UsageReader reader = new UsageReader(today.minusDays(UsagePage.DAYS - 1));
+    try {
+      reader.addReceipts(client.receiptFolder());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    reader.addJobs(settings.coordinator, settings.wallet.address());
+    return new UsagePage(reader.report(), today).html();
   }
 
   private JsonNode stored(String method, Matcher path, Map<String, String> query) {

@@ -57,6 +57,15 @@ final class Reply {
             .end(Buffer.buffer(MarketApi.JSON.writeValueAsBytes(body)));
   }
 
+  synchronized void page(String html) {
+    var _ =
+        response
+            .putHeader("Content-Type", "text/html; charset=utf-8")
+            .putHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
+            .putHeader("Cache-Control", "no-store")
+            .end(html);
+  }
+
   void file(Path file) {
     var _ =
         response

@@ -1,5 +1,10 @@
 package network.assay.coordinator.client.inference;
 
+import network.assay.contracts.service.Amounts;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.Objects;
+import org.junit.jupiter.params.ParameterizedTest;
+import network.assay.oracle.inference.chat.request.RequestCleaner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -479,5 +484,14 @@ class ProxyApisTest {
     assertThat(get("/api/tags").at("/error/message").asString())
         .contains("GET /api/tags.", "/v1/rerank", "/v1/batches");
     assertThat(get("/v1").at("/error/message").asString()).contains("GET /v1.");
+  }
+
+  @Test
+  void theUsagePageShowsWhatTheReceiptsCost() throws Exception {
+    post("/chat/completions", HELLO);
+    post("/chat/completions", HELLO);
+    String page =
+        http.send(HttpRequest.newBuilder(proxy.baseUrl().resolve("/usage")).build(), HttpResponse.BodyHandlers.ofString()).body();
+    assertThat(page).contains("You spent <b>" + Amounts.dollars(client.spent()) + "</b>", "<th>acme/echo</th><td>2</td>", "height:100%");
   }
 }

@@ -1,0 +1,84 @@
+package network.assay.coordinator.client.usage.internal;
+
+import network.assay.contracts.service.Amounts;
+import java.math.BigInteger;
+import java.util.stream.Collectors;
+import java.util.List;
+import java.time.LocalDate;
+import java.util.Map;
+import java.util.SortedMap;
+
+/**
+ * A usage report as one web page, without scripts.
+ *
+ * @param lastDay of the chart, which shows {@link #DAYS} days
+ */
+public record UsagePage(UsageReport report, LocalDate lastDay) {
+  public static final int DAYS = 30;
+
+  private static final String PAGE =
+      """
+      <!DOCTYPE html>
+      <html lang="en">
+      <meta charset="utf-8">
+      <meta name="viewport" content="width=device-width, initial-scale=1">
+      <title>Usage - Assay</title>
+      <style>
+        :root { color-scheme: light dark }
+        body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
+        .chart { display: flex; align-items: flex-end; gap: 2px; height: 10rem; border-bottom: 1px solid }
+        .chart div { flex: 1; background: #3b7dd8 }
+        .axis { display: flex; justify-content: space-between; margin-top: 0 }
+        .wide { overflow-x: auto }
+        table { border-collapse: collapse; width: 100%%; font-variant-numeric: tabular-nums }
+        th, td { padding: .3rem .6rem; text-align: right; white-space: nowrap; border-bottom: 1px solid #8884 }
+        th:first-child { text-align: left; padding-left: 0 }
+      </style>
+      <h1>Usage</h1>
+      <p>You spent <b>%s</b> in the last %d days. For other periods, JSON and CSV, run <code>assay usage</code>.</p>
+      %s
+      </html>
+      """;
+
+  public String html() {
+    String notes = report.notes().stream().map(note -> "<p>" + escape(note) + "</p>\n").collect(Collectors.joining());
+    String figures =
+        report.rows().isEmpty() ? "" : chart() + table("Model or image", report.byModel()) + table("Day (UTC)", report.byDay().reversed());
+    return PAGE.formatted(Amounts.dollars(report.total().spent()), DAYS, notes + figures);
+  }
+
+  private String chart() {
+    SortedMap<LocalDate, UsageTotals> days = report.byDay();
+    BigInteger most = days.values().stream().map(UsageTotals::spent).reduce(BigInteger.ONE, BigInteger::max);
+    LocalDate firstDay = lastDay.minusDays(DAYS - 1);
+    StringBuilder bars = new StringBuilder();
+    for (LocalDate day : firstDay.datesUntil(lastDay.plusDays(1)).toList()) {
+      BigInteger spent = days.getOrDefault(day, UsageTotals.NONE).spent();
+      long percent = (long) Math.ceil(100 * spent.doubleValue() / most.doubleValue());
+      bars.append("<div style=\"height:%d%%\" title=\"%s: %s\"></div>".formatted(percent, day, Amounts.dollars(spent)));
+    }
+    return """
+        <h2>Spent per day, up to %s</h2>
+        <div class="chart" role="img" aria-label="A bar for each day of the table below">%s</div>
+        <p class="axis"><span>%s</span><span>%s</span></p>
+        """
+        .formatted(Amounts.dollars(most), bars, firstDay, lastDay);
+  }
+
+  private static String table(String heading, Map<?, UsageTotals> groups) {
+    StringBuilder rows = new StringBuilder(row(heading, "th", UsageFormats.HEADINGS));
+    groups.forEach((name, totals) -> rows.append(row(name.toString(), "td", UsageFormats.cells(totals))));
+    return "<p></p><div class=\"wide\" tabindex=\"0\"><table>\n" + rows + "</table></div>\n";
+  }
+
+  private static String row(String name, String tag, List<String> cells) {
+    return cells.stream()
+        .map(cell -> "<" + tag + ">" + cell + "</" + tag + ">")
+        .collect(Collectors.joining("", "<tr><th>" + escape(name) + "</th>", "</tr>\n"));
+  }
+
+  /** Names appear only between tags, never in an attribute. */
+  private static String escape(String text) {
+    return text.replace("&", "&amp;").replace("<", "&lt;");
+  }
+}

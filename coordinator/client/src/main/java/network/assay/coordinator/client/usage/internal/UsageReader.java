@@ -1,0 +1,123 @@
+package network.assay.coordinator.client.usage.internal;
+
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Amounts;
+import java.util.ArrayList;
+import java.util.Comparator;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.CoordinatorApi;
+import java.nio.file.Files;
+import java.util.HashMap;
+import java.io.IOException;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.time.LocalDate;
+import java.util.Map;
+import java.nio.file.Path;
+import network.assay.contracts.protocol.ProtocolException;
+import java.net.URI;
+import java.time.ZoneOffset;
+import java.nio.file.DirectoryStream;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvSchema;
+
+/** Sums a proxy's receipts and a wallet's jobs into a {@link UsageReport}. */
+public final class UsageReader {
+  private static final int NAME_CHARS_MAX = 120;
+
+  private record Key(LocalDate day, UsageReport.Kind kind, String model) {}
+
+  private final LocalDate firstDay;
+  private final Map<Key, UsageTotals> sums = new HashMap<>();
+
+  /** By model id. The receipt of an interrupted request has no text, and so no name. */
+  private final Map<String, String> names = new HashMap<>();
+
+  private final List<String> notes = new ArrayList<>();
+
+  /** Counts the purchases from this day on, in UTC. */
+  public UsageReader(LocalDate firstDay) {
+    this.firstDay = firstDay;
+  }
+
+  /** Reads one receipt at a time. A proxy may be writing to the folder. */
+  public void addReceipts(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      notes.add("There are no inference receipts in " + folder + ".");
+      return;
+    }
+    long unreadable = 0;
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "0x*.json")) {
+      for (Path file : files) {
+        try (InputStream in = Files.newInputStream(file)) {
+          add(InferenceReceipt.parse(in.readNBytes(InferenceReceipt.BYTES_MAX + 1)));
+        } catch (IOException | ProtocolException _) {
+          unreadable++;
+        }
+      }
+    }
+    if (unreadable > 0) {
+      notes.add("Not counted: " + unreadable + " files in " + folder + " that are no readable receipts.");
+    }
+  }
+
+  private void add(InferenceReceipt receipt) {
+    String model = receipt.session().model().hex();
+    if (!names.containsKey(model)) {
+      receipt.modelName().ifPresent(name -> names.put(model, name));
+    }
+    add(Instant.ofEpochSecond(receipt.request().message().issuedAt()), UsageReport.Kind.INFERENCE, model, UsageTotals.of(receipt));
+  }
+
+  /** Adds the wallet's jobs and rentals, which the coordinator has from the chain's events. */
+  public void addJobs(URI coordinator, Address wallet) {
+    long fromS = firstDay.atStartOfDay().toEpochSecond(ZoneOffset.UTC);
+    try (CoordinatorApi api = new CoordinatorApi(coordinator)) {
+      addJobs(api.csv("/v1/jobs.csv?consumer=" + wallet.hex() + "&fromS=" + Math.max(0, fromS)));
+    } catch (ConsumerException e) {
+      notes.add("Jobs and rentals are not counted. " + e.getMessage());
+    }
+  }
+
+  void addJobs(String csv) {
+    try (MappingIterator<Map<String, String>> lines =
+        new CsvMapper().readerForMapOf(String.class).with(CsvSchema.emptySchema().withHeader()).readValues(csv)) {
+      lines.forEachRemaining(this::addJob);
+    }
+  }
+
+  private void addJob(Map<String, String> line) {
+    String what = line.getOrDefault("what", "");
+    add(
+        Instant.parse(line.getOrDefault("ordered_at", "")),
+        what.startsWith("rental") ? UsageReport.Kind.RENTAL : UsageReport.Kind.JOB,
+        what.isEmpty() ? "ordered elsewhere" : what,
+        UsageTotals.ofJob(
+            Amounts.parseDollars(line.getOrDefault("paid", "")), Amounts.parseDollars(line.getOrDefault("refunded", ""))));
+  }
+
+  private void add(Instant time, UsageReport.Kind kind, String model, UsageTotals totals) {
+    LocalDate day = LocalDate.ofInstant(time, ZoneOffset.UTC);
+    if (!day.isBefore(firstDay)) {
+      sums.merge(new Key(day, kind, model), totals, UsageTotals::plus);
+    }
+  }
+
+  public UsageReport report() {
+    List<UsageReport.Row> rows =
+        sums.entrySet().stream()
+            .map(sum -> new UsageReport.Row(sum.getKey().day(), sum.getKey().kind(), name(sum.getKey().model()), sum.getValue()))
+            .sorted(Comparator.comparing(UsageReport.Row::day).thenComparing(UsageReport.Row::kind).thenComparing(UsageReport.Row::model))
+            .toList();
+    return new UsageReport(rows, List.copyOf(notes));
+  }
+
+  /** A name goes to a terminal, so it has no control characters. */
+  private String name(String model) {
+    String name = names.getOrDefault(model, model).replaceAll("\\p{C}", "?");
+    return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
+  }
+}
