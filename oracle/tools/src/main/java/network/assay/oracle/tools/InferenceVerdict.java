@@ -1,9 +1,9 @@
 package network.assay.oracle.tools;
 
-import java.time.Instant;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -228,7 +228,8 @@ final class InferenceVerdict {
     }
     InferenceResponse response = receipt.response().message();
     out.printf("request %s%n", receipt.id());
-    out.printf("made at %s%s%n", requestedAt(), modelName().map(name -> ", for " + name).orElse(""));
+    out.printf(
+        "made at %s%s%n", requestedAt(), modelName().map(name -> ", for " + name).orElse(""));
     out.printf("model %s on device %s%n", receipt.session().model(), receipt.session().device());
     out.printf(
         "%d input and %d output tokens for $%s%n",

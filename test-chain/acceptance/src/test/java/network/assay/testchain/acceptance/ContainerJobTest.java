@@ -160,6 +160,10 @@ class ContainerJobTest {
     assertThat(ran.notes().lines()).containsOnlyOnce("hello").contains("Total paid: $0.50");
     assertThat(ran.result().resolve("my notes/résumé.txt")).hasContent("words");
     assertThat(ran.result().resolve("my notes/part 79")).hasSize(20_000);
+    Steps.polling("the job in the consumer's usage")
+        .untilAsserted(() ->
+            assertThat(usage(folder))
+                .containsPattern("container sha256:\\w+ +\\d+ +0 +0 +\\$(?!0\\.00)\\d+\\.[05]0 "));
   }
 
   @Test
@@ -216,6 +220,20 @@ class ContainerJobTest {
     }
     assertThat(devnet.contracts().money().tokenBalance(devnet.consumer().address()))
         .isEqualTo(before.subtract(PRICE));
+  }
+
+  private static String usage(Path folder) {
+    StringWriter out = new StringWriter();
+    PrintWriter to = new PrintWriter(out, true);
+    var _ =
+        ConsumerCommand.execute(
+            to,
+            to,
+            "usage",
+            "--data=" + folder,
+            "--coordinator=" + devnet.coordinatorUrl(),
+            "--key=" + devnet.layout().keyFile("consumer"));
+    return out.toString();
   }
 
   private record Ran(Path result, String notes) {}

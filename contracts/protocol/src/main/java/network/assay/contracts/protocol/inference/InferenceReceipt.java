@@ -130,7 +130,10 @@ public record InferenceReceipt(
         : OptionalLong.empty();
   }
 
-  /** The name or id under which the signed request asked for its model. Empty if this copy has no content. */
+  /**
+   * The name or id under which the signed request asked for its model. Empty if this copy has no
+   * content.
+   */
   public Optional<String> modelName() {
     return content.flatMap(known -> InferenceReceiptJson.modelName(known.payload().body()));
   }

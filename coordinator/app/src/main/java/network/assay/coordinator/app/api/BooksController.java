@@ -1,8 +1,5 @@
 package network.assay.coordinator.app.api;
 
-import network.assay.contracts.protocol.ContainerFeature;
-import network.assay.contracts.protocol.JobSpec;
-import network.assay.contracts.protocol.ProtocolException;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import java.math.BigDecimal;
@@ -12,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.JobSpec;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.api.model.FiguresResponse;
 import network.assay.coordinator.app.figures.BookLine;
 import network.assay.coordinator.app.json.Decimal;
@@ -129,7 +129,8 @@ public class BooksController {
           job.path("imageName")
               .asString(job.path("image").asString(job.path("model").asString("")));
       String workload = job.path("workload").asString("");
-      boolean rents = workload.equals("container") && JobSpec.parse(spec).has(ContainerFeature.RENTAL);
+      boolean rents =
+          workload.equals("container") && JobSpec.parse(spec).has(ContainerFeature.RENTAL);
       return ((rents ? "rental" : workload) + " " + with).strip();
     } catch (JacksonException | ProtocolException e) {
       return ""; // what was taken before a change of the format

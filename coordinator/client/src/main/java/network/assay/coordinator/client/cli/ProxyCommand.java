@@ -1,6 +1,5 @@
 package network.assay.coordinator.client.cli;
 
-import network.assay.contracts.service.Amounts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -29,6 +28,7 @@ import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
@@ -321,7 +321,8 @@ final class ProxyCommand implements Callable<Integer> {
                 models.isEmpty()
                     ? "no acceptable offer yet"
                     : String.join(", ", models).replaceAll("\\p{Cntrl}", "?"),
-                started.get("usageUrl"), client.receiptFolder(),
+                started.get("usageUrl"),
+                client.receiptFolder(),
                 hasChain ? "" : "\nWithout --rpc, model names are not checked against the chain.");
     PrintWriter out = spec.commandLine().getOut();
     out.println(options.json() ? CoordinatorApi.JSON.writeValueAsString(started) : text);

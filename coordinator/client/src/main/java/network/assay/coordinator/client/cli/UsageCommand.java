@@ -1,21 +1,21 @@
 package network.assay.coordinator.client.cli;
 
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import java.io.IOException;
-import java.util.List;
-import java.time.LocalDate;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import java.nio.file.Path;
-import picocli.CommandLine.Spec;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.Callable;
+import network.assay.coordinator.client.usage.internal.UsageFormats;
 import network.assay.coordinator.client.usage.internal.UsagePage;
 import network.assay.coordinator.client.usage.internal.UsageReader;
 import network.assay.coordinator.client.usage.internal.UsageReport;
-import java.time.ZoneOffset;
 import picocli.CommandLine;
-import network.assay.coordinator.client.usage.internal.UsageFormats;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code assay usage}. */
 @Command(
@@ -32,29 +32,39 @@ final class UsageCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "FOLDER",
       defaultValue = ".assay/proxy",
-      description = "A proxy's folder, whose receipts are counted. Repeat it for several. Default: ${DEFAULT-VALUE}.")
+      description =
+          "A proxy's folder, whose receipts are counted. Repeat it for several. Default: ${DEFAULT-VALUE}.")
   private List<Path> folders = List.of();
 
-  @Option(names = "--days", paramLabel = "N", description = "The number of days up to today, in UTC. Default: ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      description = "The number of days up to today, in UTC. Default: ${DEFAULT-VALUE}.")
   private int days = UsagePage.DAYS;
 
-  @Option(names = "--csv", description = "Print one line for each day and model, with amounts in dollars.")
+  @Option(
+      names = "--csv",
+      description = "Print one line for each day and model, with amounts in dollars.")
   private boolean csv;
 
   @Override
   public Integer call() throws IOException {
     if (days < 1 || days > DAYS_MAX || (csv && options.json())) {
-      throw new CommandLine.ParameterException(spec.commandLine(), "Give 1 to " + DAYS_MAX + " --days, and only one of --csv and --json.");
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "Give 1 to " + DAYS_MAX + " --days, and only one of --csv and --json.");
     }
     UsageReader reader = new UsageReader(LocalDate.now(ZoneOffset.UTC).minusDays(days - 1L));
-    for (Path folder : folders.stream().map(each -> each.toAbsolutePath().normalize()).distinct().toList()) {
+    for (Path folder :
+        folders.stream().map(each -> each.toAbsolutePath().normalize()).distinct().toList()) {
       reader.addReceipts(folder.resolve("receipts"));
     }
     reader.addJobs(options.coordinator(), options.signer().address());
     UsageReport report = reader.report();
     UsageFormats formats = new UsageFormats(report);
     report.notes().forEach(spec.commandLine().getErr()::println);
-    ConsumerCommand.print(spec, options.json(), formats.json(), csv ? formats.csv().stripTrailing() : formats.text());
+    ConsumerCommand.print(
+        spec, options.json(), formats.json(), csv ? formats.csv().stripTrailing() : formats.text());
     return 0;
   }
 }

@@ -1,17 +1,10 @@
 package network.assay.coordinator.client.inference;
 
 import java.io.IOException;
-import java.time.LocalDate;
 import java.io.UncheckedIOException;
-import network.assay.coordinator.client.usage.internal.UsagePage;
-import network.assay.coordinator.client.usage.internal.UsageReader;
-import java.time.ZoneOffset;
-import network.assay.coordinator.client.proxy.Choices;
-import java.util.HashMap;
-import tools.jackson.databind.JsonNode;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +21,8 @@ import network.assay.coordinator.client.proxy.internal.Pages;
 import network.assay.coordinator.client.proxy.messages.MessagesApi;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.coordinator.client.proxy.responses.ResponsesApi;
+import network.assay.coordinator.client.usage.internal.UsagePage;
+import network.assay.coordinator.client.usage.internal.UsageReader;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;

@@ -61,7 +61,9 @@ final class Reply {
     var _ =
         response
             .putHeader("Content-Type", "text/html; charset=utf-8")
-            .putHeader("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
+            .putHeader(
+                "Content-Security-Policy",
+                "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
             .putHeader("Cache-Control", "no-store")
             .end(html);
   }

@@ -1,10 +1,5 @@
 package network.assay.coordinator.client.inference;
 
-import network.assay.contracts.service.Amounts;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.Objects;
-import org.junit.jupiter.params.ParameterizedTest;
-import network.assay.oracle.inference.chat.request.RequestCleaner;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.chat.request.CheckpointRequest;
@@ -491,7 +487,14 @@ class ProxyApisTest {
     post("/chat/completions", HELLO);
     post("/chat/completions", HELLO);
     String page =
-        http.send(HttpRequest.newBuilder(proxy.baseUrl().resolve("/usage")).build(), HttpResponse.BodyHandlers.ofString()).body();
-    assertThat(page).contains("You spent <b>" + Amounts.dollars(client.spent()) + "</b>", "<th>acme/echo</th><td>2</td>", "height:100%");
+        http.send(
+                HttpRequest.newBuilder(proxy.baseUrl().resolve("/usage")).build(),
+                HttpResponse.BodyHandlers.ofString())
+            .body();
+    assertThat(page)
+        .contains(
+            "You spent <b>" + Amounts.dollars(client.spent()) + "</b>",
+            "<th>acme/echo</th><td>2</td>",
+            "height:100%");
   }
 }

@@ -1,27 +1,34 @@
 package network.assay.coordinator.client.usage.internal;
 
-import network.assay.contracts.service.Amounts;
-import java.util.ArrayList;
-import tools.jackson.databind.node.ArrayNode;
 import java.math.BigInteger;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.function.Function;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import java.util.List;
 import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.service.Amounts;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.csv.CsvMapper;
 
 /** A usage report as text, JSON or CSV. */
 public record UsageFormats(UsageReport report) {
   static final List<String> HEADINGS =
-      List.of("purchases", "input tokens", "output tokens", "spent", "refunded", "audits passed", "audits failed");
+      List.of(
+          "purchases",
+          "input tokens",
+          "output tokens",
+          "spent",
+          "refunded",
+          "audits passed",
+          "audits failed");
 
   /** The cells under {@link #HEADINGS}, for people. */
   static List<String> cells(UsageTotals totals) {
@@ -54,7 +61,9 @@ public record UsageFormats(UsageReport report) {
     for (int column = 1; column <= HEADINGS.size(); column++) {
       format.append("  %").append(width(lines, column)).append('s');
     }
-    return lines.stream().map(line -> format.toString().formatted(line.toArray())).collect(Collectors.joining("\n"));
+    return lines.stream()
+        .map(line -> format.toString().formatted(line.toArray()))
+        .collect(Collectors.joining("\n"));
   }
 
   private static List<String> line(String name, List<String> cells) {
@@ -78,10 +87,16 @@ public record UsageFormats(UsageReport report) {
   /** One line for each day and model, with amounts in dollars. */
   public String csv() {
     List<Collection<String>> lines = new ArrayList<>();
-    lines.add(row(new UsageReport.Row(LocalDate.EPOCH, UsageReport.Kind.JOB, "", UsageTotals.NONE), BigInteger::toString).propertyNames());
+    lines.add(
+        row(
+                new UsageReport.Row(LocalDate.EPOCH, UsageReport.Kind.JOB, "", UsageTotals.NONE),
+                BigInteger::toString)
+            .propertyNames());
     for (UsageReport.Row row : report.rows()) {
       // A spreadsheet would run a name that starts like a formula.
-      ObjectNode line = row(row, amount -> Units.inDollars(amount).toPlainString()).put("model", row.model().replaceFirst("^(?=[=+@-])", "'"));
+      ObjectNode line =
+          row(row, amount -> Units.inDollars(amount).toPlainString())
+              .put("model", row.model().replaceFirst("^(?=[=+@-])", "'"));
       lines.add(line.valueStream().map(JsonNode::asString).toList());
     }
     return new CsvMapper().writeValueAsString(lines);
@@ -89,12 +104,17 @@ public record UsageFormats(UsageReport report) {
 
   private static ObjectNode row(UsageReport.Row row, Function<BigInteger, String> amounts) {
     ObjectNode json =
-        JsonNodeFactory.instance.objectNode().put("day", row.day().toString()).put("kind", row.kind().label()).put("model", row.model());
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("day", row.day().toString())
+            .put("kind", row.kind().label())
+            .put("model", row.model());
     put(json, row.totals(), amounts);
     return json;
   }
 
-  private static void put(ObjectNode json, UsageTotals totals, Function<BigInteger, String> amounts) {
+  private static void put(
+      ObjectNode json, UsageTotals totals, Function<BigInteger, String> amounts) {
     json.put("purchases", totals.purchases())
         .put("inputTokens", totals.inputTokens())
         .put("outputTokens", totals.outputTokens())

@@ -1,12 +1,12 @@
 package network.assay.coordinator.client.usage.internal;
 
-import network.assay.contracts.service.Amounts;
 import java.math.BigInteger;
-import java.util.stream.Collectors;
-import java.util.List;
 import java.time.LocalDate;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
+import network.assay.contracts.service.Amounts;
 
 /**
  * A usage report as one web page, without scripts.
@@ -41,33 +41,44 @@ public record UsagePage(UsageReport report, LocalDate lastDay) {
       """;
 
   public String html() {
-    String notes = report.notes().stream().map(note -> "<p>" + escape(note) + "</p>\n").collect(Collectors.joining());
+    String notes =
+        report.notes().stream()
+            .map(note -> "<p>" + escape(note) + "</p>\n")
+            .collect(Collectors.joining());
     String figures =
-        report.rows().isEmpty() ? "" : chart() + table("Model or image", report.byModel()) + table("Day (UTC)", report.byDay().reversed());
+        report.rows().isEmpty()
+            ? ""
+            : chart()
+                + table("Model or image", report.byModel())
+                + table("Day (UTC)", report.byDay().reversed());
     return PAGE.formatted(Amounts.dollars(report.total().spent()), DAYS, notes + figures);
   }
 
   private String chart() {
     SortedMap<LocalDate, UsageTotals> days = report.byDay();
-    BigInteger most = days.values().stream().map(UsageTotals::spent).reduce(BigInteger.ONE, BigInteger::max);
+    BigInteger most =
+        days.values().stream().map(UsageTotals::spent).reduce(BigInteger.ONE, BigInteger::max);
     LocalDate firstDay = lastDay.minusDays(DAYS - 1);
     StringBuilder bars = new StringBuilder();
     for (LocalDate day : firstDay.datesUntil(lastDay.plusDays(1)).toList()) {
       BigInteger spent = days.getOrDefault(day, UsageTotals.NONE).spent();
       long percent = (long) Math.ceil(100 * spent.doubleValue() / most.doubleValue());
-      bars.append("<div style=\"height:%d%%\" title=\"%s: %s\"></div>".formatted(percent, day, Amounts.dollars(spent)));
+      bars.append(
+          "<div style=\"height:%d%%\" title=\"%s: %s\"></div>"
+              .formatted(percent, day, Amounts.dollars(spent)));
     }
     return """
-        <h2>Spent per day, up to %s</h2>
-        <div class="chart" role="img" aria-label="A bar for each day of the table below">%s</div>
-        <p class="axis"><span>%s</span><span>%s</span></p>
-        """
+    <h2>Spent per day, up to %s</h2>
+    <div class="chart" role="img" aria-label="A bar for each day of the table below">%s</div>
+    <p class="axis"><span>%s</span><span>%s</span></p>
+    """
         .formatted(Amounts.dollars(most), bars, firstDay, lastDay);
   }
 
   private static String table(String heading, Map<?, UsageTotals> groups) {
     StringBuilder rows = new StringBuilder(row(heading, "th", UsageFormats.HEADINGS));
-    groups.forEach((name, totals) -> rows.append(row(name.toString(), "td", UsageFormats.cells(totals))));
+    groups.forEach(
+        (name, totals) -> rows.append(row(name.toString(), "td", UsageFormats.cells(totals))));
     return "<p></p><div class=\"wide\" tabindex=\"0\"><table>\n" + rows + "</table></div>\n";
   }
 

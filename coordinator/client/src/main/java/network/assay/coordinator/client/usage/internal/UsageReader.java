@@ -1,25 +1,25 @@
 package network.assay.coordinator.client.usage.internal;
 
-import network.assay.contracts.protocol.Address;
-import network.assay.contracts.service.Amounts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
-import java.nio.file.Files;
-import java.util.HashMap;
-import java.io.IOException;
-import network.assay.contracts.protocol.inference.InferenceReceipt;
-import java.io.InputStream;
-import java.time.Instant;
-import java.util.List;
-import java.time.LocalDate;
-import java.util.Map;
-import java.nio.file.Path;
-import network.assay.contracts.protocol.ProtocolException;
-import java.net.URI;
-import java.time.ZoneOffset;
-import java.nio.file.DirectoryStream;
 import tools.jackson.databind.MappingIterator;
 import tools.jackson.dataformat.csv.CsvMapper;
 import tools.jackson.dataformat.csv.CsvSchema;
@@ -60,7 +60,8 @@ public final class UsageReader {
       }
     }
     if (unreadable > 0) {
-      notes.add("Not counted: " + unreadable + " files in " + folder + " that are no readable receipts.");
+      notes.add(
+          "Not counted: " + unreadable + " files in " + folder + " that are no readable receipts.");
     }
   }
 
@@ -69,7 +70,11 @@ public final class UsageReader {
     if (!names.containsKey(model)) {
       receipt.modelName().ifPresent(name -> names.put(model, name));
     }
-    add(Instant.ofEpochSecond(receipt.request().message().issuedAt()), UsageReport.Kind.INFERENCE, model, UsageTotals.of(receipt));
+    add(
+        Instant.ofEpochSecond(receipt.request().message().issuedAt()),
+        UsageReport.Kind.INFERENCE,
+        model,
+        UsageTotals.of(receipt));
   }
 
   /** Adds the wallet's jobs and rentals, which the coordinator has from the chain's events. */
@@ -84,7 +89,10 @@ public final class UsageReader {
 
   void addJobs(String csv) {
     try (MappingIterator<Map<String, String>> lines =
-        new CsvMapper().readerForMapOf(String.class).with(CsvSchema.emptySchema().withHeader()).readValues(csv)) {
+        new CsvMapper()
+            .readerForMapOf(String.class)
+            .with(CsvSchema.emptySchema().withHeader())
+            .readValues(csv)) {
       lines.forEachRemaining(this::addJob);
     }
   }
@@ -96,7 +104,8 @@ public final class UsageReader {
         what.startsWith("rental") ? UsageReport.Kind.RENTAL : UsageReport.Kind.JOB,
         what.isEmpty() ? "ordered elsewhere" : what,
         UsageTotals.ofJob(
-            Amounts.parseDollars(line.getOrDefault("paid", "")), Amounts.parseDollars(line.getOrDefault("refunded", ""))));
+            Amounts.parseDollars(line.getOrDefault("paid", "")),
+            Amounts.parseDollars(line.getOrDefault("refunded", ""))));
   }
 
   private void add(Instant time, UsageReport.Kind kind, String model, UsageTotals totals) {
@@ -109,8 +118,16 @@ public final class UsageReader {
   public UsageReport report() {
     List<UsageReport.Row> rows =
         sums.entrySet().stream()
-            .map(sum -> new UsageReport.Row(sum.getKey().day(), sum.getKey().kind(), name(sum.getKey().model()), sum.getValue()))
-            .sorted(Comparator.comparing(UsageReport.Row::day).thenComparing(UsageReport.Row::kind).thenComparing(UsageReport.Row::model))
+            .map(sum ->
+                new UsageReport.Row(
+                    sum.getKey().day(),
+                    sum.getKey().kind(),
+                    name(sum.getKey().model()),
+                    sum.getValue()))
+            .sorted(
+                Comparator.comparing(UsageReport.Row::day)
+                    .thenComparing(UsageReport.Row::kind)
+                    .thenComparing(UsageReport.Row::model))
             .toList();
     return new UsageReport(rows, List.copyOf(notes));
   }

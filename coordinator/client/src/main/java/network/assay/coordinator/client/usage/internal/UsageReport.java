@@ -1,15 +1,15 @@
 package network.assay.coordinator.client.usage.internal;
 
-import java.util.stream.Collectors;
-import java.util.List;
 import java.time.LocalDate;
+import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
- * A consumer's purchases, summed by day and by model. It keeps only the sums, so its memory does not
- * grow with the number of purchases.
+ * A consumer's purchases, summed by day and by model. It keeps only the sums, so its memory does
+ * not grow with the number of purchases.
  *
  * @param rows oldest day first
  * @param notes what the figures lack
@@ -39,10 +39,12 @@ public record UsageReport(List<Row> rows, List<String> notes) {
   }
 
   public SortedMap<LocalDate, UsageTotals> byDay() {
-    return rows.stream().collect(Collectors.toMap(Row::day, Row::totals, UsageTotals::plus, TreeMap::new));
+    return rows.stream()
+        .collect(Collectors.toMap(Row::day, Row::totals, UsageTotals::plus, TreeMap::new));
   }
 
   public SortedMap<String, UsageTotals> byModel() {
-    return rows.stream().collect(Collectors.toMap(Row::model, Row::totals, UsageTotals::plus, TreeMap::new));
+    return rows.stream()
+        .collect(Collectors.toMap(Row::model, Row::totals, UsageTotals::plus, TreeMap::new));
   }
 }

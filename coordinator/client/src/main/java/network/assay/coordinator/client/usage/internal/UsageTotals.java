@@ -18,14 +18,19 @@ public record UsageTotals(
     BigInteger refunded,
     long auditsPassed,
     long auditsFailed) {
-  public static final UsageTotals NONE = new UsageTotals(0, 0, 0, BigInteger.ZERO, BigInteger.ZERO, 0, 0);
+  public static final UsageTotals NONE =
+      new UsageTotals(0, 0, 0, BigInteger.ZERO, BigInteger.ZERO, 0, 0);
 
-  /** A failed audit refunds the price but not the audit fee. A response that was never claimed is free. */
+  /**
+   * A failed audit refunds the price but not the audit fee. A response that was never claimed is
+   * free.
+   */
   static UsageTotals of(InferenceReceipt receipt) {
     InferenceResponse response = receipt.response().message();
     InferenceReceipt.AuditState state = receipt.audit().state();
     boolean failed = state == InferenceReceipt.AuditState.FAILED;
-    BigInteger charged = state == InferenceReceipt.AuditState.UNCLAIMED ? BigInteger.ZERO : response.total();
+    BigInteger charged =
+        state == InferenceReceipt.AuditState.UNCLAIMED ? BigInteger.ZERO : response.total();
     BigInteger refunded = failed ? response.amount() : BigInteger.ZERO;
     return new UsageTotals(
         1,

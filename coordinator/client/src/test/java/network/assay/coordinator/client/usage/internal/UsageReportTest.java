@@ -1,30 +1,31 @@
 package network.assay.coordinator.client.usage.internal;
 
-import network.assay.contracts.protocol.Address;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
-import java.nio.file.Files;
-import java.io.IOException;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
-import tools.jackson.databind.json.JsonMapper;
-import network.assay.contracts.protocol.Keccak;
-import java.util.List;
-import java.time.LocalDate;
-import java.util.Map;
-import java.util.Optional;
-import java.nio.file.Path;
 import network.assay.contracts.protocol.inference.Payload;
-import network.assay.contracts.protocol.Secp256k1;
-import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.SignedMessage;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
-import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 class UsageReportTest {
   private static final LocalDate DAY = LocalDate.of(2026, 3, 2);
@@ -34,12 +35,37 @@ class UsageReportTest {
   private final UsageReader reader = new UsageReader(DAY);
   private int receipts;
 
-  /** A response of 10 and 5 tokens for 300 base units, with an audit fee of 20. Usage checks no signatures. */
-  private void save(LocalDate day, InferenceReceipt.AuditState state, Optional<String> name) throws IOException {
-    var session = new InferenceSession(Address.ZERO, Address.ZERO, Address.ZERO, MODEL, 1, 1, BigInteger.TEN, 1, 1, receipts++);
-    var request = new InferenceRequest(Bytes32.ZERO, Bytes32.ZERO, BigInteger.TEN, 0, day.toEpochDay() * 86_400 + receipts);
+  /**
+   * A response of 10 and 5 tokens for 300 base units, with an audit fee of 20. Usage checks no
+   * signatures.
+   */
+  private void save(LocalDate day, InferenceReceipt.AuditState state, Optional<String> name)
+      throws IOException {
+    var session =
+        new InferenceSession(
+            Address.ZERO,
+            Address.ZERO,
+            Address.ZERO,
+            MODEL,
+            1,
+            1,
+            BigInteger.TEN,
+            1,
+            1,
+            receipts++);
+    var request =
+        new InferenceRequest(
+            Bytes32.ZERO, Bytes32.ZERO, BigInteger.TEN, 0, day.toEpochDay() * 86_400 + receipts);
     var response =
-        new InferenceResponse(Bytes32.ZERO, Bytes32.ZERO, Bytes32.ZERO, Bytes32.ZERO, 10, 5, BigInteger.valueOf(300), BigInteger.valueOf(20));
+        new InferenceResponse(
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            10,
+            5,
+            BigInteger.valueOf(300),
+            BigInteger.valueOf(20));
     Signature signature = Secp256k1.PrivateKey.of(MODEL.toArray()).sign(MODEL);
     InferenceReceipt receipt =
         InferenceReceipt.delivered(
@@ -49,10 +75,16 @@ class UsageReportTest {
                 new SignedMessage<>(response, signature),
                 Optional.empty())
             .withAudit(new InferenceReceipt.Audit(state, List.of()));
-    Optional<Payload> payload = name.map(text -> new Payload(Bytes32.ZERO, JsonMapper.shared().writeValueAsBytes(Map.of("model", text))));
+    Optional<Payload> payload =
+        name.map(text ->
+            new Payload(
+                Bytes32.ZERO, JsonMapper.shared().writeValueAsBytes(Map.of("model", text))));
     Files.write(
         folder.resolve("0x" + receipts + ".json"),
-        payload.map(known -> receipt.withContent(new InferenceReceipt.Content(known, new byte[0]))).orElse(receipt).toJson());
+        payload
+            .map(known -> receipt.withContent(new InferenceReceipt.Content(known, new byte[0])))
+            .orElse(receipt)
+            .toJson());
   }
 
   @Test
@@ -74,12 +106,13 @@ class UsageReportTest {
     assertThat(new UsageFormats(report).csv().replace("\"", "").lines())
         .containsExactly(
             "day,kind,model,purchases,inputTokens,outputTokens,spent,refunded,auditsPassed,auditsFailed",
-            "2026-03-02,inference,acme/chat,2,20,10,0.00034,0.0003,1,1",
-            "2026-03-03,inference,acme/chat,1,10,5,0,0,0,0",
-            "2026-03-03,job,container python,1,0,0,0.5,0,0,0",
-            "2026-03-03,rental,rental debian,1,0,0,1.25,0.75,0,0");
+            "2026-03-02,inference,acme/chat,2,20,10,0.000340,0.000300,1,1",
+            "2026-03-03,inference,acme/chat,1,10,5,0.000000,0.000000,0,0",
+            "2026-03-03,job,container python,1,0,0,0.500000,0.000000,0,0",
+            "2026-03-03,rental,rental debian,1,0,0,1.250000,0.750000,0,0");
     assertThat(new UsageFormats(report).json().at("/total/spent").asString()).isEqualTo("1750340");
-    assertThat(new UsageFormats(report).text()).containsPattern("acme/chat +3 +30 +15 +\\$0.00034 +\\$0.0003 +1 +1");
+    assertThat(new UsageFormats(report).text())
+        .containsPattern("acme/chat +3 +30 +15 +\\$0.00034 +\\$0.0003 +1 +1");
     assertThat(report.notes()).singleElement().asString().contains("1 files");
   }
 
@@ -99,7 +132,9 @@ class UsageReportTest {
     reader.addReceipts(folder.resolve("absent"));
     reader.addJobs(URI.create("http://127.0.0.1:1"), Address.ZERO);
 
-    assertThat(new UsageFormats(reader.report()).text()).isEqualTo("Nothing was bought in this period.");
-    assertThat(new UsagePage(reader.report(), DAY).html()).contains("$0.00", "no inference receipts", "Jobs and rentals are not counted");
+    assertThat(new UsageFormats(reader.report()).text())
+        .isEqualTo("Nothing was bought in this period.");
+    assertThat(new UsagePage(reader.report(), DAY).html())
+        .contains("$0.00", "no inference receipts", "Jobs and rentals are not counted");
   }
 }
