@@ -234,7 +234,9 @@ class CheckpointsTest {
   @Test
   void smolLm3ReturnsItsOwnReasoning() throws Exception {
     String model = "HuggingFaceTB/SmolLM3-3B";
-    start(engine(model, EngineSetup.FLOAT32), List.of(), Map.of());
+    // In 32 bits, its context needs more than the gigabyte of cache that vllm-cpu.sh sets.
+    EngineSetup setup = EngineSetup.honest("--dtype float32 --kv-cache-memory-bytes 1500000000");
+    start(engine(model, setup), List.of(), Map.of());
 
     JsonNode message =
         post(

@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -126,8 +127,11 @@ public class BooksController {
     try {
       JsonNode job = JsonMapper.shared().readTree(spec);
       String with =
-          job.path("imageName")
-              .asString(job.path("image").asString(job.path("model").asString("")));
+          Stream.of("imageName", "image", "model")
+              .map(field -> job.path(field).asString(""))
+              .filter(text -> !text.isEmpty())
+              .findFirst()
+              .orElse("");
       String workload = job.path("workload").asString("");
       boolean rents =
           workload.equals("container") && JobSpec.parse(spec).has(ContainerFeature.RENTAL);

@@ -203,4 +203,18 @@ class FailoverTest extends X402Test {
     next.get().assertError(402, "PAYMENT_REQUIRED");
     assertAllIsRefunded(quote);
   }
+
+  @Test
+  void aSpareDoesNotRaiseThePriceAboveTheDefaultCapOfAClientWithoutAKey() {
+    disconnect(device);
+    disconnect(other);
+    for (int i = 0; i < 2; i++) {
+      var _ = rig.device(false, new TokenPrices(1_000_000, 6_000_000_000L));
+    }
+    Reply keyless = rig.send(request(WHOLE).setHeader("Authorization", "Bearer unused"));
+
+    assertThat(quote(WHOLE).path("amount").asString()).isEqualTo("1200004");
+    assertThat(decode(keyless.header(X402.REQUIRED)).at("/accepts/0/amount").asString())
+        .isEqualTo("600002");
+  }
 }

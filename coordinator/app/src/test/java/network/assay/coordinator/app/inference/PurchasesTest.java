@@ -323,6 +323,17 @@ class PurchasesTest extends X402Test {
   }
 
   @Test
+  void aForwardedPaymentWhoseSessionCannotOpenReturnsToTheWalletThatSigned() {
+    JsonNode quote = keylessQuote();
+    rig.market.suspended.add(device.key.address());
+    rig.send(keyless(X402.SIGNATURE, sign(quote, wallet, 1))).assertError(409, "SESSION_REFUSED");
+
+    rig.market.time.addAndGet(240);
+    rig.awaitTransactions(sessionOf(quote, wallet.address()), "transfer", "forward", "refund");
+    assertThat(rig.market.tokenBalance(wallet.address())).isEqualTo(WALLET);
+  }
+
+  @Test
   void aPriceForAnyWalletCannotBePaidToAnotherAddressOrForLess() {
     JsonNode quote = keylessQuote();
     ObjectNode elsewhere =

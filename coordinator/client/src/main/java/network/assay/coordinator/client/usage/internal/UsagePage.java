@@ -16,28 +16,17 @@ import network.assay.contracts.service.Amounts;
 public record UsagePage(UsageReport report, LocalDate lastDay) {
   public static final int DAYS = 30;
 
-  private static final String PAGE =
+  private static final String STYLE =
       """
-      <!DOCTYPE html>
-      <html lang="en">
-      <meta charset="utf-8">
-      <meta name="viewport" content="width=device-width, initial-scale=1">
-      <title>Usage - Assay</title>
-      <style>
-        :root { color-scheme: light dark }
-        body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
-        .chart { display: flex; align-items: flex-end; gap: 2px; height: 10rem; border-bottom: 1px solid }
-        .chart div { flex: 1; background: #3b7dd8 }
-        .axis { display: flex; justify-content: space-between; margin-top: 0 }
-        .wide { overflow-x: auto }
-        table { border-collapse: collapse; width: 100%%; font-variant-numeric: tabular-nums }
-        th, td { padding: .3rem .6rem; text-align: right; white-space: nowrap; border-bottom: 1px solid #8884 }
-        th:first-child { text-align: left; padding-left: 0 }
-      </style>
-      <h1>Usage</h1>
-      <p>You spent <b>%s</b> in the last %d days. For other periods, JSON and CSV, run <code>assay usage</code>.</p>
-      %s
-      </html>
+      :root { color-scheme: light dark }
+      body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
+      .chart { display: flex; align-items: flex-end; gap: 2px; height: 10rem; border-bottom: 1px solid }
+      .chart div { flex: 1; background: #3b7dd8 }
+      .axis { display: flex; justify-content: space-between; margin-top: 0 }
+      .wide { overflow-x: auto }
+      table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
+      th, td { padding: .3rem .6rem; text-align: right; white-space: nowrap; border-bottom: 1px solid #8884 }
+      th:first-child { text-align: left; padding-left: 0 }
       """;
 
   public String html() {
@@ -51,7 +40,19 @@ public record UsagePage(UsageReport report, LocalDate lastDay) {
             : chart()
                 + table("Model or image", report.byModel())
                 + table("Day (UTC)", report.byDay().reversed());
-    return PAGE.formatted(Amounts.dollars(report.total().spent()), DAYS, notes + figures);
+    return """
+    <!DOCTYPE html>
+    <html lang="en">
+    <meta charset="utf-8">
+    <meta name="viewport" content="width=device-width, initial-scale=1">
+    <title>Usage - Assay</title>
+    <style>%s</style>
+    <h1>Usage</h1>
+    <p>You spent <b>%s</b> in the last %d days. For other periods, JSON and CSV, run <code>assay usage</code>.</p>
+    %s
+    </html>
+    """
+        .formatted(STYLE, Amounts.dollars(report.total().spent()), DAYS, notes + figures);
   }
 
   private String chart() {
