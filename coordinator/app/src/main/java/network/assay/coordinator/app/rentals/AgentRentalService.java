@@ -101,6 +101,8 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     DeviceSide(ServerCallStreamObserver<TunnelData> stream) {
       this.stream = stream;
       stream.disableAutoRequest();
+      // At the default of 32 KiB, every message would suspend the consumer's socket.
+      stream.setOnReadyThreshold(2 * Tunnel.CHUNK_BYTES);
       stream.setOnReadyHandler(() -> joined().ifPresent(Tunnel::throttle));
       stream.setOnCancelHandler(this::onCompleted);
       stream.request(1);

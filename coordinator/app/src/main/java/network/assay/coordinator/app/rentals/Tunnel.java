@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Tunnel extends Endpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
-  private static final int CHUNK_BYTES = 64 * 1024;
+  static final int CHUNK_BYTES = 256 * 1024;
   private static final int CHUNKS_AHEAD = 4;
   private static final long JOIN_TIMEOUT_S = 15;
   private static final long STALL_MAX_MS = 600_000;

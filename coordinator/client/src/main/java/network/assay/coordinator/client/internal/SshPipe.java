@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.internal;
 
+import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** ssh's ProxyCommand: joins standard input and output to a rental, through the coordinator. */
 public final class SshPipe implements WebSocket.Listener {
-  private static final int CHUNK_BYTES = 64 * 1024;
+  private static final int CHUNK_BYTES = 256 * 1024;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
 
   private final FileChannel out = new FileOutputStream(FileDescriptor.out).getChannel();
@@ -33,6 +34,9 @@ public final class SshPipe implements WebSocket.Listener {
 
   /** Takes the path of a rental's file. */
   public static void main(String[] arguments) throws IOException {
+    // With the default of 16 KiB, most of the time goes to system calls and to waking threads.
+    System.setProperty("jdk.httpclient.bufsize", Integer.toString(CHUNK_BYTES));
+    System.setProperty("jdk.httpclient.websocket.writeBufferSize", Integer.toString(CHUNK_BYTES));
     Path file = Path.of(arguments[0]);
     String problem =
         Files.exists(file)
@@ -73,7 +77,9 @@ public final class SshPipe implements WebSocket.Listener {
 
   private void send(WebSocket socket) {
     byte[] buffer = new byte[CHUNK_BYTES];
-    try (InputStream in = new FileInputStream(FileDescriptor.in)) {
+    // The buffered stream keeps reading while more is available, which makes fewer and larger
+    // messages.
+    try (InputStream in = new BufferedInputStream(new FileInputStream(FileDescriptor.in))) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         WebSocket _ = socket.sendBinary(ByteBuffer.wrap(buffer, 0, read), true).join();
       }

@@ -25,7 +25,7 @@ import network.assay.contracts.wire.TunnelData;
 /** A rental's own connection, so that its SSH traffic cannot delay the agent's other calls. */
 final class GrpcRental implements RentalLink {
   private static final int WATCH_S = 15;
-  private static final int CHUNK_BYTES = 64 * 1024;
+  private static final int CHUNK_BYTES = 256 * 1024;
 
   private final ManagedChannel channel;
   private final long jobId;
@@ -72,7 +72,7 @@ final class GrpcRental implements RentalLink {
   public void tunnel(String id, Sandbox.Connection server)
       throws PortException, InterruptedException {
     BlockingClientCall<TunnelData, TunnelData> call =
-        AgentRentalsGrpc.newBlockingV2Stub(channel).tunnel();
+        AgentRentalsGrpc.newBlockingV2Stub(channel).withOnReadyThreshold(2 * CHUNK_BYTES).tunnel();
     try (OutputStream toServer = server.toServer()) {
       boolean _ = call.write(TunnelData.newBuilder().setId(id).build());
       // Reading a process's pipe would block the carrier of a virtual thread.
