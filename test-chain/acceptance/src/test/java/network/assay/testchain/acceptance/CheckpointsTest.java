@@ -243,7 +243,7 @@ class CheckpointsTest {
             "/messages",
             "{'model':'"
                 + model
-                + "','max_tokens':24,'thinking':{'type':'enabled'},'system':'Be brief. /system_override','messages':[{'role':'user','content':'What is 2 + 3?'}]}");
+                + "','max_tokens':24,'thinking':{'type':'enabled'},'temperature':0,'messages':[{'role':'user','content':'What is 2 + 3?'}]}");
 
     assertThat(message.at("/content/0/thinking").asString(""))
         .hasSizeGreaterThan(20)
