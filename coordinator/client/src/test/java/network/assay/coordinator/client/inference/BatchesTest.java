@@ -222,4 +222,29 @@ class BatchesTest {
           .allMatch(line -> line.contains("batch_expired"));
     }
   }
+
+  @Test
+  void fineTuningJobsAreSelectedByTheirMetadata() throws Exception {
+    String tagged = storeEndedJob(1, "{\"team\":\"red fox\"}");
+    String untagged = storeEndedJob(2, "null");
+    try (var client = market.client(folder).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      String list = "/fine_tuning/jobs?";
+      assertThat(call(proxy, list + "limit=5", "")).contains(tagged, untagged);
+      assertThat(call(proxy, list + "metadata%5Bteam%5D=red+fox", ""))
+          .contains(tagged)
+          .doesNotContain(untagged);
+      assertThat(call(proxy, list + "metadata=null", "")).contains(untagged).doesNotContain(tagged);
+      assertThat(call(proxy, list + "metadata%5Bteam%5D=blue", "")).contains("\"data\":[]");
+    }
+  }
+
+  private String storeEndedJob(int number, String metadata) throws IOException {
+    String id = "ftjob-%028x".formatted(number);
+    Path jobs = Files.createDirectories(folder.resolve("fine-tuning"));
+    Files.writeString(
+        jobs.resolve(id + ".json"),
+        "{\"id\":\"%s\",\"status\":\"cancelled\",\"metadata\":%s}".formatted(id, metadata));
+    return id;
+  }
 }
