@@ -470,7 +470,12 @@ class OracleAnvilTest {
         "status of node 3",
         () -> when(run("oracle", "status", "--config", config).contains("one of 4; 0 jobs")));
     assertThat(run("oracle", "status", "--config", config))
-        .contains("never two for one height", "of 2 missed", "ETH, ", "connected, last message");
+        .contains(
+            "never two for one height",
+            "of 2 missed",
+            "ETH, ",
+            "connected, last message",
+            "  pay      ");
     assertThat(run("oracle", "drain", "--config", config, "--patience", "60"))
         .contains("safe to stop: nothing waits for this node")
         .endsWith("exit 0");

@@ -138,7 +138,12 @@ class OracleApplication {
   @Bean
   OperatorService operatorService(OracleEngine engine, Optional<ModelLoader> models) {
     return new OperatorService(
-        engine.inside(), engine::status, resources.account(), resources.appeals(), models);
+        engine.inside(),
+        engine::status,
+        resources.account(),
+        resources.appeals(),
+        models,
+        engine::auditBacklog);
   }
 
   @Bean

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
     name = "status",
     mixinStandardHelpOptions = true,
     description =
-        "Show the running node's participation, gas balance, stake at risk, peers and "
+        "Show the running node's participation, pay, gas balance, stake at risk, peers and "
             + "clock. Exits with 0 only if it is UP.")
 public final class StatusCommand implements Callable<Integer> {
   @Mixin private NodeOptions options = new NodeOptions();
@@ -54,6 +54,10 @@ public final class StatusCommand implements Callable<Integer> {
         duty.missed(),
         duty.decided(),
         BigDecimal.valueOf(duty.missedBps(), 2));
+    now.auditBacklog()
+        .ifPresent(
+            count -> out.println("  audits   " + count + " responses wait for their re-run"));
+    out.println("  pay      " + now.credit().map(StatusCommand::pay).orElse("not known"));
     out.println("  gas      " + now.gas().map(StatusCommand::gas).orElse("not checked yet"));
     out.println("  at risk  " + now.stake().map(StatusCommand::stake).orElse("not checked yet"));
     out.println("  appeals  " + now.appeals().map(StatusCommand::appeals).orElse("not known"));
@@ -80,6 +84,11 @@ public final class StatusCommand implements Callable<Integer> {
           case READY -> "ready";
           case FAILED -> "FAILED: " + model.detail();
         };
+  }
+
+  private static String pay(BigInteger credit) {
+    return Dollars.text(credit)
+        + " in the operator's credit; assay oracle bond withdraw collects it";
   }
 
   private static String gas(Gas gas) {

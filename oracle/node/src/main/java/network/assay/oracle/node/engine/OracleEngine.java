@@ -191,7 +191,7 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
     InferenceAudits.Node node =
         new InferenceAudits.Node(parts.key(), parts.store(), chain, parts.hardware());
     inference = audits.map(each -> new InferenceAudits(node, each, links::channel, metrics));
-    metrics.gauge("inference_backlog", () -> inference.map(InferenceAudits::backlog).orElse(0));
+    metrics.gauge("inference_backlog", this::auditBacklog);
     learnKnownPins();
     servers =
         Servers.start(
@@ -375,6 +375,11 @@ public final class OracleEngine implements AutoCloseable, ChainInbox.Reader {
   /** Health, epoch, height, peers. */
   public OracleStatus status() {
     return health.status();
+  }
+
+  /** The responses that wait for their re-run. */
+  public int auditBacklog() {
+    return inference.map(InferenceAudits::backlog).orElse(0);
   }
 
   /** For the operator's tools and the read interface. */

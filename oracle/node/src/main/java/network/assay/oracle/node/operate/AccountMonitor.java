@@ -39,6 +39,8 @@ public final class AccountMonitor implements GasAllowance {
 
     boolean removed();
 
+    BigInteger credit(Address operator);
+
     /** Asks the chain about a key, and about the account that pays for its reports. */
     static Eye on(RpcEndpoints rpc, AssayContracts contracts, Address key, Address payer) {
       Deployment at = contracts.deployment();
@@ -70,6 +72,11 @@ public final class AccountMonitor implements GasAllowance {
         @Override
         public boolean removed() {
           return removed.get();
+        }
+
+        @Override
+        public BigInteger credit(Address operator) {
+          return contracts.money().credit(operator);
         }
       };
     }
@@ -132,6 +139,19 @@ public final class AccountMonitor implements GasAllowance {
   /** Empty before the first look, and after five minutes without one. */
   public Optional<Look> last() {
     return last.filter(look -> System.currentTimeMillis() - look.atMs() < STALE_MS);
+  }
+
+  /** The operator's vault credit, read now. Empty without an operator, or if the chain is down. */
+  Optional<BigInteger> credit() {
+    try {
+      return last()
+          .map(look -> look.bond().operator())
+          .filter(operator -> !operator.isZero())
+          .map(eye::credit);
+    } catch (RuntimeException e) {
+      LOG.debug("The operator's credit could not be read: {}", e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /** By the last look: what was spent within half a minute may lie above the bound. */

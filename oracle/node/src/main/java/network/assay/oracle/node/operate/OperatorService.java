@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayEvent.VerdictChallenged;
 import network.assay.contracts.protocol.Address;
@@ -41,18 +42,21 @@ public final class OperatorService {
   private final AccountMonitor watch;
   private final AppealMonitor appeals;
   private final Optional<ModelLoader> models;
+  private final IntSupplier auditBacklog;
 
   public OperatorService(
       EngineState inside,
       Supplier<OracleStatus> health,
       AccountMonitor watch,
       AppealMonitor appeals,
-      Optional<ModelLoader> models) {
+      Optional<ModelLoader> models,
+      IntSupplier auditBacklog) {
     this.inside = inside;
     this.health = health;
     this.watch = watch;
     this.appeals = appeals;
     this.models = models;
+    this.auditBacklog = auditBacklog;
   }
 
   private record Stored(CaseStore.Judged judged, CommitteeStore.SignOnceState signed) {}
@@ -92,7 +96,9 @@ public final class OperatorService {
             stored.signed().height(),
             stored.signed().contradictions(),
             Objects.requireNonNullElse(inside.committees().alarm(), "")),
-        models.map(ModelLoader::status));
+        models.map(ModelLoader::status),
+        watch.credit(),
+        models.map(_ -> auditBacklog.getAsInt()));
   }
 
   private long chainTimeS() {

@@ -14,6 +14,8 @@ import network.assay.oracle.node.inference.ModelLoader;
  * @param gas empty until the chain was looked at, as are stake and appeals
  * @param appeals that wait for this key's vote, the first to end first
  * @param models for inference audits; empty where inference is not configured
+ * @param credit the operator's vault credit, which its pay is added to, in token base units
+ * @param auditBacklog responses that wait for their re-run; empty where inference is not configured
  */
 public record OperatorStatus(
     String health,
@@ -31,7 +33,9 @@ public record OperatorStatus(
     List<Peer> peers,
     Clock clock,
     SignOnce signOnce,
-    Optional<List<ModelLoader.Model>> models) {
+    Optional<List<ModelLoader.Model>> models,
+    Optional<BigInteger> credit,
+    Optional<Integer> auditBacklog) {
 
   /** What the node is there for. */
   public enum Role {

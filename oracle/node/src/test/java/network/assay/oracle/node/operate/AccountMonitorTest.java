@@ -28,6 +28,7 @@ class AccountMonitorTest {
     private BigInteger coins = BigInteger.TEN.pow(18);
     private boolean punished;
     private boolean removed;
+    private boolean isChainDown;
 
     @Override
     public BigInteger coinsWei() {
@@ -47,6 +48,14 @@ class AccountMonitorTest {
     @Override
     public boolean removed() {
       return removed;
+    }
+
+    @Override
+    public BigInteger credit(Address operator) {
+      if (isChainDown) {
+        throw new IllegalStateException("the chain does not answer");
+      }
+      return operator.equals(PAYER) ? BigInteger.TWO : BigInteger.ZERO;
     }
   }
 
@@ -108,5 +117,14 @@ class AccountMonitorTest {
     assertThat(looked().reason()).isEqualTo("the cap leaves no room");
     sender = HealthReading.up("sends");
     assertThat(looked().isUp()).isTrue();
+  }
+
+  @Test
+  void theOperatorsCreditIsKnownOnlyWhileTheChainAnswers() {
+    assertThat(watch.credit()).isEmpty();
+    watch.look();
+    assertThat(watch.credit()).hasValue(BigInteger.TWO);
+    seen.isChainDown = true;
+    assertThat(watch.credit()).isEmpty();
   }
 }
