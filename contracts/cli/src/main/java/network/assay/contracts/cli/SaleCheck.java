@@ -44,7 +44,9 @@ final class SaleCheck {
     results.add(
         ClockCheck.againstCoordinator(Instant.now().getEpochSecond(), status.clockS(), chainS));
     outdatedNodes(status, committee).ifPresent(results::add);
-    if (status.models().isEmpty()) {
+    if (!status.models().isEmpty()) {
+      results.add(answeringOracles(status, committee));
+    } else {
       results.add(
           missing(
               name.map(each -> "model " + each).orElse("models"),
@@ -59,6 +61,21 @@ final class SaleCheck {
               .orElseGet(() -> new CheckResult.Accepted(check, "on sale")));
     }
     return results;
+  }
+
+  /** The chain shows which keys may sign, but only a call shows which nodes are running. */
+  private static CheckResult answeringOracles(SaleStatus status, Committee committee) {
+    String check = "answering oracles";
+    List<Address> silent = others(committee, status.answering());
+    int answering = committee.n() - silent.size();
+    String found = "%d of %d answer the coordinator".formatted(answering, committee.n());
+    if (silent.isEmpty()) {
+      return new CheckResult.Accepted(check, found);
+    }
+    String named = found + ", but not " + silent;
+    return answering >= committee.quorum()
+        ? new CheckResult.Noted(check, named + ". Their operators must check assay oracle status")
+        : new CheckResult.Rejected(check, named, "a quorum of " + committee.quorum());
   }
 
   private static Optional<CheckResult> outdatedNodes(SaleStatus status, Committee committee) {
