@@ -5,6 +5,7 @@ import static network.assay.contracts.service.Amounts.eth;
 
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.util.Optional;
 import network.assay.contracts.client.assay.AccountBalance;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
@@ -13,6 +14,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,9 +24,14 @@ import picocli.CommandLine.Spec;
 /** {@code assay agent earnings}. It reads the chain, so the agent need not be running. */
 @Command(
     name = "earnings",
-    description = "Show the provider's earnings: what can be withdrawn and what is still held.",
+    description =
+        "Show the provider's earnings: what can be withdrawn, and what is held, owed and lost.",
     mixinStandardHelpOptions = true)
 final class EarningsCommand implements Runnable {
+  private static final int DAYS_MAX = 366;
+  private static final String NO_HISTORY =
+      "history       none: the network sells no inference, or the RPC endpoint cannot search --days";
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
@@ -37,6 +44,16 @@ final class EarningsCommand implements Runnable {
   @Option(names = "--json", description = "Print the result as JSON, with amounts in base units.")
   private boolean json;
 
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      defaultValue = "2",
+      description =
+          "Days of inference pay and failed audits to list, with today: 1 to "
+              + DAYS_MAX
+              + ". Default: ${DEFAULT-VALUE}.")
+  private int days;
+
   private record Earnings(
       Address provider,
       BigInteger withdrawable,
@@ -45,31 +62,40 @@ final class EarningsCommand implements Runnable {
       long inferenceWindowsHeld,
       BigInteger staked,
       BigInteger wallet,
-      BigInteger gasWei) {
+      BigInteger gasWei,
+      BigInteger inferenceDebt,
+      Optional<InferencePay> inference) {
 
     String text() {
       return """
       provider      %s
       withdrawable  %s; collect it with assay wallet withdraw
       pending       %s in challenge windows
-      inference     %s in the reserve, and the pay of %d windows under audit
       staked        %s
-      wallet        %s and %s\
+      wallet        %s and %s
+      inference     %s in the reserve, and the pay of %d windows under audit
+      owed          %s in penalties, which later pay covers first
+      %s\
       """
           .formatted(
               provider,
               dollars(withdrawable),
               dollars(pending),
-              dollars(inferenceReserve),
-              inferenceWindowsHeld,
               dollars(staked),
               dollars(wallet),
-              eth(gasWei));
+              eth(gasWei),
+              dollars(inferenceReserve),
+              inferenceWindowsHeld,
+              dollars(inferenceDebt),
+              inference.map(InferencePay::text).orElse(NO_HISTORY));
     }
   }
 
   @Override
   public void run() {
+    if (days < 1 || days > DAYS_MAX) {
+      throw new ConfigProblem("--days must be from 1 to " + DAYS_MAX + ".");
+    }
     LoadedAgent config = AgentSettings.load(file, System.getenv());
     Deployment at = config.deployment();
     try (RpcEndpoints rpc =
@@ -79,11 +105,11 @@ final class EarningsCommand implements Runnable {
     }
   }
 
-  private static Earnings read(RpcEndpoints rpc, Deployment at, Address provider) {
+  private Earnings read(RpcEndpoints rpc, Deployment at, Address provider) {
     AccountBalance balance = AccountBalance.read(rpc, at, provider);
-    var inference =
-        at.find(InferenceCalls.CONTRACT)
-            .map(_ -> new AssayContracts(rpc, at).inference().account(provider));
+    Optional<InferenceCalls> market =
+        at.find(InferenceCalls.CONTRACT).map(_ -> new AssayContracts(rpc, at).inference());
+    Optional<InferenceState.Account> inference = market.map(calls -> calls.account(provider));
     return new Earnings(
         provider,
         balance.withdrawable(),
@@ -92,6 +118,8 @@ final class EarningsCommand implements Runnable {
         inference.map(InferenceState.Account::windowsHeld).orElse(0L),
         balance.staked(),
         balance.wallet(),
-        balance.gasWei());
+        balance.gasWei(),
+        inference.map(InferenceState.Account::debt).orElse(BigInteger.ZERO),
+        market.flatMap(calls -> new InferencePayReader(rpc, calls, provider).read(days)));
   }
 }

@@ -65,11 +65,13 @@ class InferenceTest extends ConsumerStories {
 
   private final Devnet devnet;
   private final InferenceCalls market;
+  private final MoneyViews views;
 
   InferenceTest(InferenceNetwork network) {
     super(network.devnet());
     devnet = network.devnet();
     market = devnet.contracts().inference();
+    views = new MoneyViews(devnet);
   }
 
   private static ConditionFactory await(String what) {
@@ -164,6 +166,7 @@ class InferenceTest extends ConsumerStories {
         sessions.add(bill(answer).session());
         spent = spent.add(bill(answer).total());
       }
+      theWalletShowsTheEscrow(chat);
     }
     BigInteger total = spent;
     later(() -> {
@@ -176,6 +179,7 @@ class InferenceTest extends ConsumerStories {
       await("the provider's pay")
           .until(() -> devnet.contracts().money().credit(provider).compareTo(credit) > 0);
       assertThat(market.account(provider).debt()).as("the honest provider's debt").isZero();
+      theEarningsAreTheReleasedPay(provider);
       assertThat(market.clearing().coordinator(devnet.deviceAddress(HONEST)).payee())
           .isEqualTo(devnet.layout().key("coordinator").address());
       await("the oracles' fees")
@@ -252,6 +256,39 @@ class InferenceTest extends ConsumerStories {
     assertThat(cached.path(1).asInt()).isGreaterThanOrEqualTo(64);
   }
 
+  private void theWalletShowsTheEscrow(Completion answer) {
+    Address consumer = answer.receipt().session().consumer();
+    Bytes32 session = bill(answer).session();
+    await("the wallet's escrow to match the market's")
+        .untilAsserted(() ->
+            assertThat(views.openSessions(consumer))
+                .filteredOn(each -> each.path("id").asString().equals(session.hex()))
+                .extracting(each -> each.path("balance").asString())
+                .containsExactly(market.session(session).balance().toString()));
+    assertThat(views.balance(consumer))
+        .containsPattern("escrow +\\$[0-9.]+ in [1-9][0-9]* inference session");
+    assertThat(views.openSessions(devnet.providerAddress(HONEST))).isEmpty();
+  }
+
+  /** Other stories may release windows meanwhile, so the two readings are repeated. */
+  private void theEarningsAreTheReleasedPay(Address provider) {
+    LogFilter releases =
+        LogFilter.of(List.of(market.domain().verifyingContract()))
+            .events(InferenceMarketAbi.WindowReleased.TYPE);
+    await("the earnings to match the chain's logs")
+        .untilAsserted(() -> {
+          BigInteger paid =
+              devnet.rpc().logs().all(releases, 0).stream()
+                  .map(log -> log.decode(InferenceMarketAbi.WindowReleased.TYPE).orElseThrow())
+                  .filter(event -> event.provider().equals(provider))
+                  .map(InferenceMarketAbi.WindowReleased::paid)
+                  .reduce(BigInteger.ZERO, BigInteger::add);
+          assertThat(MoneyViews.sum(views.inferencePay(HONEST, "days"), "paid"))
+              .isPositive()
+              .isEqualTo(paid);
+        });
+  }
+
   /** The command compares the coordinator's figures with the chain. */
   private void theStatisticsCountTheTokens() throws IOException {
     StringWriter out = new StringWriter();
@@ -287,7 +324,14 @@ class InferenceTest extends ConsumerStories {
         assertThat(audited(client, answer).audit().state()).isEqualTo(AuditState.FAILED);
         assertThat(market.failure(bill(answer).request()))
             .isIn(AuditFailure.REQUESTED, AuditFailure.SAMPLED);
+        assertThat(views.earnings(FOUR_BIT))
+            .containsPattern(bill(answer).request() + " cost \\$[0-9.]+: it failed");
       }
+      assertThat(MoneyViews.sum(views.inferencePay(FOUR_BIT, "days"), "lost"))
+          .isGreaterThan(bill(answers.getFirst()).amount().add(bill(answers.getLast()).amount()));
+      assertThat(views.inferencePay(INFLATING, "failures"))
+          .noneMatch(each ->
+              each.path("request").asString().equals(bill(answers.getFirst()).request().hex()));
       await("the offer to be withdrawn")
           .until(() ->
               client.offers().stream()

@@ -3,6 +3,7 @@ package network.assay.contracts.cli.wallet;
 import static network.assay.contracts.service.Amounts.dollars;
 import static network.assay.contracts.service.Amounts.eth;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.util.List;
@@ -67,20 +68,27 @@ public final class WalletCommand {
                 : "address  %s%nkey      %s (%s)".formatted(address, key.file(), note));
   }
 
+  private record Balance(
+      @JsonUnwrapped AccountBalance account, Optional<SessionEscrow> sessionEscrow) {}
+
   @Command(
       name = "balance",
-      description = "Show an account's dollars, gas, vault credit and stake.")
+      description = "Show an account's dollars, gas, open sessions, vault credit and stake.")
   void balance(
       @Mixin WalletOptions options,
       @Parameters(arity = "0..1", paramLabel = "ADDRESS", description = "Default: your wallet.")
           @Nullable String address) {
     Address account = options.account(address);
-    AccountBalance has = options.read(chain -> chain.balance(account));
+    Balance balance =
+        options.read(
+            chain -> new Balance(chain.balance(account), SessionEscrow.read(chain, account)));
+    AccountBalance has = balance.account();
     String text =
         """
         address       %s
         wallet        %s
         gas           %s
+        escrow        %s
         withdrawable  %s
         pending       %s in challenge windows
         staked        %s\
@@ -89,10 +97,14 @@ public final class WalletCommand {
                 account,
                 dollars(has.wallet()),
                 eth(has.gasWei()),
+                balance
+                    .sessionEscrow()
+                    .map(SessionEscrow::text)
+                    .orElse("not known: the RPC endpoint cannot search enough blocks"),
                 dollars(has.withdrawable()),
                 dollars(has.pending()),
                 dollars(has.staked()));
-    options.print(new Result(has, text));
+    options.print(new Result(balance, text));
   }
 
   private record Funded(Address address, BigInteger wallet, BigInteger gasWei) {
