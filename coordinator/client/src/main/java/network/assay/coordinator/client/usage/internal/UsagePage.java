@@ -25,8 +25,9 @@ public record UsagePage(UsageReport report, LocalDate lastDay) {
       .axis { display: flex; justify-content: space-between; margin-top: 0 }
       .wide { overflow-x: auto }
       table { border-collapse: collapse; width: 100%; font-variant-numeric: tabular-nums }
-      th, td { padding: .3rem .6rem; text-align: right; white-space: nowrap; border-bottom: 1px solid #8884 }
-      th:first-child { text-align: left; padding-left: 0 }
+      th, td { padding: .3rem .6rem; text-align: right; border-bottom: 1px solid #8884 }
+      td { white-space: nowrap }
+      th:first-child { text-align: left; padding-left: 0; min-width: 7rem }
       """;
 
   public String html() {
