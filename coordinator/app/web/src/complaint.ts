@@ -41,7 +41,7 @@ function offer(where: HTMLElement, kept: Kept): void {
   sponsored.addEventListener("click", () => void attempt(where, kept, () => submit(kept, "coordinator")));
   const wallets = walletButtons("File the complaint", (wallet) => void attempt(where, kept, () => fileFromWallet(where, wallet, kept)));
   const text =
-    "A panel of oracles checks the result. If it agrees, you are refunded and the node loses stake. " +
+    "A panel of oracles checks the result. If it agrees, you are refunded and the provider loses stake. " +
     "The complaint publishes this result's key, so anyone can read the result. " +
     "Through this server it costs you nothing. From your wallet it needs gas and a bond, which returns if the panel agrees.";
   say(where, "wait", "You can complain.", text, make("div", { class: "choices" }, sponsored, ...wallets));

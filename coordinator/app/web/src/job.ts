@@ -113,7 +113,7 @@ async function judge(): Promise<void> {
 
 function offerWord(where: HTMLElement, kept: Kept, word: { jobId: string; resultHash: string }): void {
   const buttons = walletButtons("Accept the result", (wallet) => void giveWord(where, wallet, kept, word));
-  say(where, "wait", "Is it what you ordered?", "If you sign to accept it, the node is paid. If you do not, you are refunded automatically.", make("div", { class: "choices" }, ...buttons));
+  say(where, "wait", "Is it what you ordered?", "If you sign to accept it, the provider is paid. If you do not, you are refunded automatically.", make("div", { class: "choices" }, ...buttons));
 }
 
 async function giveWord(where: HTMLElement, wallet: Wallet, kept: Kept, word: { jobId: string; resultHash: string }): Promise<void> {
@@ -122,14 +122,14 @@ async function giveWord(where: HTMLElement, wallet: Wallet, kept: Kept, word: { 
   try {
     if ((await accountOf(wallet)) !== buyer) throw new WalletProblem("Another account paid.", `Choose ${buyer} in the wallet.`);
     await requireChain(wallet, Number(chainId));
-    const signature = await signTyped(wallet, buyer, ACCEPTANCE.typedData(word, assayDomain(chainId, market)), "The node is not paid. You can still take the result.");
+    const signature = await signTyped(wallet, buyer, ACCEPTANCE.typedData(word, assayDomain(chainId, market)), "The provider is not paid. You can still take the result.");
     const answer = await fetch(`/v1/jobs/${word.jobId}/acceptance`, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ resultHash: word.resultHash, signature }),
     });
     if (!answer.ok) throw new Error(((await answer.json()) as { detail?: string }).detail ?? "");
-    say(where, "good", "You accepted the result.", "The oracles report your acceptance, and the node is paid.");
+    say(where, "good", "You accepted the result.", "The oracles report your acceptance, and the provider is paid.");
   } catch (e) {
     offerWord(where, kept, word);
     where.prepend(make("p", { class: "note bad" }, make("b", {}, e instanceof WalletProblem ? e.title : "That did not work."), ` ${(e as Error).message}`));
@@ -171,7 +171,7 @@ async function open(): Promise<void> {
     const proof = make("div", { class: "proof" }, receiptWords(verdict), links(json));
     const kept = find(orderHash);
     if (!kept) {
-      const text = "Its key is stored only in the browser that ordered it. Anyone can check the receipt.";
+      const text = "Its key is stored only where it was ordered: in another browser, or in the order folder of the command line. Anyone can check the receipt.";
       return box.replaceChildren(make("p", { class: "note wait" }, make("b", {}, "This result cannot be opened here. "), text), proof);
     }
     const parsed = parseReceipt(json);
@@ -185,7 +185,7 @@ async function open(): Promise<void> {
   } catch (e) {
     opened = suspect !== null;
     if (!suspect) return say(box, "bad", "The result cannot be opened yet.", `${(e as Error).message}. Load this page again.`);
-    say(box, "bad", "The result is not what was promised.", "It does not match what the node signed, so it is not shown.");
+    say(box, "bad", "The result is not what was promised.", "It does not match what the provider signed, so it is not shown.");
     void offerComplaint(one("#complaint"), suspect);
   }
 }
@@ -209,7 +209,7 @@ function shown(embeddings: number[][]): HTMLElement[] {
   const file = download("embeddings.json", "application/json", text);
   file.classList.add("main");
   return [
-    make("p", {}, make("b", {}, "Decrypted here. "), `${count} They are what the verifiers saw the node commit to.`),
+    make("p", {}, make("b", {}, "Decrypted here. "), `${count} They are what the oracles saw the provider commit to.`),
     make("div", { class: "table-wrap", tabindex: "0", role: "region", "aria-label": "Start of each vector" }, table),
     make("p", {}, file),
   ];
@@ -230,7 +230,7 @@ function links(json: string): HTMLElement {
 async function leftover(): Promise<void> {
   const deposit = find(orderHash)?.deposit;
   if (now()["over"] !== "true" || now()["good"] === "true" || !deposit || told.hasChildNodes()) return;
-  if (await waits(deposit)) offerBack(told, deposit, "No node took the order.", "");
+  if (await waits(deposit)) offerBack(told, deposit, "No provider took the order.", "");
 }
 
 let offered = false;

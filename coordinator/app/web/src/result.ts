@@ -64,10 +64,10 @@ function embeddingsRoot(plaintext: Uint8Array, units: number): Hex {
 export async function openEmbeddings(receipt: Receipt, jobId: string, secret: JsonWebKey, blob: Uint8Array): Promise<number[][]> {
   const { workCommit, order } = receipt.authenticated;
   const want = workCommit.message;
-  if (contentRoot(blob) !== want["ciphertextRoot"]) fail("the sealed result that the node committed to", "another");
+  if (contentRoot(blob) !== want["ciphertextRoot"]) fail("the sealed result that the provider committed to", "another");
   const plaintext = await unseal(secret, resultInfo(jobId, order["specHash"] as Hex), blob);
   const embeddings = readEmbeddings(plaintext);
-  if (embeddingsRoot(plaintext, embeddings.length) !== want["plaintextRoot"]) fail("the result that the node committed to", "another");
+  if (embeddingsRoot(plaintext, embeddings.length) !== want["plaintextRoot"]) fail("the result that the provider committed to", "another");
   return embeddings;
 }
 
@@ -81,7 +81,7 @@ export async function openOutcome(kept: Kept, jobId: string, blob: Uint8Array): 
 export async function openReported(receipt: Receipt, kept: Kept, jobId: string, blob: Uint8Array): Promise<Outcome> {
   const { ciphertextRoot, plaintextRoot } = receipt.authenticated.workCommit.message;
   const { outcome, resultHash } = await openOutcome(kept, jobId, blob);
-  if (resultHash !== hash(ciphertextRoot as Hex, plaintextRoot as Hex)) fail("the result that the node committed to", "another");
+  if (resultHash !== hash(ciphertextRoot as Hex, plaintextRoot as Hex)) fail("the result that the provider committed to", "another");
   return outcome;
 }
 

@@ -1,4 +1,4 @@
-// Wallets of this browser: found by EIP-6963, spoken to by EIP-1193.
+// Wallets of this browser: found by EIP-6963 or as `window.ethereum`, spoken to by EIP-1193.
 import { make } from "./dom";
 import type { WalletCall } from "./deposit";
 import type { Hex } from "./protocol/bytes";
@@ -23,9 +23,16 @@ export function findWallets(): void {
   window.dispatchEvent(new Event("eip6963:requestProvider"));
 }
 
+/** Older wallets do not announce themselves, and only set `window.ethereum`. */
+function wallets(): Wallet[] {
+  const injected = (window as { ethereum?: Provider }).ethereum;
+  if (found.size > 0 || !injected) return [...found.values()];
+  return [{ info: { uuid: "injected", name: "this browser's wallet", icon: "" }, provider: injected }];
+}
+
 /** A button for each wallet, labelled with the action: "Pay with Rabby". */
 export function walletButtons(action: string, chosen: (wallet: Wallet) => void): HTMLElement[] {
-  return [...found.values()].map((wallet) => {
+  return wallets().map((wallet) => {
     const icon = wallet.info.icon.startsWith("data:image/") ? make("img", { src: wallet.info.icon, alt: "", width: "28", height: "28" }) : null;
     const button = make("button", { class: "button wallet", type: "button" }, icon, `${action} with ${wallet.info.name}`);
     button.addEventListener("click", () => chosen(wallet));

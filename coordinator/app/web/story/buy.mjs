@@ -3,7 +3,6 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -17,7 +16,6 @@ const CHAIN = 31337;
 const PATIENCE_MS = 120_000; // a busy machine is no failure
 const SCRIPT_BYTES_MAX = 250_000; // compressed, on any page
 const key = readFileSync(keyFile, "utf8").trim();
-const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 mkdirSync(folder, { recursive: true });
 
 /** How long pages took to their first byte and to their largest contentful paint: reported, and no reason to fail. */
@@ -43,32 +41,7 @@ async function stranger(browser, options = {}) {
   return { context, page, wallet, click, clicks: () => clicks, strangers };
 }
 
-/** Ordinary words that a line break splits; hashes and code may break anywhere. */
-function brokenWords() {
-  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
-  const broken = [];
-  for (let text = texts.nextNode(); text; text = texts.nextNode()) {
-    if (text.parentElement.closest(".mono, code, pre, textarea, .unseen, .skip")) continue;
-    for (const word of text.data.matchAll(/\b[A-Za-z]{2,20}\b/g)) {
-      const range = new Range();
-      range.setStart(text, word.index);
-      range.setEnd(text, word.index + word[0].length);
-      if (new Set([...range.getClientRects()].map((box) => box.top)).size > 1) broken.push(word[0]);
-    }
-  }
-  return broken;
-}
-
-async function look(page, name) {
-  await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
-  const wide = await page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
-  assert.ok(wide <= 0, `${name} is ${wide} pixels wider than the screen`);
-  assert.deepEqual(await page.evaluate(brokenWords), [], `broken words on ${name}`);
-  await page.evaluate(axe);
-  const { violations } = await page.evaluate(() => window.axe.run(document, { resultTypes: ["violations"] }));
-  const serious = violations.filter((each) => ["serious", "critical"].includes(each.impact));
-  assert.deepEqual(serious.map((each) => `${each.id}: ${each.nodes[0].html}`), [], `axe on ${name}`);
-}
+const look = (page, name) => checkPage(page, folder, name);
 
 /** Opens a page as a link does. */
 async function open(page, path) {
@@ -137,7 +110,7 @@ async function takeCredit(browser, order, storageState) {
       await page.click("#look");
       await page.click("#credit .wallet");
     }
-    await said(page, "You have credit in the network's vault. Withdraw the 0.25 to your wallet");
+    await said(page, "You have credit in the network's vault. Withdraw the $0.25 to your wallet");
     await look(page, `credit-${path.split("/")[1]}`);
     const { execute } = wallet;
     wallet.execute = ({ to }) => execute({ to, data: encodeFunctionData({ abi: VAULT, functionName: "withdraw", args: [wallet.account, 250_001n] }), gas: 200_000n });
@@ -177,7 +150,7 @@ async function troubles(browser) {
   await page.waitForSelector("#pay");
   await page.fill("#text", "Only this one passage.");
   await page.fill("#price", "0.10");
-  await said(page, "The cheapest node charges 0.80, and your limit is 0.10.");
+  await said(page, "The cheapest device charges $0.80, and your limit is $0.10.");
   await look(page, "6-too-cheap");
   await page.fill("#price", "0.90");
   wallet.declines = true;
@@ -332,7 +305,7 @@ async function ownCommand(browser) {
   await said(page, "/assay/in/more_words.txt");
   await page.waitForSelector("#pay:enabled");
   await page.selectOption("#gpus", "1");
-  await said(page, "These nodes have fewer GPUs.");
+  await said(page, "These devices have fewer GPUs.");
   await look(page, "12-no-gpu");
   await page.selectOption("#gpus", "0");
   await page.selectOption("#memory", "4096");
@@ -443,7 +416,7 @@ async function byKeyboard(browser) {
 /** Every page on a small dark screen; `look` judges them. */
 async function smallPages(browser, order, storageState) {
   const { context, page } = await stranger(browser, { ...SMALL, storageState });
-  const paths = { buy: "/", market: "/market", job: `/jobs/${order}`, "job-unknown": `/jobs/0x${"7".repeat(64)}`, verify: "/verify", reclaim: "/reclaim", network: "/network", nodes: "/nodes", faucet: "/faucet", problem: "/jobs/nonsense" };
+  const paths = { buy: "/", market: "/market", job: `/jobs/${order}`, "job-unknown": `/jobs/0x${"7".repeat(64)}`, verify: "/verify", reclaim: "/reclaim", network: "/network", nodes: "/nodes", explorer: "/explorer", audits: "/explorer/audits", committee: "/explorer/committee", "empty-account": `/explorer/accounts/0x${"7".repeat(40)}`, "not-found": "/explorer/search?q=nothing", faucet: "/faucet", problem: "/jobs/nonsense" };
   for (const [name, path] of Object.entries(paths)) {
     await page.goto(url + path, { waitUntil: "load" });
     if (name === "buy") await page.waitForSelector("#pay");

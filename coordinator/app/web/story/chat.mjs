@@ -2,14 +2,13 @@
 // Screenshots and the downloaded receipt go to FOLDER. Prints the session's id and the refund as JSON.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
+import { checkPage } from "./look.mjs";
 import { putWallet } from "./wallet.mjs";
 
 const [url, rpc, keyFile, executablePath, folder, foreignReceipt] = process.argv.slice(2);
 const MARKUP = "<img src=x><b>bold</b>";
-const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 mkdirSync(folder, { recursive: true });
 
 const browser = await chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-dev-shm-usage", "--disable-quic", "--disable-background-networking"] });
@@ -31,13 +30,7 @@ async function expectNote(words) {
   assert.ok((await turn.textContent()).includes(words), await turn.textContent());
 }
 
-async function screenshot(name) {
-  await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
-  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} is wider than the screen`);
-  await page.evaluate(axe);
-  const { violations } = await page.evaluate(() => window.axe.run(document));
-  assert.deepEqual(violations.filter((each) => ["serious", "critical"].includes(each.impact)).map((each) => each.id), []);
-}
+const screenshot = (name) => checkPage(page, folder, name);
 
 async function openSession() {
   await page.goto(`${url}/verify`);
@@ -117,13 +110,13 @@ async function pagesLeadWithTheModels() {
   for (const [name, width] of [["", 1040], ["", 360], ["market", 1040], ["market", 360]]) {
     await page.setViewportSize({ width, height: 740 });
     await page.goto(`${url}/${name}`);
-    assert.match(await page.locator("h1 + #models tbody tr").first().innerText(), /SmolLM2.*\$0\.10.*\$0\.40.*8,192.*full.*[1-9]\d* passed/s);
+    assert.match(await page.locator(":is(h1, h1 + .lead) + #models tbody tr").first().innerText(), /SmolLM2.*\$0\.10.*\$0\.40.*8,192.*full.*[1-9]\d* passed/s);
     assert.match(await page.locator("#models details[open] pre").textContent(), /^curl .*chat\/completions/);
-    if (name === "market") {
-      await page.locator(".sellers summary").first().click();
-      assert.match(await page.locator(".sellers tbody tr").first().innerText(), /\d of 4.*\d ms.*\d %/s);
-    }
     await screenshot(`${name || "home"}-${width}`);
+    if (name === "market") {
+      await page.locator("#models tbody a").first().click();
+      assert.match(await page.locator("[aria-label=Offers] tbody tr").first().innerText(), /\d of 4.*\d ms.*\d %/s);
+    }
   }
 }
 

@@ -55,7 +55,7 @@ async function payingAccount(wallet: Wallet, budget: bigint): Promise<Hex> {
   await requireChain(wallet, Number(readNetwork().chainId));
   const { balance, paysBySignature } = await look(account);
   if (!paysBySignature) throw new WalletProblem("This account cannot pay by signature.", "Choose an ordinary account in the wallet.");
-  if (balance < budget) throw new WalletProblem("This account has insufficient funds.", `It holds $${money(balance)}. Lower the budget.`);
+  if (balance < budget) throw new WalletProblem("This account has insufficient funds.", `It holds ${money(balance)}. Lower the budget.`);
   return account;
 }
 

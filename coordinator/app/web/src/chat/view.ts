@@ -14,7 +14,7 @@ const AUDIT_WORDS: Record<AuditState, [kind: string, words: string]> = {
   unclaimed: ["", "Not audited and not charged"],
 };
 
-export const dollars = (units: bigint | string): string => `$${money(BigInt(units))}`;
+export const dollars = (units: bigint | string): string => money(BigInt(units));
 
 export const priceWords = ({ inputPrice, outputPrice }: Prices): string =>
   `${dollars(inputPrice)} per million input tokens, ${dollars(outputPrice)} per million output tokens.`;

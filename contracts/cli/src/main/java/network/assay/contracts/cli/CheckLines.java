@@ -55,4 +55,23 @@ final class CheckLines {
     }
     return out;
   }
+
+  /** Prints only what needs attention, and then the counts. */
+  static void printSummary(PrintWriter out, List<CheckResult> results) {
+    print(
+        out, results.stream().filter(result -> !(result instanceof CheckResult.Accepted)).toList());
+    long passed = results.stream().filter(CheckResult.Accepted.class::isInstance).count();
+    out.printf(
+        "%d of %d checks passed; assay doctor --verbose lists them.%n", passed, results.size());
+  }
+
+  static String verdict(List<CheckResult> results) {
+    long problems = results.stream().filter(CheckResult::isBad).count();
+    if (problems > 0) {
+      return problems == 1 ? "1 problem found." : problems + " problems found.";
+    }
+    return results.stream().anyMatch(CheckResult.Noted.class::isInstance)
+        ? "No check failed, but read the notes above."
+        : "No check failed.";
+  }
 }

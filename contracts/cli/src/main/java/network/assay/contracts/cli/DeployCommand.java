@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import network.assay.contracts.cli.config.DescriptionFile;
 import network.assay.contracts.cli.config.DurableFile;
 import network.assay.contracts.cli.config.NetworkFile;
@@ -283,11 +284,14 @@ final class DeployCommand implements Callable<Integer> {
       Map<String, Path> sources,
       List<CheckResult> models) {
     DescriptionFile published = DescriptionFile.write(file, deployment, book);
-    List<CheckResult> checks = new ArrayList<>(DeploymentCheck.run(rpc, deployment));
+    List<CheckResult> contracts = DeploymentCheck.run(rpc, deployment);
     // An upgrade has sources only for the contracts that it created.
-    checks.addAll(
-        verification.run(deployment, sources.keySet(), () -> Deployer.creations(rpc, deployment)));
-    checks.addAll(models);
+    List<CheckResult> requested =
+        new ArrayList<>(
+            verification.run(
+                deployment, sources.keySet(), () -> Deployer.creations(rpc, deployment)));
+    requested.addAll(models);
+    List<CheckResult> checks = Stream.concat(contracts.stream(), requested.stream()).toList();
     boolean bad = checks.stream().anyMatch(CheckResult::isBad);
     PrintWriter text = spec.commandLine().getOut();
     if (json) {
@@ -308,7 +312,8 @@ final class DeployCommand implements Callable<Integer> {
       } else {
         text.println(sources.size() + " standard JSON inputs for Sourcify and Etherscan beside it");
       }
-      CheckLines.print(text, checks);
+      CheckLines.print(text, requested);
+      CheckLines.printSummary(text, contracts);
       text.println(published.text());
     }
     return bad ? 1 : 0;

@@ -24,6 +24,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.NetworkAddress;
@@ -89,6 +90,11 @@ final class DoctorCommand implements Callable<Integer> {
       names = "--all-events",
       description = "Check roles even on an endpoint whose narrow log ranges make that take hours.")
   private boolean allEvents;
+
+  @Option(
+      names = {"-v", "--verbose"},
+      description = "Also list the checks that passed.")
+  private boolean verbose;
 
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
@@ -200,18 +206,14 @@ final class DoctorCommand implements Callable<Integer> {
     var coins = rpc.compareBalance(account.hex());
     MoneyCalls.Stake stake = money.stake(account);
     String has =
-        coins
-            + " wei, "
-            + money.tokenBalance(account)
-            + " token units, credit "
-            + money.credit(account)
-            + ", stake "
-            + stake.staked()
-            + " (locked "
-            + stake.locked()
-            + ", unbonding "
-            + stake.unbonding()
-            + ")";
+        "%s, %s, credit %s, stake %s (locked %s, unbonding %s)"
+            .formatted(
+                Amounts.eth(coins),
+                Amounts.dollars(money.tokenBalance(account)),
+                Amounts.dollars(money.credit(account)),
+                Amounts.dollars(stake.staked()),
+                Amounts.dollars(stake.locked()),
+                Amounts.dollars(stake.unbonding()));
     return coins.signum() > 0
         ? new CheckResult.Accepted("account " + account, has)
         : new CheckResult.Noted(
@@ -236,8 +238,12 @@ final class DoctorCommand implements Callable<Integer> {
       all.put("checks", CheckLines.json(results));
       out.println(Json.write(all));
     } else {
-      CheckLines.print(out, results);
-      out.println(bad == 0 ? "Nothing to mend." : bad + " to mend.");
+      if (verbose) {
+        CheckLines.print(out, results);
+      } else {
+        CheckLines.printSummary(out, results);
+      }
+      out.println(CheckLines.verdict(results));
     }
     return bad == 0 ? 0 : 1;
   }

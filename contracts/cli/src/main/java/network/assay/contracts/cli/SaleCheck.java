@@ -151,7 +151,7 @@ final class SaleCheck {
       return "only %d of the %d required oracles have loaded it. The oracle operators of %s must check assay oracle status and inference.models"
           .formatted(committee.n() - lacking.size(), committee.quorum(), lacking);
     }
-    return "no device offers it. A provider must run assay agent init --model and assay agent up; assay agent status says what a running agent waits for";
+    return "no device offers it yet. A running agent may still be loading it, which assay agent status shows. Otherwise a provider must run assay agent init --model and assay agent up";
   }
 
   private static List<Address> others(Committee committee, List<Bytes32> pins) {

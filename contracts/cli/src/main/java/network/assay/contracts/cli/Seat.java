@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.MoneyCalls;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.wallet.Operation.Step;
@@ -50,8 +51,8 @@ record Seat(AssayContracts contracts, Address member) {
     BigInteger balance = money.tokenBalance(member);
     if (balance.compareTo(fromWallet) < 0) {
       throw new ConfigProblem(
-          "The deposit needs %s more token base units, but %s has only %s."
-              .formatted(fromWallet, member, balance));
+          "The deposit needs %s more, but %s has only %s."
+              .formatted(Units.dollars(fromWallet), member, Units.dollars(balance)));
     }
     Address vault = contracts.deployment().vault();
     return Optional.of(

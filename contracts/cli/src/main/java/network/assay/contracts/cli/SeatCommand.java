@@ -1,5 +1,6 @@
 package network.assay.contracts.cli;
 
+import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.cli.config.SignerChoice;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.sign.TxSigner;
@@ -133,14 +135,14 @@ final class SeatCommand {
   private void print(Network network, Seat.View seat) {
     String text =
         """
-        %s is %s of the named panel. Its deposit is %s of %s token base units.
+        %s is %s of the named panel. Its deposit is %s of %s.
         Members that can vote: %d. A ruling needs %d.\
         """
             .formatted(
                 seat.member(),
                 seat.named() ? "a member" : "not a member",
-                seat.deposit(),
-                seat.required(),
+                Units.dollars(new BigInteger(seat.deposit())),
+                Units.dollars(new BigInteger(seat.required())),
                 seat.eligible(),
                 seat.quorum());
     spec.commandLine().getOut().println(network.json ? Json.write(seat) : text);

@@ -150,6 +150,7 @@ class ContractsCommandTest {
     assertThat(
             run(
                 "doctor",
+                "--verbose",
                 "--rpc",
                 chain.url().toString(),
                 "--deployment",
@@ -165,7 +166,7 @@ class ContractsCommandTest {
         .contains("4 of 4 keys can sign in epoch 1, a quorum is 3")
         .contains("ok    account " + FUNDED)
         .contains("ok    settlement.court: " + first.place("DisputeCourt"))
-        .contains("Nothing to mend.");
+        .contains("No check failed, but read the notes above.");
   }
 
   @Test
@@ -299,6 +300,7 @@ class ContractsCommandTest {
     assertThat(
             run(
                 "doctor",
+                "--verbose",
                 "--rpc",
                 chain.url().toString(),
                 "--deployment",
@@ -316,7 +318,7 @@ class ContractsCommandTest {
     assertThat(run("doctor", "--rpc", "http://127.0.0.1:1", "--chain-id", "1")).isEqualTo(1);
     assertThat(out.toString())
         .contains("????  chain: no RPC endpoint answers")
-        .contains("1 to mend");
+        .contains("1 problem found");
   }
 
   @Test

@@ -83,6 +83,7 @@ class DoctorTest {
         new java.util.ArrayList<>(
             List.of(
                 "doctor",
+                "--verbose",
                 "--rpc",
                 HOSTED.of(chain.url()).toString(),
                 "--deployment",
@@ -106,7 +107,7 @@ class DoctorTest {
   @Test
   void aFreshDeploymentIsSoundInEveryPart() {
     assertThat(doctor("--payer", FUNDED))
-        .endsWith("Nothing to mend.\nexit 0")
+        .endsWith("No check failed, but read the notes above.\nexit 0")
         .contains("ok    code hash of RateExits: ")
         .contains("ok    DisputeCourt.answerWindowS: 30")
         .contains("ok    PanelDraw.size: 3")
@@ -141,7 +142,7 @@ class DoctorTest {
         at.place("FeeRouter"),
         call("setSplit((uint16,uint16,uint16))", word(5_000), word(2_000), word(3_000)));
     assertThat(doctor())
-        .endsWith("2 to mend.\nexit 1")
+        .endsWith("2 problems found.\nexit 1")
         .contains("BAD   FeeRouter.split.oracleBps: got 5000, expected 6000")
         .contains("BAD   FeeRouter.split.insuranceBps: got 2000, expected 1000");
   }
@@ -154,7 +155,7 @@ class DoctorTest {
         call(
             "grantRole(uint64,address,uint32)", word(0), word(Address.fromHex(STRANGER)), word(0)));
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains("BAD   administrators of the access manager: got [")
         .contains(STRANGER);
   }
@@ -170,7 +171,7 @@ class DoctorTest {
             Keccak.hashUtf8("PROPOSER_ROLE").hex().substring(2),
             word(Address.fromHex(STRANGER))));
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains("BAD   proposers: got [" + STRANGER);
   }
 
@@ -179,7 +180,7 @@ class DoctorTest {
     Address timelock = at.place("TimelockController");
     chain.as(timelock, timelock, call("updateDelay(uint256)", word(0)));
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains("BAD   TimelockController.minDelay: got 0, expected 1");
   }
 
@@ -190,7 +191,7 @@ class DoctorTest {
         at.place("Guardian"),
         call("setKeeper(address)", word(Address.fromHex(STRANGER))));
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains("BAD   Guardian.keeper: got " + STRANGER);
   }
 
@@ -201,7 +202,7 @@ class DoctorTest {
         at.vault(),
         call("addModule(address)", word(Address.fromHex(STRANGER))));
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains("BAD   modules of the vault: got [")
         .contains(STRANGER);
   }
@@ -213,7 +214,7 @@ class DoctorTest {
           at.place("AccessManager"), at.committee(), call("removeKey(address)", word(oracle(i))));
     }
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains(
             "BAD   committee: got 2 of 4 keys can sign in epoch 1, a quorum is 3, expected a quorum");
   }
@@ -223,7 +224,7 @@ class DoctorTest {
     chain.ask("evm_increaseTime", 3_700);
     chain.ask("evm_mine");
     assertThat(doctor())
-        .endsWith("4 to mend.\nexit 1")
+        .endsWith("4 problems found.\nexit 1")
         .contains(
             "BAD   stake behind oracle "
                 + oracle(1)
@@ -234,7 +235,7 @@ class DoctorTest {
   void whoCannotPayForGasIsNamed() {
     chain.ask("anvil_setBalance", oracle(2).hex(), "0x1");
     assertThat(doctor("--payer", STRANGER))
-        .endsWith("2 to mend.\nexit 1")
+        .endsWith("2 problems found.\nexit 1")
         .contains("BAD   coins of oracle " + oracle(2) + ": got 1 wei")
         .contains("BAD   coins of payer " + STRANGER + ": got 0 wei");
   }
@@ -249,7 +250,7 @@ class DoctorTest {
     assertThat(doctor()).contains("ok    vault's tokens: 1000 units, of which");
     chain.as(at.vault(), at.token(), call("transfer(address,uint256)", word(owner), word(1)));
     assertThat(doctor())
-        .endsWith("1 to mend.\nexit 1")
+        .endsWith("1 problem found.\nexit 1")
         .contains("BAD   vault's tokens: got 999 units, expected at least 1000: funds are missing");
   }
 
@@ -273,6 +274,7 @@ class DoctorTest {
     assertThat(
             run(
                 "doctor",
+                "--verbose",
                 "--rpc",
                 HOSTED.of(chain.url()).toString(),
                 "--deployment",

@@ -114,7 +114,8 @@ class GovernanceCommandTest {
   }
 
   private static String doctor() {
-    return DeployedNetwork.run("doctor", "--rpc=" + proxy.url(), "--deployment=" + network.book());
+    return DeployedNetwork.run(
+        "doctor", "--verbose", "--rpc=" + proxy.url(), "--deployment=" + network.book());
   }
 
   private static long nonce() {
@@ -440,7 +441,7 @@ class GovernanceCommandTest {
         .contains("BAD   administrators of the access manager", "BAD   Guardian.keeper")
         .contains("BAD   TimelockController.minDelay: got 0")
         .contains("note  modules of the vault: The timelock added [" + SAFE)
-        .endsWith("3 to mend.\nexit 1");
+        .endsWith("3 problems found.\nexit 1");
   }
 
   @Test

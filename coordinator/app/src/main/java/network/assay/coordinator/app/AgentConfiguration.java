@@ -3,7 +3,10 @@ package network.assay.coordinator.app;
 import io.grpc.BindableService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.NodeCertificate;
@@ -17,6 +20,7 @@ import network.assay.coordinator.app.agents.Presence;
 import network.assay.coordinator.app.agents.SessionService;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.figures.OnlineTimeRecorder;
+import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.offers.DeviceConfirmations;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.placement.AcceptRequests;
@@ -67,8 +71,14 @@ class AgentConfiguration {
 
   @Bean
   PeriodicTask uptimeTask(
-      PeriodicTasks tasks, Database database, LeaseManager leases, AssignmentHub hub) {
-    var seen = new OnlineTimeRecorder(database, leases.holder(), hub::devices);
+      PeriodicTasks tasks,
+      Database database,
+      LeaseManager leases,
+      AssignmentHub hub,
+      Optional<InferenceModule> inference) {
+    Supplier<Set<Address>> sellingTokens =
+        () -> inference.map(module -> module.offers().sellingDevices()).orElse(Set.of());
+    var seen = new OnlineTimeRecorder(database, leases.holder(), hub::devices, sellingTokens);
     return tasks.background("seen", Duration.ofSeconds(5), seen::step);
   }
 

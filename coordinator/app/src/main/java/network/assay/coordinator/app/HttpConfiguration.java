@@ -54,6 +54,8 @@ import network.assay.coordinator.app.web.ReclaimPage;
 import network.assay.coordinator.app.web.SecurityHeaders;
 import network.assay.coordinator.app.web.UnknownAddress;
 import network.assay.coordinator.app.web.VerifyPage;
+import network.assay.coordinator.app.web.explorer.ExplorerConfiguration;
+import network.assay.coordinator.pay.X402;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.thymeleaf.autoconfigure.ThymeleafAutoConfiguration;
@@ -84,6 +86,7 @@ import org.springframework.context.annotation.Import;
   QuoteController.class,
   StreamController.class,
   ChatPage.class,
+  ExplorerConfiguration.class,
   FiguresPages.class,
   MarketPage.class,
   OrderPage.class,

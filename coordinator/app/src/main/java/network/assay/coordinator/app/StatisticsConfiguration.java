@@ -42,7 +42,7 @@ class StatisticsConfiguration {
   @Bean
   @Nullable PeriodicTask inferenceBackfillTask(
       PeriodicTasks tasks, Database database, RpcEndpoints rpc, Deployment at) {
-    return at.find(InferenceCalls.PREVIOUS).isEmpty()
+    return at.find(InferenceCalls.CONTRACT).isEmpty()
         ? null
         : tasks.background(
             "inference history",

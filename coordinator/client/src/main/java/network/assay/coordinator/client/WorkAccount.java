@@ -1,11 +1,13 @@
 package network.assay.coordinator.client;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import network.assay.contracts.client.governance.Units;
 
 /**
  * What a work came to whose device died, order by order; amounts in token base units, as the
@@ -73,8 +75,9 @@ public record WorkAccount(List<Part> orders) {
     String line() {
       String money =
           held.signum() > 0
-              ? "%s base units held; back after chain time %d".formatted(held, deadlineS)
-              : "%s base units paid, %s back".formatted(paid, refunded);
+              ? "%s held; back after %s"
+                  .formatted(Units.dollars(held), Instant.ofEpochSecond(deadlineS))
+              : "%s paid, %s back".formatted(Units.dollars(paid), Units.dollars(refunded));
       return "%s on %s: %s, %s".formatted(orderHash, device, state, money);
     }
   }

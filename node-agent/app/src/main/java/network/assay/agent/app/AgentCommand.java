@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import network.assay.agent.app.program.CheckProgramCommand;
 import network.assay.agent.app.program.WorkerCommand;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
@@ -64,6 +65,9 @@ public final class AgentCommand {
   }
 
   public static void main(String[] args) {
+    // Only the service warns about its endpoints. Its start resets the levels.
+    LoggingSystem.get(AgentCommand.class.getClassLoader())
+        .setLogLevel(RpcEndpoints.class.getName(), LogLevel.ERROR);
     int code =
         execute(
             new PrintWriter(System.out, true, UTF_8),
@@ -202,11 +206,11 @@ public final class AgentCommand {
               .formatted(
                   "revenue",
                   revenue.isObject()
-                      ? "credit %s, claimable %s, in challenge windows %s (token base units)"
+                      ? "credit %s, claimable %s, in challenge windows %s"
                           .formatted(
-                              revenue.path("credit").asString("?"),
-                              revenue.path("claimable").asString("?"),
-                              revenue.path("pending").asString("?"))
+                              ControlCommands.dollars(revenue.path("credit")),
+                              ControlCommands.dollars(revenue.path("claimable")),
+                              ControlCommands.dollars(revenue.path("pending")))
                       : "unknown: the chain did not respond"));
       for (JsonNode card : status.path("cards")) {
         out.append(

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Callable;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,11 @@ final class ControlCommands {
 
   private ControlCommands() {}
 
+  /** An amount of the agent's JSON. */
+  static String dollars(JsonNode baseUnits) {
+    return Amounts.dollars(new BigInteger(baseUnits.asString("0")));
+  }
+
   /** The running agent that is meant. */
   static final class Running {
     private static final int DEFAULT_PORT = 7371;
@@ -48,6 +55,12 @@ final class ControlCommands {
                 + DEFAULT_PORT
                 + ".")
     private @Nullable Path config;
+
+    static Running configuredBy(Path file) {
+      Running agent = new Running();
+      agent.config = file;
+      return agent;
+    }
 
     private int port() {
       if (port != null) {
@@ -240,13 +253,13 @@ final class ControlCommands {
       }
       for (JsonNode offer : offers) {
         out.println(
-            "offer %s: %s base units a job, %s at a time, %s, until %s"
+            "offer %s: %s a job, %s at a time, %s, until %s"
                 .formatted(
                     offer.path("offerHash").asString(""),
-                    offer.path("price").asString(""),
+                    dollars(offer.path("price")),
                     offer.path("concurrentMax").asString(""),
                     offer.path("grades").toString(),
-                    offer.path("expiry").asString("")));
+                    Instant.ofEpochSecond(offer.path("expiry").asLong(0))));
       }
       return 0;
     }

@@ -3,6 +3,7 @@ package network.assay.agent.app;
 import static network.assay.contracts.service.Amounts.dollars;
 import static network.assay.contracts.service.Amounts.eth;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -20,17 +21,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code assay agent earnings}. It reads the chain, so the agent need not be running. */
 @Command(
     name = "earnings",
     description =
-        "Show the provider's earnings: what can be withdrawn, and what is held, owed and lost.",
+        "Show the provider's earnings: what can be withdrawn, and what is served, held, owed and lost.",
     mixinStandardHelpOptions = true)
 final class EarningsCommand implements Runnable {
   private static final int DAYS_MAX = 366;
   private static final String NO_HISTORY =
-      "history       none: the network sells no inference, or the RPC endpoint cannot search --days";
+      "history       not known: the RPC endpoint cannot search so many --days";
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -49,7 +53,7 @@ final class EarningsCommand implements Runnable {
       paramLabel = "N",
       defaultValue = "2",
       description =
-          "Days of inference pay and failed audits to list, with today: 1 to "
+          "Days of pay and failed audits to list, with today: 1 to "
               + DAYS_MAX
               + ". Default: ${DEFAULT-VALUE}.")
   private int days;
@@ -64,7 +68,12 @@ final class EarningsCommand implements Runnable {
       BigInteger wallet,
       BigInteger gasWei,
       BigInteger inferenceDebt,
-      Optional<InferencePay> inference) {
+      Optional<BigInteger> served,
+      Optional<PayHistory> history) {
+
+    private static String servedText(BigInteger amount) {
+      return dollars(amount) + " by this device, to be claimed when its window closes";
+    }
 
     String text() {
       return """
@@ -73,8 +82,9 @@ final class EarningsCommand implements Runnable {
       pending       %s in challenge windows
       staked        %s
       wallet        %s and %s
-      inference     %s in the reserve, and the pay of %d windows under audit
+      inference     %s in the reserve, and %s under audit
       owed          %s in penalties, which later pay covers first
+          served        %s
       %s\
       """
           .formatted(
@@ -85,9 +95,10 @@ final class EarningsCommand implements Runnable {
               dollars(wallet),
               eth(gasWei),
               dollars(inferenceReserve),
-              inferenceWindowsHeld,
+              inferenceWindowsHeld == 1 ? "1 window" : inferenceWindowsHeld + " windows",
               dollars(inferenceDebt),
-              inference.map(InferencePay::text).orElse(NO_HISTORY));
+              served.map(Earnings::servedText).orElse("not known: only a running agent can tell"),
+              history.map(PayHistory::text).orElse(NO_HISTORY));
     }
   }
 
@@ -120,6 +131,18 @@ final class EarningsCommand implements Runnable {
         balance.wallet(),
         balance.gasWei(),
         inference.map(InferenceState.Account::debt).orElse(BigInteger.ZERO),
-        market.flatMap(calls -> new InferencePayReader(rpc, calls, provider).read(days)));
+        served(),
+        new PayHistoryReader(rpc, at, market, provider).read(days));
+  }
+
+  /** The chain knows a response only once its window is committed. */
+  private Optional<BigInteger> served() {
+    try {
+      JsonNode status =
+          JsonMapper.shared().readTree(ControlCommands.Running.configuredBy(file).ask("/status"));
+      return Optional.of(new BigInteger(status.at("/inference/unclaimed").asString("0")));
+    } catch (IOException | ConfigProblem | JacksonException _) {
+      return Optional.empty();
+    }
   }
 }

@@ -44,15 +44,16 @@ final class InferenceCommands {
     long suspendedUntil = status.path("suspendedUntil").asLong(0);
     StringBuilder out =
         new StringBuilder(
-            "inference %s, %s; held pay %s, reserve %s, debt %s (token base units)%n"
+            "inference %s, %s; served %s, held %s, reserve %s, debt %s%n"
                 .formatted(
                     text(status, "membership"),
                     suspendedUntil == 0
                         ? "not suspended"
                         : "suspended until " + Instant.ofEpochSecond(suspendedUntil),
-                    text(status, "heldPay"),
-                    text(status, "reserve"),
-                    text(status, "debt")));
+                    ControlCommands.dollars(status.path("unclaimed")),
+                    ControlCommands.dollars(status.path("heldPay")),
+                    ControlCommands.dollars(status.path("reserve")),
+                    ControlCommands.dollars(status.path("debt"))));
     for (JsonNode model : status.path("models")) {
       String hardware = text(model, "hardware");
       out.append(

@@ -157,7 +157,7 @@ class ControlCommandsTest {
   @Test
   void offersAreShownForPeopleAndPrograms() {
     assertThat(assay("offers")).isZero();
-    assertThat(out.toString()).contains("10 base units a job, 2 at a time");
+    assertThat(out.toString()).contains("$0.00001 a job, 2 at a time");
     assertThat(assay("offers", "--json")).isZero();
     assertThat(out.toString()).contains("\"concurrentMax\":2");
   }

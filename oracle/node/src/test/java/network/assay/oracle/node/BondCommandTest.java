@@ -168,7 +168,7 @@ class BondCommandTest {
     String minDollars = min.divide(DOLLAR).toString();
     assertThat(bond(config, "").json().get("registered").asBoolean()).isFalse();
     Ran poor = bond(config, "operator.key", "stake", minDollars);
-    assertThat(poor.err()).contains(". Send it " + minDollars + " dollars");
+    assertThat(poor.err()).contains(". Send it $" + minDollars + ".00");
     assertThat(poor.code()).isEqualTo(1);
 
     dollars(OPERATOR.address(), min.divide(DOLLAR).longValueExact() + 7);
@@ -214,14 +214,14 @@ class BondCommandTest {
     assertThat(plan.json().get("seated").asBoolean()).isTrue();
     assertThat(plan.json().get("toDo").get(0).asString())
         .isEqualTo("leave every committee permanently");
-    assertThat(plan.json().get("toDo").get(1).asString()).startsWith("unbond 10 dollars");
+    assertThat(plan.json().get("toDo").get(1).asString()).startsWith("unbond $10.00");
     assertThat(plan.err()).isEmpty();
 
     Ran left = oracle(config, "operator.key", List.of("exit", "--yes"));
-    assertThat(left.err()).contains("from every committee", "unbond 10 dollars");
+    assertThat(left.err()).contains("from every committee", "unbond $10.00");
     assertThat(left.json().get("seated").asBoolean()).isFalse();
     assertThat(left.json().get("toDo").get(0).asString())
-        .startsWith("take 10 dollars, which are free from 20");
+        .startsWith("take $10.00, which are free from 20");
     assertThat(oracle(config, "operator.key", List.of("exit", "--yes")).err()).isEmpty();
 
     pass(contracts.oracleStake().params().unbondingDelayS() + 1L);

@@ -434,7 +434,7 @@ class OracleAnvilTest {
     assertThat(text)
         .contains(
             "decided at height ", "round ", "seen by " + nodes.get(judge).address(), ": the same")
-        .contains("JobReported, paid 1 dollars", "transaction 0x");
+        .contains("JobReported, paid $1.00", "transaction 0x");
     Responses.Job answer =
         Json.read(
             run("oracle", "explain", id, "--config", config, "--json").replace("exit 0", ""),
@@ -456,7 +456,7 @@ class OracleAnvilTest {
         .doesNotContain(Responses.View.UNSIGNED);
     String height = decided.epoch() + "/" + decided.height();
     assertThat(run("oracle", "explain", height, "--config", config))
-        .contains("job     " + id + ": OK, pays 1 dollars", "report  in block ")
+        .contains("job     " + id + ": OK, pays $1.00", "report  in block ")
         .endsWith("exit 0");
     assertThat(run("oracle", "explain", "1/999999", "--config", config))
         .contains("no report at height 999999 of epoch 1")
@@ -544,7 +544,7 @@ class OracleAnvilTest {
   private void whatIsMissingIsNamed(Path file, String good) throws Exception {
     assertThat(run("oracle", "check", "--config", file.toString()))
         .contains("GOOD  seat: member 0 of 4", "GOOD  TLS pin: as on chain")
-        .contains("LOOK  stake: 0 dollars of 10 dollars — top it up with assay oracle bond stake")
+        .contains("LOOK  stake: $0.00 of $10.00 — top it up with assay oracle bond stake")
         .contains("LOOK  endpoints agree: there is only one", "does not respond at 127.0.0.1:")
         .contains("GOOD  contracts: ", "GOOD  peers: all 3 have an address")
         .doesNotContain("STOP")

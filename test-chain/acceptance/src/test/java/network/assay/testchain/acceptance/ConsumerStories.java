@@ -63,10 +63,12 @@ abstract class ConsumerStories {
   private static final List<Executable> DEFERRED = new ArrayList<>();
 
   private final Devnet devnet;
+  final MoneyStory story;
   private final List<Process> proxies = new ArrayList<>();
 
-  ConsumerStories(Devnet devnet) {
-    this.devnet = devnet;
+  ConsumerStories(InferenceNetwork network) {
+    this.devnet = network.devnet();
+    this.story = network.story();
   }
 
   @AfterEach
@@ -88,6 +90,10 @@ abstract class ConsumerStories {
 
   /** Starts the command with the variables that {@code devnet up} prints, and returns its URL. */
   private String startProxy(Path folder, String... options) throws IOException {
+    return startProxy(devnet.layout().keyFile("consumer"), folder, options);
+  }
+
+  private String startProxy(Path key, Path folder, String... options) throws IOException {
     List<String> command = new ArrayList<>(JavaCommand.same());
     command.addAll(List.of(ConsumerCommand.class.getName(), "proxy", "--port", "0", "--json"));
     command.addAll(List.of("--data", folder.toString()));
@@ -96,7 +102,7 @@ abstract class ConsumerStories {
     var builder = new ProcessBuilder(command).redirectError(errors.toFile());
     builder.environment().put("ASSAY_COORDINATOR", devnet.coordinatorUrl().toString());
     builder.environment().put("ASSAY_DEPLOYMENT", devnet.layout().deployment().toString());
-    builder.environment().put("ASSAY_KEY_FILE", devnet.layout().keyFile("consumer").toString());
+    builder.environment().put("ASSAY_KEY_FILE", key.toString());
     builder.environment().put("ASSAY_RPC", devnet.chain().rpc().toString());
     proxies.add(builder.start());
     String line = proxies.getLast().inputReader(UTF_8).readLine();
@@ -181,10 +187,12 @@ abstract class ConsumerStories {
   }
 
   @Test
-  void theNextProxyClosesTheSealedSessionOfOneThatWasKilled(@TempDir Path folder) throws Exception {
+  void theNextProxyClosesTheSealedSessionOfOneThatWasKilled() throws Exception {
+    Path folder = story.proxyFolder();
     Path simulator = devnet.layout().folder().resolve("simulator");
     String url =
         startProxy(
+            story.keyFile(),
             folder,
             "--sealed",
             "--attestation-policy=" + simulator.resolve("policy.json"),
@@ -220,7 +228,7 @@ abstract class ConsumerStories {
     assertThat(devnet.contracts().inference().session(session).endsAt())
         .isEqualTo(receipt.session().expiry());
 
-    startProxy(folder);
+    startProxy(story.keyFile(), folder);
     awaitEnd(session);
     BigInteger receipted =
         Steps.polling("the receipt of the interrupted stream")

@@ -373,6 +373,8 @@ class ContainerJobTest {
     ConsumerClient.Submitted order = consumer.submit(consumer.quote(request));
     long jobId = JobIds.of(order.orderHash(), 1);
     until("the start", 60, () -> state(devnet, jobId) == JobState.RUNNING);
+    assertThat(new MoneyViews(devnet).jobEscrow(devnet.consumer().address(), jobId))
+        .containsExactly(PRICE.toString());
     PROGRESS.say("the consumer says nothing");
     until("the verdict's end", 240, () -> state(devnet, jobId) == JobState.FINAL);
     JobStatus status = consumer.status(order.orderHash().hex());

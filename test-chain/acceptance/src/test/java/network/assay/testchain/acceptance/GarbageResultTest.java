@@ -124,7 +124,7 @@ class GarbageResultTest {
       Ran complained = complain(devnet, order);
       assertThat(complained.outcome()).isEqualTo("OPEN");
       assertThat(complained.json().path("result").asString("")).isEqualTo("DOES_NOT_OPEN");
-      assertThat(complained.err()).contains("a bond of 2000000 base units");
+      assertThat(complained.err()).contains("a bond of $2.00");
       for (Path member : members) {
         votes(devnet, member);
       }

@@ -37,7 +37,8 @@ import tools.jackson.databind.node.ObjectNode;
  * ExtendWith(InferenceNetwork.Shared.class)} and takes it as a parameter. Requests go to the honest
  * provider unless they are pinned to another. Every role has the limits of a free RPC plan.
  */
-record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseable {
+record InferenceNetwork(Devnet devnet, FaultProxy hosted, MoneyStory story)
+    implements AutoCloseable {
   static final String CHAT = HubModels.CHAT;
   static final String EMBEDDINGS = "intfloat/e5-small-v2";
 
@@ -78,7 +79,7 @@ record InferenceNetwork(Devnet devnet, FaultProxy hosted) implements AutoCloseab
         hosted.close();
         throw e;
       }
-      return new InferenceNetwork(devnet, hosted);
+      return new InferenceNetwork(devnet, hosted, new MoneyStory(devnet));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

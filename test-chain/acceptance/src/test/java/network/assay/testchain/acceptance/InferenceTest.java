@@ -68,7 +68,7 @@ class InferenceTest extends ConsumerStories {
   private final MoneyViews views;
 
   InferenceTest(InferenceNetwork network) {
-    super(network.devnet());
+    super(network);
     devnet = network.devnet();
     market = devnet.contracts().inference();
     views = new MoneyViews(devnet);
@@ -179,7 +179,7 @@ class InferenceTest extends ConsumerStories {
       await("the provider's pay")
           .until(() -> devnet.contracts().money().credit(provider).compareTo(credit) > 0);
       assertThat(market.account(provider).debt()).as("the honest provider's debt").isZero();
-      theEarningsAreTheReleasedPay(provider);
+
       assertThat(market.clearing().coordinator(devnet.deviceAddress(HONEST)).payee())
           .isEqualTo(devnet.layout().key("coordinator").address());
       await("the oracles' fees")
@@ -238,7 +238,7 @@ class InferenceTest extends ConsumerStories {
       }
     }
     try (var page = devnet.coordinatorUrl().resolve("/market").toURL().openStream()) {
-      assertThat(page).asString(StandardCharsets.UTF_8).contains("Cached input", "cached $0.01");
+      assertThat(page).asString(StandardCharsets.UTF_8).contains("Cached input", ">$0.01<");
     }
     later(() ->
         assertThat(closed(bill(turns.getFirst()).session()).charged())
@@ -270,25 +270,6 @@ class InferenceTest extends ConsumerStories {
     assertThat(views.openSessions(devnet.providerAddress(HONEST))).isEmpty();
   }
 
-  /** Other stories may release windows meanwhile, so the two readings are repeated. */
-  private void theEarningsAreTheReleasedPay(Address provider) {
-    LogFilter releases =
-        LogFilter.of(List.of(market.domain().verifyingContract()))
-            .events(InferenceMarketAbi.WindowReleased.TYPE);
-    await("the earnings to match the chain's logs")
-        .untilAsserted(() -> {
-          BigInteger paid =
-              devnet.rpc().logs().all(releases, 0).stream()
-                  .map(log -> log.decode(InferenceMarketAbi.WindowReleased.TYPE).orElseThrow())
-                  .filter(event -> event.provider().equals(provider))
-                  .map(InferenceMarketAbi.WindowReleased::paid)
-                  .reduce(BigInteger.ZERO, BigInteger::add);
-          assertThat(MoneyViews.sum(views.inferencePay(HONEST, "days"), "paid"))
-              .isPositive()
-              .isEqualTo(paid);
-        });
-  }
-
   /** The command compares the coordinator's figures with the chain. */
   private void theStatisticsCountTheTokens() throws IOException {
     StringWriter out = new StringWriter();
@@ -313,7 +294,8 @@ class InferenceTest extends ConsumerStories {
   @Test
   void fourBitWeightsAreRefundedAndTheirOfferIsPausedAfterAProbe() throws IOException {
     Address provider = devnet.providerAddress(FOUR_BIT);
-    try (InferenceClient client = devnet.inferenceClient("cheated").open()) {
+    try (InferenceClient client = story.client()) {
+      story.buyJob();
       List<Completion> answers =
           Stream.of("rivers", "bread")
               .map(topic ->
@@ -327,11 +309,12 @@ class InferenceTest extends ConsumerStories {
         assertThat(views.earnings(FOUR_BIT))
             .containsPattern(bill(answer).request() + " cost \\$[0-9.]+: it failed");
       }
-      assertThat(MoneyViews.sum(views.inferencePay(FOUR_BIT, "days"), "lost"))
+      assertThat(MoneyViews.sum(views.history(FOUR_BIT, "days"), "lost"))
           .isGreaterThan(bill(answers.getFirst()).amount().add(bill(answers.getLast()).amount()));
-      assertThat(views.inferencePay(INFLATING, "failures"))
+      assertThat(views.history(INFLATING, "failures"))
           .noneMatch(each ->
               each.path("request").asString().equals(bill(answers.getFirst()).request().hex()));
+      later(() -> story.everyViewShowsTheChainsAmounts(bill(answers.getFirst()).request()));
       await("the offer to be withdrawn")
           .until(() ->
               client.offers().stream()

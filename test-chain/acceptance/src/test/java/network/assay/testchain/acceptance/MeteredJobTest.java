@@ -96,6 +96,8 @@ class MeteredJobTest {
     long firstEndS = job(devnet, jobId).runUntil();
     assertThat(assay(devnet, "top-up", order.orderHash().hex(), "0.030")).contains("55000");
     until("the top-up", 30, () -> job(devnet, jobId).runUntil() == firstEndS + 30);
+    assertThat(new MoneyViews(devnet).jobEscrow(devnet.consumer().address(), jobId))
+        .containsExactly("55000");
     // The coordinator follows the chain, and hears of it a moment later.
     until(
         "the top-up in the order's state",

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import network.assay.testchain.bench.attest.AttestBenchCommand;
 import network.assay.testchain.bench.cheats.CheatsBenchCommand;
 import network.assay.testchain.bench.economics.EconomicsBenchCommand;
+import network.assay.testchain.bench.explorer.ExplorerBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
 import network.assay.testchain.bench.gateway.GatewayBenchCommand;
@@ -36,6 +37,7 @@ public final class BenchCommand {
       subcommands = {
         GasCommand.class,
         EconomicsBenchCommand.class,
+        ExplorerBenchCommand.class,
         FootprintBenchCommand.class,
         AttestBenchCommand.class,
         CheatsBenchCommand.class,

@@ -387,7 +387,7 @@ public final class Devnet implements AutoCloseable {
         contracts, files.oracleKeys(), rpc.read("the time", node -> node.head().timestampS()));
     funding.await();
     models.carryOut();
-    progress.say("Funded the accounts. The consumer has test dollars and no ETH for gas.");
+    progress.say("Funded the accounts. The consumer has test dollars.");
   }
 
   private static SenderConfig quick() {
@@ -654,6 +654,7 @@ public final class Devnet implements AutoCloseable {
    */
   public void awaitTokenOffer(InferenceClient client, String provider, String model) {
     Address device = deviceAddress(provider);
+    progress.say("Waiting for provider " + provider + " and the oracles to load " + model + ".");
     Waiting.until(
         "the provider \"" + provider + "\" to offer " + model,
         Duration.ofMinutes(5),

@@ -285,7 +285,10 @@ final class DevnetCommands implements Runnable {
       }
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());
-      progress.say("Sent the consumer ETH, for commands that send their own transactions.");
+      if (imports.stream().anyMatch(each -> !each.isDone())) {
+        progress.say(
+            "Waiting for the models to be downloaded and converted. Only the first start does this.");
+      }
       List<Manifest> models =
           Stream.concat(
                   imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest),

@@ -69,7 +69,10 @@ record Faucet(Operation operation) {
       if (response.isOk()) {
         operation.await(() -> gas(operation.account()).signum() > 0);
       } else {
-        operation.progress("It gave no gas (HTTP " + response.status() + ").");
+        operation.progress(
+            response.status() == 404
+                ? "That coordinator has no faucet for gas. Send this wallet some ETH yourself."
+                : "Its faucet gave no gas (HTTP " + response.status() + ").");
       }
     } catch (IOException e) {
       operation.progress("It is unreachable: " + e.getMessage());

@@ -37,6 +37,9 @@ import picocli.CommandLine.Spec;
     description = "Create a wallet, show its balance, get test dollars or withdraw.",
     footer = "%nAfter an interruption, run the same command again. Nothing is sent twice.")
 public final class WalletCommand {
+  private static final String NOT_SEARCHED =
+      "not known: the RPC endpoint cannot search enough blocks";
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private record Created(Address address, String file, boolean created) {}
@@ -69,19 +72,24 @@ public final class WalletCommand {
   }
 
   private record Balance(
-      @JsonUnwrapped AccountBalance account, Optional<SessionEscrow> sessionEscrow) {}
+      @JsonUnwrapped AccountBalance account,
+      Optional<SessionEscrow> sessionEscrow,
+      Optional<JobEscrow> jobEscrow) {}
 
   @Command(
       name = "balance",
-      description = "Show an account's dollars, gas, open sessions, vault credit and stake.")
+      description = "Show an account's dollars, gas, escrow, vault credit and stake.")
   void balance(
       @Mixin WalletOptions options,
       @Parameters(arity = "0..1", paramLabel = "ADDRESS", description = "Default: your wallet.")
           @Nullable String address) {
     Address account = options.account(address);
     Balance balance =
-        options.read(
-            chain -> new Balance(chain.balance(account), SessionEscrow.read(chain, account)));
+        options.read(chain ->
+            new Balance(
+                chain.balance(account),
+                SessionEscrow.read(chain, account),
+                JobEscrow.read(chain, account)));
     AccountBalance has = balance.account();
     String text =
         """
@@ -89,6 +97,7 @@ public final class WalletCommand {
         wallet        %s
         gas           %s
         escrow        %s
+                      %s
         withdrawable  %s
         pending       %s in challenge windows
         staked        %s\
@@ -97,10 +106,8 @@ public final class WalletCommand {
                 account,
                 dollars(has.wallet()),
                 eth(has.gasWei()),
-                balance
-                    .sessionEscrow()
-                    .map(SessionEscrow::text)
-                    .orElse("not known: the RPC endpoint cannot search enough blocks"),
+                balance.sessionEscrow().map(SessionEscrow::text).orElse(NOT_SEARCHED),
+                balance.jobEscrow().map(JobEscrow::text).orElse(NOT_SEARCHED),
                 dollars(has.withdrawable()),
                 dollars(has.pending()),
                 dollars(has.staked()));

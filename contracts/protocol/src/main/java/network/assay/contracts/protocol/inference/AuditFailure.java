@@ -52,4 +52,17 @@ public record AuditFailure(Bytes32 window, Bytes32 request, int kind, long promp
   public Object[] values() {
     return new Object[] {window, request, kind, promptTag};
   }
+
+  /** Why a response with this kind of failure was refunded, such as "it failed a random audit". */
+  public static String reason(int kind) {
+    return switch (kind) {
+      case SAMPLED -> "it failed a random audit, or was withheld from it";
+      case REQUESTED -> "it failed the audit that its consumer paid for, or was withheld from it";
+      case CONTRADICTION -> "its token counts contradict its transcript";
+      case UNJUDGED -> "the oracles could not judge it, so it was refunded without a penalty";
+      case INVALID -> "a complaint showed that it is invalid";
+      case ROUNDED_UP -> "it failed an audit, and was drawn for the minimum penalty";
+      default -> "a failure of kind " + kind;
+    };
+  }
 }

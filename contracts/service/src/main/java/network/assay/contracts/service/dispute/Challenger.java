@@ -11,6 +11,7 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.assay.PanelCalls.Case;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
@@ -113,7 +114,11 @@ public final class Challenger {
     BigInteger left = budget.subtract(spent()).max(BigInteger.ZERO);
     if (amount.compareTo(left) > 0) {
       throw new Refused(
-          "The bond is " + amount + " base units, but the budget has " + left + " left.");
+          "The bond is "
+              + Units.dollars(amount)
+              + ", but the budget has "
+              + Units.dollars(left)
+              + " left.");
     }
     BigInteger funds =
         contracts
@@ -122,7 +127,13 @@ public final class Challenger {
             .add(contracts.money().tokenBalance(sender.address()));
     if (amount.compareTo(funds) > 0) {
       throw new Refused(
-          "The bond is " + amount + " base units, but " + sender.address() + " has " + funds + ".");
+          "The bond is "
+              + Units.dollars(amount)
+              + ", but "
+              + sender.address()
+              + " has "
+              + Units.dollars(funds)
+              + ".");
     }
     if (!contracts.panel().canRule(contracts.epochOf(shown.jobId()))) {
       throw new Refused("This network has no appeal panel. See assay doctor.");

@@ -1,12 +1,17 @@
 package network.assay.contracts.service.stats;
 
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi.ChargeRefunded;
+import network.assay.contracts.bindings.abi.InferenceMarketAbi.ResponseFailed;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi.WindowCleared;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi.WindowCommitted;
 import network.assay.contracts.bindings.abi.InferenceMarketAbi.WindowReleased;
@@ -38,15 +43,41 @@ public final class InferenceLogs {
 
   /** Passes on the windows that were cleared in these blocks, in order, each with its block. */
   public void cleared(long firstBlock, long lastBlock, ObjLongConsumer<WindowCleared> receiver) {
+    scan(
+        markets.events(WindowCleared.TYPE),
+        firstBlock,
+        lastBlock,
+        log ->
+            log.decode(WindowCleared.TYPE)
+                .ifPresent(window -> receiver.accept(window, log.blockNumber())));
+  }
+
+  /** Passes on every log of the markets up to this block, in order. */
+  public void all(long lastBlock, Consumer<ChainLog> receiver) {
+    scan(markets, deployBlock, lastBlock, receiver);
+  }
+
+  /** What consumers got back in these blocks for failed responses, and by the governor's order. */
+  public BigInteger refunded(long firstBlock, long lastBlock) {
+    AtomicReference<BigInteger> sum = new AtomicReference<>(BigInteger.ZERO);
+    scan(
+        markets.events(ResponseFailed.TYPE, ChargeRefunded.TYPE),
+        firstBlock,
+        lastBlock,
+        log -> sum.accumulateAndGet(refund(log), BigInteger::add));
+    return sum.get();
+  }
+
+  private static BigInteger refund(ChainLog log) {
+    return log.decode(ResponseFailed.TYPE)
+        .map(ResponseFailed::refund)
+        .orElseGet(() -> log.decode(ChargeRefunded.TYPE).orElseThrow().amount());
+  }
+
+  private void scan(
+      LogFilter filter, long firstBlock, long lastBlock, Consumer<ChainLog> receiver) {
     for (long from = Math.max(firstBlock, deployBlock); from <= lastBlock; from += CHUNK_BLOCKS) {
-      for (ChainLog log :
-          read(
-              markets.events(WindowCleared.TYPE),
-              from,
-              Math.min(lastBlock, from + CHUNK_BLOCKS - 1))) {
-        log.decode(WindowCleared.TYPE)
-            .ifPresent(window -> receiver.accept(window, log.blockNumber()));
-      }
+      read(filter, from, Math.min(lastBlock, from + CHUNK_BLOCKS - 1)).forEach(receiver);
     }
   }
 

@@ -1,5 +1,6 @@
 package network.assay.contracts.service.stats;
 
+import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -91,6 +92,12 @@ public final class JobLedger {
         (window, _) ->
             sales.merge(window.device(), InferenceSales.of(window), InferenceSales::plus));
     return sales;
+  }
+
+  /** What consumers got back for inference in [fromS, toS). */
+  public synchronized BigInteger inferenceRefunds(long block, long fromS, long toS) {
+    long lastBlock = Math.min(block, clock.lastBefore(toS, readToBlock(block)));
+    return inference.refunded(range(block, fromS, toS).firstBlock(), lastBlock);
   }
 
   /** The jobs that ended in [fromS, toS), as known at this block. */

@@ -9,12 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
@@ -46,6 +48,7 @@ public final class OracleClients implements AutoCloseable {
   private volatile HealthReading health =
       HealthReading.degraded("the oracles' health has not been checked yet");
 
+  private volatile Set<Bytes32> answering = Set.of();
   private volatile List<OracleEntry> configured = List.of();
   private final Supplier<Map<Address, Bytes32>> pins;
 
@@ -127,14 +130,21 @@ public final class OracleClients implements AutoCloseable {
       health = HealthReading.degraded(configured.isEmpty() ? NONE_CONFIGURED : NONE_SEATED);
       return;
     }
-    List<ManagedChannel> asked = List.copyOf(channels.values());
+    List<Map.Entry<OracleTarget, ManagedChannel>> asked = List.copyOf(channels.entrySet());
     int all = asked.size();
     int want = all - (all - 1) / 3;
     List<Future<Boolean>> answers;
     try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
-      answers = asked.stream().map(channel -> asking.submit(() -> isWell(channel))).toList();
+      answers =
+          asked.stream().map(oracle -> asking.submit(() -> isWell(oracle.getValue()))).toList();
     }
-    long well = answers.stream().filter(Future::resultNow).count();
+    List<Bytes32> wellPins =
+        IntStream.range(0, all)
+            .filter(i -> answers.get(i).resultNow())
+            .mapToObj(i -> asked.get(i).getKey().pin())
+            .toList();
+    int well = wellPins.size();
+    answering = Set.copyOf(wellPins);
     String found = well + " of " + all + " oracles are well";
     health =
         well >= want
@@ -164,6 +174,11 @@ public final class OracleClients implements AutoCloseable {
       LOG.debug("an oracle does not report its health: {}", e.getStatus());
       return false;
     }
+  }
+
+  /** The TLS pins of the oracles that answered at the last check, and were not down. */
+  public Set<Bytes32> answering() {
+    return answering;
   }
 
   /** UP while a quorum does well, as of the last look. */

@@ -164,6 +164,11 @@ public interface Chain extends DeviceUse {
   /** Whether an oracle's key was removed: then it signs nothing any more, in no epoch. */
   boolean isRemoved(Address oracle);
 
+  /** The stake behind an oracle's key; empty if the deployment has no such stake. */
+  default Optional<BigInteger> oracleStake(Address oracle) {
+    return Optional.empty();
+  }
+
   /** A block by hash and time. */
   record Block(Bytes32 hash, long timeS) {}
 

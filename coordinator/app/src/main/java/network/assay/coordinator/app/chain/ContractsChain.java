@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.CallbackCalls;
@@ -46,6 +47,7 @@ import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.payment.AccountSignature;
+import network.assay.contracts.protocol.telemetry.score.Device;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Call;
 import network.assay.coordinator.app.store.JobEvent;
@@ -351,6 +353,13 @@ public final class ContractsChain implements Chain, PaymentCalls {
   @Override
   public boolean isRemoved(Address oracle) {
     return ask(() -> contracts.committee().isRemoved(oracle));
+  }
+
+  @Override
+  public Optional<BigInteger> oracleStake(Address oracle) {
+    return deployment()
+        .find("OracleStake")
+        .map(_ -> ask(() -> contracts.oracleStake().bond(oracle).active()));
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
 import network.assay.contracts.client.assay.PanelCalls.Case;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
@@ -168,8 +169,8 @@ public final class ComplaintFiler {
     }
     if (court.funds(chain.self()).compareTo(bond) < 0) {
       return Optional.of(
-          "The coordinator's account %s needs %s token base units for the bond."
-              .formatted(chain.self(), bond));
+          "The coordinator's account %s needs %s for the bond."
+              .formatted(chain.self(), Units.dollars(bond)));
     }
     if (sent.failures() >= FAILURES_MAX) {
       return Optional.of(

@@ -4,6 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import java.math.BigInteger;
 import java.util.Optional;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
@@ -170,7 +171,8 @@ public final class ComplaintService {
     if (funds.compareTo(bond) < 0) {
       throw RefusedException.conflict(
           "INSUFFICIENT_FUNDS",
-          "The bond is %s token base units, but %s has only %s.".formatted(bond, consumer, funds));
+          "The bond is %s, but %s has only %s."
+              .formatted(Units.dollars(bond), consumer, Units.dollars(funds)));
     }
     return Optional.of(
         new WalletStep(bond, funding.orElseGet(() -> court().complain(reported, secret))));

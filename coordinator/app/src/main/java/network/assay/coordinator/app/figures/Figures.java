@@ -35,7 +35,8 @@ public record Figures(
     List<Step> steps,
     WorkCounts work,
     Telemetry telemetry,
-    InferenceSales inference) {
+    InferenceSales inference,
+    BigInteger inferenceRefunded) {
 
   /** The last block that was read, and its time. */
   public record Through(long block, long atS) {}
@@ -61,7 +62,20 @@ public record Figures(
       Bytes32 deviceClass, List<String> models, long nodes, Sums sums, Time time) {}
 
   /** From a moment on for one grain. */
-  public record Step(long fromS, Sums sums) {}
+  public record Step(long fromS, Sums sums, InferenceSales inference) {
+    public long soldS() {
+      return sums.soldS() + inference.busyS();
+    }
+
+    public BigInteger paid() {
+      return sums.paid().add(inference.paid());
+    }
+  }
+
+  /** The whole span as one step. */
+  public Step total() {
+    return new Step(span.fromS(), sums, inference);
+  }
 
   private static final String SETTLED = " FROM network_settled WHERE ended_s>=? AND ended_s<? ";
 
@@ -110,7 +124,8 @@ public record Figures(
         steps(tx, span),
         Work.of(tx, span, Optional.empty()),
         Telemetry.of(tx, span),
-        InferenceRows.of(tx, span));
+        InferenceRows.of(tx, span),
+        InferenceRows.refunded(tx, span));
   }
 
   static Time time(ResultSet row) throws SQLException {
@@ -177,11 +192,16 @@ public record Figures(
             span.stepS(),
             span.fromS(),
             span.toS())
-        .query((row, _) -> new Step(row.getLong("step_s"), Sums.read(row)))
+        .query((row, _) -> Map.entry(row.getLong("step_s"), Sums.read(row)))
         .list()
-        .forEach(step -> known.put(step.fromS(), step.sums()));
+        .forEach(step -> known.put(step.getKey(), step.getValue()));
+    Map<Long, InferenceSales> inference = InferenceRows.bySteps(tx, span);
     return span.steps().stream()
-        .map(atS -> new Step(atS, known.getOrDefault(atS, Sums.NOTHING)))
+        .map(atS ->
+            new Step(
+                atS,
+                known.getOrDefault(atS, Sums.NOTHING),
+                inference.getOrDefault(atS, InferenceSales.NONE)))
         .toList();
   }
 }

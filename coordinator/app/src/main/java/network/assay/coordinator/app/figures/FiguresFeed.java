@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
-import network.assay.contracts.bindings.abi.InferenceMarketAbi;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayEvent;
 import network.assay.contracts.client.assay.AssayEvents;
 import network.assay.contracts.client.assay.Deployment;
@@ -29,9 +29,18 @@ import network.assay.coordinator.app.store.Transaction;
 /** Keeps the network's books: every job of every coordinator, as the contracts' events tell it. */
 public final class FiguresFeed implements ChainHandler {
   private final AssayEvents events;
+  private final Set<Address> inferenceMarkets;
 
   public FiguresFeed(Deployment at) {
     this.events = new AssayEvents(at);
+    this.inferenceMarkets = inferenceMarkets(at);
+  }
+
+  /** The market that an upgrade replaced still clears its windows. */
+  private static Set<Address> inferenceMarkets(Deployment at) {
+    return Stream.of(InferenceCalls.CONTRACT, InferenceCalls.PREVIOUS)
+        .flatMap(name -> at.find(name).stream())
+        .collect(Collectors.toSet());
   }
 
   /** Reads the chain's whole history from the deployment on, then each new block. */
@@ -39,7 +48,7 @@ public final class FiguresFeed implements ChainHandler {
       Lease lease, RpcEndpoints rpc, Deployment at, Duration pollInterval) {
     Set<Address> wanted = new HashSet<>(at.marketAddresses());
     wanted.addAll(Set.of(at.settlement(), at.devices()));
-    at.find(InferenceCalls.CONTRACT).ifPresent(wanted::add);
+    wanted.addAll(inferenceMarkets(at));
     FollowerConfig f = FollowerConfig.of("figures", wanted, at.deployBlock());
     FollowerConfig ours =
         new FollowerConfig(
@@ -61,8 +70,9 @@ public final class FiguresFeed implements ChainHandler {
     Transaction tx = Transaction.on(connection);
     List<Step> steps = new ArrayList<>();
     for (ChainLog log : logs) {
-      log.decode(InferenceMarketAbi.WindowCleared.TYPE)
-          .ifPresent(window -> InferenceRows.add(tx, window, header.number(), header.timestampS()));
+      if (inferenceMarkets.contains(Address.fromHex(log.address()))) {
+        InferenceRows.add(tx, log, header.timestampS());
+      }
       AssayEvent event = events.decode(log).orElse(null);
       if (event == null) {
         continue;
@@ -129,6 +139,7 @@ public final class FiguresFeed implements ChainHandler {
     Transaction tx = Transaction.on(connection);
     TallyRows.undoAbove(tx, toBlock);
     tx.sql("DELETE FROM network_windows WHERE block>?", toBlock).update();
+    tx.sql("DELETE FROM network_events WHERE block>?", toBlock).update();
     tx.sql("DELETE FROM network_devices WHERE block>?", toBlock).update();
     tx.sql(
             "UPDATE network_devices SET retired_s=NULL, retired_tx=NULL, retired_block=NULL"

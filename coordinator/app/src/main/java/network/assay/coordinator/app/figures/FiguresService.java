@@ -3,6 +3,7 @@ package network.assay.coordinator.app.figures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.cache.BoundedMap;
@@ -92,6 +93,15 @@ public final class FiguresService {
                     "UNKNOWN_DEVICE", "No device " + device + " is registered on this network."));
     return new Device(
         node, Work.of(tx, span, Optional.of(device)), DeviceHour.of(tx, span, device, HOURS_MAX));
+  }
+
+  /**
+   * Answers any other question about the last 30 days, under the same limits.
+   *
+   * @param key equal for equal questions, and different for answers of different types
+   */
+  public <T> T recent(Object key, BiFunction<Transaction, Span, T> question) {
+    return keep(key, (tx, span, _) -> question.apply(tx, span), Asked.NEWEST);
   }
 
   @FunctionalInterface

@@ -80,4 +80,16 @@ public record JobLine(
         row.getLong("sold_s"),
         row.getBoolean("is_paid") ? Work.kind(row) : null);
   }
+
+  /** The jobs that an account ordered or ran, newest first. */
+  public static List<JobLine> ofAccount(Transaction tx, Span span, Address account, int max) {
+    return tx.sql(
+            "SELECT * FROM network_settled WHERE ended_s>=? AND (consumer=? OR provider=?) ORDER BY ended_s DESC, job_id DESC LIMIT ?",
+            span.fromS(),
+            account,
+            account,
+            max)
+        .query((row, _) -> read(row))
+        .list();
+  }
 }

@@ -1,6 +1,7 @@
 package network.assay.coordinator.app.figures;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,23 +19,32 @@ public final class OnlineTimeRecorder {
   private final Database database;
   private final String holder;
   private final Supplier<Set<Address>> connected;
+  private final Supplier<Set<Address>> sellingTokens;
 
   /** Since when, for those that were connected at the last look, too. */
   private final Map<Address, Long> since = new HashMap<>();
 
   /**
    * @param holder names this process's life
+   * @param connected the devices that could take a job
+   * @param sellingTokens the devices with an inference offer
    */
-  public OnlineTimeRecorder(Database database, String holder, Supplier<Set<Address>> connected) {
+  public OnlineTimeRecorder(
+      Database database,
+      String holder,
+      Supplier<Set<Address>> connected,
+      Supplier<Set<Address>> sellingTokens) {
     this.database = database;
     this.holder = holder;
     this.connected = connected;
+    this.sellingTokens = sellingTokens;
   }
 
   /** One look; called every few seconds, which is how exact the intervals are. */
   public void step() {
     Set<Address> here = connected.get();
-    if (here.isEmpty()) {
+    Set<Address> selling = new HashSet<>(sellingTokens.get());
+    if (here.isEmpty() && selling.isEmpty()) {
       since.clear();
       return;
     }
@@ -42,7 +52,8 @@ public final class OnlineTimeRecorder {
       Optional<Long> at =
           tx.sql("SELECT at_s FROM network_through").query((row, _) -> row.getLong(1)).optional();
       if (at.isPresent()) { // before that the chain has no time for us
-        keep(tx, selling(tx, here), at.get());
+        selling.addAll(selling(tx, here));
+        keep(tx, selling, at.get());
       }
     });
   }

@@ -3,6 +3,8 @@ package network.assay.coordinator.app.figures;
 import java.math.BigInteger;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import network.assay.contracts.protocol.Address;
+import network.assay.coordinator.app.store.Transaction;
 
 /**
  * What settled jobs come to.
@@ -56,5 +58,21 @@ public record Sums(
         row.getBigDecimal("refunded").toBigIntegerExact(),
         row.getBigDecimal("slashed").toBigIntegerExact(),
         row.getLong("sold_s"));
+  }
+
+  /** The settled jobs that an account ordered in the span. */
+  public static Sums orderedBy(Transaction tx, Span span, Address consumer) {
+    return where(tx, "consumer=? AND ended_s>=?", consumer, span.fromS());
+  }
+
+  /** The settled jobs that a provider's devices took in the span. */
+  public static Sums runBy(Transaction tx, Span span, Address provider) {
+    return where(tx, "provider=? AND ended_s>=?", provider, span.fromS());
+  }
+
+  private static Sums where(Transaction tx, String condition, Object... values) {
+    return tx.sql("SELECT" + COLUMNS + " FROM network_settled WHERE " + condition, values)
+        .query((row, _) -> read(row))
+        .single();
   }
 }

@@ -47,6 +47,7 @@ final class AuditRound {
   private final long nowS;
   private final Map<Bytes32, Map<Bytes32, Report>> reportsByPin = new HashMap<>();
   private final Map<Bytes32, Optional<CommittedWindow>> windows = new HashMap<>();
+  private final Map<Bytes32, Bytes32> windowsByRequest = new HashMap<>();
   private final Map<Long, Committee> committees = new HashMap<>();
 
   /**
@@ -109,9 +110,10 @@ final class AuditRound {
     List<Report> reports =
         answered.stream().map(each -> each.get(receipt.id())).filter(Objects::nonNull).toList();
     reportContradiction(receipt, reports);
-    Optional<CommittedWindow> window = window(reports, committee.f() + 1);
+    Optional<Bytes32> window = window(reports, committee.f() + 1);
     if (window.isPresent()) {
-      return committed(tracked, window.get(), reports, committee);
+      windowsByRequest.put(receipt.id(), window.get());
+      return committed(tracked, committedWindow(window.get()).orElseThrow(), reports, committee);
     }
     boolean quorum = answered.size() >= committee.quorum();
     boolean auditedAtOnce =
@@ -190,13 +192,22 @@ final class AuditRound {
   }
 
   /** The committed window that at least this many oracles name. */
-  private Optional<CommittedWindow> window(List<Report> reports, int votesMin) {
+  private Optional<Bytes32> window(List<Report> reports, int votesMin) {
     List<Bytes32> named = named(reports);
     return named.stream()
         .distinct()
         .filter(id -> Collections.frequency(named, id) >= votesMin)
-        .flatMap(id -> windows.computeIfAbsent(id, windowSource).stream())
+        .filter(id -> committedWindow(id).isPresent())
         .findFirst();
+  }
+
+  private Optional<CommittedWindow> committedWindow(Bytes32 id) {
+    return windows.computeIfAbsent(id, windowSource);
+  }
+
+  /** The window of each receipt that this round has found one for. */
+  Map<Bytes32, Bytes32> windowsByRequest() {
+    return windowsByRequest;
   }
 
   private static List<Bytes32> named(List<Report> reports) {

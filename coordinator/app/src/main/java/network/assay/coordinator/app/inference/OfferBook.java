@@ -114,6 +114,14 @@ public final class OfferBook {
     return link;
   }
 
+  /** The connected devices that have an offer and may sell. */
+  public Set<Address> sellingDevices() {
+    return links.values().stream()
+        .filter(link -> link.isSelling() && !link.offers().isEmpty())
+        .map(DeviceLink::device)
+        .collect(Collectors.toSet());
+  }
+
   boolean hasFreeSlot(InferenceSession session) {
     DeviceLink link = links.get(session.device());
     return link != null && link.freeSlots(session.model()) > 0;

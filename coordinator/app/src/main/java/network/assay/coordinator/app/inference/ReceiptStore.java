@@ -181,16 +181,31 @@ final class ReceiptStore {
    * Stores the audit states of a batch in one statement.
    *
    * @param dueS by receipt id; a receipt without an entry is final
+   * @param windows by receipt id, where known
    */
-  void update(List<InferenceReceipt> receipts, Map<Bytes32, Long> dueS, long checkedAtMs) {
+  void update(
+      List<InferenceReceipt> receipts,
+      Map<Bytes32, Long> dueS,
+      Map<Bytes32, Bytes32> windows,
+      long checkedAtMs) {
     jdbc.sql(
             """
             UPDATE inference_receipts r
-            SET receipt = n.receipt, audit_state = n.state, due_s = NULLIF(n.due, -1), checked_at_ms = ?
-            FROM unnest(?::bytea[], ?::bytea[], ?::text[], ?::bigint[]) AS n (id, receipt, state, due)
+            SET receipt = n.receipt, audit_state = n.state, due_s = NULLIF(n.due, -1), checked_at_ms = ?,
+                audited_ms = CASE WHEN n.state IN ('PASSED', 'FAILED', 'INCONCLUSIVE') THEN COALESCE(r.audited_ms, ?) END,
+                window_id = COALESCE(NULLIF(n.window_id, ''), r.window_id)
+            FROM unnest(?::bytea[], ?::bytea[], ?::bytea[], ?::text[], ?::bigint[]) AS n (window_id, id, receipt, state, due)
             WHERE r.id = n.id AND r.due_s IS NOT NULL
             """)
         .param(checkedAtMs)
+        .param(checkedAtMs)
+        .param(
+            receipts.stream()
+                .map(each ->
+                    Optional.ofNullable(windows.get(each.id()))
+                        .map(Bytes32::toArray)
+                        .orElse(new byte[0]))
+                .toArray(byte[][]::new))
         .param(receipts.stream().map(each -> each.id().toArray()).toArray(byte[][]::new))
         .param(receipts.stream().map(InferenceReceipt::toJson).toArray(byte[][]::new))
         .param(receipts.stream().map(each -> each.audit().state().name()).toArray(String[]::new))

@@ -66,6 +66,14 @@ public final class Receipts {
 
   /** The receipt of a request. Asks the oracles first if its audit state may be out of date. */
   public InferenceReceipt get(Bytes32 id) {
+    return find(id)
+        .orElseThrow(() ->
+            Refusals.of(
+                404, "RECEIPT_UNKNOWN", "This coordinator has no response to request " + id + "."));
+  }
+
+  /** Like {@link #get}, but empty for an unknown request. */
+  public Optional<InferenceReceipt> find(Bytes32 id) {
     if (querying.tryLock()) {
       try {
         refreshForReader(id);
@@ -75,11 +83,7 @@ public final class Receipts {
         querying.unlock();
       }
     }
-    return store
-        .find(id)
-        .orElseThrow(() ->
-            Refusals.of(
-                404, "RECEIPT_UNKNOWN", "This coordinator has no response to request " + id + "."));
+    return store.find(id);
   }
 
   /** Stored receipts: the first ones unless they are pending, and the others in any state. */
@@ -137,7 +141,11 @@ public final class Receipts {
           .find(id)
           .filter(receipt -> receipt.audit().results().size() < audit.results().size())
           .ifPresent(receipt ->
-              store.update(List.of(receipt.withAudit(audit)), Map.of(id, 0L), clockMs.getAsLong()));
+              store.update(
+                  List.of(receipt.withAudit(audit)),
+                  Map.of(id, 0L),
+                  Map.of(),
+                  clockMs.getAsLong()));
     } finally {
       querying.unlock();
     }
@@ -175,7 +183,7 @@ public final class Receipts {
       }
       outcome.dueS().ifPresent(due -> dueS.put(tracked.receipt().id(), Math.max(due, nowS + 1)));
     }
-    store.update(updated, dueS, clockMs.getAsLong());
+    store.update(updated, dueS, round.windowsByRequest(), clockMs.getAsLong());
   }
 
   /** Reads a window from the chain, and asks for its seeds until all are known. */

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.client.assay.MarketCalls;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Signature;
@@ -76,7 +77,9 @@ public final class Sessions {
     BigInteger budgetMin = market.depositMin().max(BigInteger.ONE);
     if (terms.budget().compareTo(budgetMin) < 0) {
       throw Refusals.of(
-          400, "DEPOSIT_TOO_SMALL", "The budget must be at least " + budgetMin + " base units.");
+          400,
+          "DEPOSIT_TOO_SMALL",
+          "The budget must be at least " + Units.dollars(budgetMin) + ".");
     }
     long lifeMaxS = market.params().sessionMaxS();
     if (terms.expiry() <= nowS || terms.expiry() > nowS + lifeMaxS) {

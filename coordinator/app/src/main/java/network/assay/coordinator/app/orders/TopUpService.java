@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
@@ -56,8 +57,8 @@ public final class TopUpService {
     if (!job.isMetered()) {
       throw conflict(
           "FIXED_PRICE",
-          "Order %s was paid at a fixed price of %s base units, so there is nothing to top up."
-              .formatted(job.orderHash(), job.order().amount()));
+          "Order %s was paid at a fixed price of %s, so there is nothing to top up."
+              .formatted(job.orderHash(), Units.dollars(job.order().amount())));
     }
   }
 

@@ -9,6 +9,8 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.explorer.AuditLine;
+import network.assay.coordinator.app.explorer.WindowLine;
 import network.assay.coordinator.app.figures.DeviceHour;
 import network.assay.coordinator.app.figures.DeviceTotals;
 import network.assay.coordinator.app.figures.Figures;
@@ -83,7 +85,7 @@ public class FiguresPages {
     Figures figures = figures(days, model);
     List<Long> times = figures.steps().stream().map(Figures.Step::fromS).toList();
     long grainS = figures.span().stepS();
-    List<Long> soldS = figures.steps().stream().map(step -> step.sums().soldS()).toList();
+    List<Long> soldS = figures.steps().stream().map(Figures.Step::soldS).toList();
     model.addAttribute(
         "sold",
         Plot.of(
@@ -100,7 +102,7 @@ public class FiguresPages {
             "paid",
             "Paid by consumers",
             times,
-            figures.steps().stream().map(step -> step.sums().paid().longValue()).toList(),
+            figures.steps().stream().map(step -> step.paid().longValue()).toList(),
             CENT,
             time -> PageFormats.at(time, grainS),
             value -> PageFormats.money(java.math.BigInteger.valueOf(value))));
@@ -133,11 +135,20 @@ public class FiguresPages {
     FiguresService.Device device = desk.device(span, address);
     List<DeviceHour> hours = device.hours().stream().limit(HOURS_SHOWN).toList();
     model.addAttribute("device", device);
+    model.addAttribute(
+        "audited",
+        desk.recent(
+            address,
+            (tx, _) ->
+                new Audited(WindowLine.ofDevice(tx, address), AuditLine.ofDevice(tx, address))));
     model.addAttribute("hours", hours);
     model.addAttribute("plots", hours.isEmpty() ? List.of() : TelemetryPlots.of(hours));
     model.addAttribute("jobs", desk.jobs(span, Optional.of(address), Optional.empty(), JOBS_SHOWN));
     return "device";
   }
+
+  /** A device's newest windows and audits. */
+  public record Audited(List<WindowLine> windows, List<AuditLine> audits) {}
 
   private static Address address(String text) {
     try {
@@ -180,7 +191,7 @@ public class FiguresPages {
     }
     Long seenS = node.seenToS();
     if (seenS == null) {
-      return "unknown: never on offer at this server";
+      return "never on offer at this coordinator";
     }
     return throughS - seenS <= NOW_S ? "on offer" : "away since " + PageFormats.at(seenS);
   }

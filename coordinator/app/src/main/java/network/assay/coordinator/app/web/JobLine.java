@@ -7,6 +7,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.VerdictCode;
 import tools.jackson.databind.JsonNode;
@@ -31,8 +32,8 @@ public record JobLine(String at, boolean proved, String source, String text, Str
       Map.of(
           "ACCEPTED", "it took the job",
           "EXECUTING", "it computes",
-          "EVIDENCE", "it is sending its evidence to the verifiers",
-          "OPENING", "it is opening the samples that the verifiers drew",
+          "EVIDENCE", "it is sending its evidence to the oracles",
+          "OPENING", "it is opening the samples that the oracles drew",
           "DONE", "it is done");
 
   /** The time line of an attempt; blocks know whole seconds, so within one they come last. */
@@ -73,7 +74,8 @@ public record JobLine(String at, boolean proved, String source, String text, Str
         ? PHASES.getOrDefault(what, what)
         : AMOUNT
             .matcher(ADDRESS.matcher(text).replaceAll("$1…"))
-            .replaceAll(m -> " at " + Money.text(new BigInteger(m.group(1))));
+            .replaceAll(
+                m -> Matcher.quoteReplacement(" at " + Money.text(new BigInteger(m.group(1)))));
   }
 
   private static String event(JsonNode line) {
@@ -82,22 +84,22 @@ public record JobLine(String at, boolean proved, String source, String text, Str
     return switch (name) {
       case "JobFunded" -> money(values, "amount") + " paid into escrow";
       case "JobOpened", "RateJobOpened" ->
-          money(values, "price") + " paid into escrow; a node accepted the job";
-      case "JobAssigned" -> "assigned to a node";
-      case "JobAccepted" -> "the node accepted the job; its stake is locked";
-      case "WorkCommitted" -> "the node committed to its result";
-      case "ReportTimeExtended" -> "the verifiers got more time";
+          money(values, "price") + " paid into escrow; a provider accepted the job";
+      case "JobAssigned" -> "assigned to a provider";
+      case "JobAccepted" -> "the provider accepted the job; its stake is locked";
+      case "WorkCommitted" -> "the provider committed to its result";
+      case "ReportTimeExtended" -> "the oracles got more time";
       case "JobReported" ->
-          "a quorum of verifiers reported; %s goes to the node".formatted(money(values, "paid"));
+          "a quorum of oracles reported; %s goes to the provider".formatted(money(values, "paid"));
       case "JobRefunded" -> money(values, "amount") + " is refunded to you";
       case "JobExpired" -> "its time ran out";
       case "JobCancelled" -> "cancelled by you";
-      case "JobFailed" -> "the node abandoned the job";
+      case "JobFailed" -> "the provider abandoned the job";
       case "LockHeld" ->
-          "the node's stake stays locked, because the verifiers can still find fraud";
-      case "LockReleased" -> "no fraud was reported in time, and the node's stake is free";
+          "the provider's stake stays locked, because the oracles can still find fraud";
+      case "LockReleased" -> "no fraud was reported in time, and the provider's stake is free";
       case "JobSlashed" ->
-          "the node's stake was slashed by %s, of which %s go to you"
+          "the provider's stake was slashed by %s, of which %s go to you"
               .formatted(money(values, "taken"), money(values, "compensation"));
       default -> disputed(name, values);
     };
@@ -109,12 +111,13 @@ public record JobLine(String at, boolean proved, String source, String text, Str
           "the verdict was challenged; payment is held until the appeal is decided";
       case "WrongEntryProven" ->
           "an entry of the result was computed on chain: %s".formatted(compared(values));
-      case "OpeningAnswered" -> "the node showed a disputed entry: %s".formatted(compared(values));
-      case "OpeningWithheld" -> "the node did not show a disputed entry";
+      case "OpeningAnswered" ->
+          "the provider showed a disputed entry: %s".formatted(compared(values));
+      case "OpeningWithheld" -> "the provider did not show a disputed entry";
       case "DisputeResolved" ->
           values.path("upheld").asString("").equals("true")
               ? "the verdict is upheld"
-              : "the verdict is overturned and is now %s: %s goes to the node, and the rest is refunded to you"
+              : "the verdict is overturned and is now %s: %s goes to the provider, and the rest is refunded to you"
                   .formatted(VerdictCode.of(values.path("code").asInt(0)), money(values, "paid"));
       default -> name;
     };
@@ -125,7 +128,7 @@ public record JobLine(String at, boolean proved, String source, String text, Str
     String want = values.path("want").asString("");
     return got.equals(want)
         ? "it is right"
-        : "the node reported %s; the correct value is %s".formatted(got, want);
+        : "the provider reported %s; the correct value is %s".formatted(got, want);
   }
 
   private static String money(JsonNode values, String member) {

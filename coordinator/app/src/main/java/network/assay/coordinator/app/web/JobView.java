@@ -48,15 +48,15 @@ public record JobView(
         "",
         1,
         "Not here yet",
-        "This server has no such order. If you signed it in this browser, it is sent now.",
+        "This coordinator has no such order. If you signed it in this browser, it is sent now.",
         0,
         false,
         false,
         false,
         false,
-        "0.00",
-        "0.00",
-        "0.00",
+        "$0.00",
+        "$0.00",
+        "$0.00",
         List.of());
   }
 
@@ -127,15 +127,18 @@ public record JobView(
   private static Telling telling(String state, String verdict, boolean ready, boolean byBuyer) {
     return switch (state) {
       case "SUBMITTED" ->
-          new Telling(0, false, "Looking for a node", "Nothing is paid before one accepts.");
+          new Telling(0, false, "Looking for a provider", "Nothing is paid before one accepts.");
       case "FUNDED", "ASSIGNED" ->
           new Telling(
-              1, false, "Waiting for the node", "If no node accepts in time, you are refunded.");
+              1,
+              false,
+              "Waiting for the provider",
+              "If no provider accepts in time, you are refunded.");
       case "RUNNING", "CHECKPOINTED" ->
           new Telling(
               2,
               false,
-              "A node is running the job",
+              "A provider is running the job",
               "Your payment is in escrow until the work is verified.");
       case "COMMITTED" ->
           new Telling(
@@ -150,7 +153,7 @@ public record JobView(
               "The verdict is disputed",
               "The verdict was challenged. The funds are held until the dispute is decided.");
       case "REPORTED", "FINAL" -> reported(state, verdict, ready, byBuyer);
-      case "UNPLACED" -> new Telling(4, true, "No node took it", "No node was paid.");
+      case "UNPLACED" -> new Telling(4, true, "No provider took it", "No provider was paid.");
       default ->
           new Telling(
               4,
@@ -210,7 +213,7 @@ public record JobView(
         2,
         false,
         "The result waits for its buyer",
-        "The node is paid if the buyer accepts by %s (UTC). Otherwise the payment is refunded."
+        "The provider is paid if the buyer accepts by %s (UTC). Otherwise the payment is refunded."
             .formatted(time(attempt, "deadlineS")));
   }
 
@@ -221,7 +224,7 @@ public record JobView(
         state.equals("FINAL"),
         "Refunded as credit",
         verdict.equals("FRAUD")
-            ? "After the refund, the verifiers found that the node had cheated. It loses stake unless an appeal succeeds."
+            ? "After the refund, the oracles found that the provider had cheated. It loses stake unless an appeal succeeds."
             : "The oracles later reported fraud, but an appeal overturned that. Your refund stands.");
   }
 
@@ -238,7 +241,7 @@ public record JobView(
         state.equals("FINAL") && (ready || !pays),
         "The verdict was overturned",
         "A dispute showed that the first one was wrong. It is now %s: %s."
-            .formatted(verdict, pays ? "the node is paid" : "your payment is refunded"));
+            .formatted(verdict, pays ? "the provider is paid" : "your payment is refunded"));
   }
 
   private static Telling reported(String state, String verdict, boolean ready, boolean byBuyer) {
@@ -250,13 +253,13 @@ public record JobView(
           end && ready,
           (byBuyer ? "Delivered" : "Verified") + (ready ? "" : "; the receipt is on its way"),
           end
-              ? "The verdict is final and the node is paid."
-              : "The node is paid when the challenge window ends.");
+              ? "The verdict is final and the provider is paid."
+              : "The provider is paid when the challenge window ends.");
     }
     return new Telling(
         stage,
         end,
-        verdict.equals("FRAUD") ? "The node cheated and was caught" : "No verified result",
+        verdict.equals("FRAUD") ? "The provider cheated and was caught" : "No verified result",
         "The verdict is %s: the rest of the escrow is refunded.".formatted(verdict));
   }
 

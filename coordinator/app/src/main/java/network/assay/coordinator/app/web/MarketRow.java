@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Offer;
@@ -149,7 +150,7 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
             buysContainer ? "container" : "embeddings",
             shown.view().operator().hex(),
             node().deviceClass(),
-            jobPrice(),
+            perJob.map(Units::withCents).orElse(""),
             hardware().limits().limit(Resource.TRUST) == 0 ? "&payment=usage" : "");
   }
 

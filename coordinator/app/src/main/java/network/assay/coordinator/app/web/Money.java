@@ -14,9 +14,9 @@ public final class Money {
 
   private Money() {}
 
-  /** Base units as a decimal with at least two places, as {@code 0.80}. */
+  /** Base units as dollars, such as {@code $0.80}. */
   public static String text(BigInteger baseUnits) {
-    return Units.withCents(baseUnits);
+    return Units.dollars(baseUnits);
   }
 
   /**
@@ -25,7 +25,7 @@ public final class Money {
    * @throws RefusedException MALFORMED_NUMBER
    */
   static BigInteger read(String typed) {
-    String text = typed.strip().replace(',', '.');
+    String text = typed.strip().replaceFirst("^\\$", "").replace(',', '.');
     if (text.length() > CHARS_MAX || !text.matches("[0-9]+(\\.[0-9]{0,6})?")) {
       throw RefusedException.malformed(
           "MALFORMED_NUMBER", "Enter a price such as 0.50, with at most six decimals.");

@@ -1,8 +1,6 @@
 package network.assay.coordinator.app.web;
 
-import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.math.RoundingMode;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -31,13 +29,19 @@ public final class PageFormats {
     return String.format(Locale.ENGLISH, "%,d.%d h", seconds / 3_600, seconds % 3_600 / 360);
   }
 
-  /** Token base units, of which a million are one, rounded down to the cent. */
+  /** The exact amount, as in commands and logs: {@code $0.80}, {@code $0.000012}. */
   public static String money(BigInteger baseUnits) {
-    BigDecimal whole = Units.inDollars(baseUnits);
-    BigDecimal shown = whole.setScale(2, RoundingMode.DOWN);
-    return whole.signum() > 0 && shown.signum() == 0
-        ? "< 0.01"
-        : String.format(Locale.ENGLISH, "%,.2f", shown);
+    return Units.dollars(baseUnits);
+  }
+
+  /** A number with its noun: {@code 1 window}, {@code 1,200 windows}. */
+  public static String count(long number, String noun) {
+    return number(number) + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  /** A number with commas between thousands. */
+  public static String number(long number) {
+    return String.format(Locale.ENGLISH, "%,d", number);
   }
 
   /** A share in percent; of nothing there is none. */

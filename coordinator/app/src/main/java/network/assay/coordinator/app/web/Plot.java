@@ -26,6 +26,9 @@ public record Plot(
   private static final int BOTTOM = 160;
   private static final int MARKS = 5;
 
+  /** The room that a date needs to its right. */
+  private static final int MARK_WIDTH = 80;
+
   /** One column; {@code label} is its time and value. */
   public record Column(int x, int y, int width, int height, String label) {}
 
@@ -61,7 +64,7 @@ public record Plot(
       String label = name.apply(times.get(i)) + ": " + value.apply(values.get(i));
       int width = Math.max(1, (int) (step - 2));
       columns.add(new Column(x, BOTTOM - height, width, height, label));
-      if (i % every == 0) {
+      if (i % every == 0 && x <= WIDTH - MARK_WIDTH) {
         marks.add(new Mark(x, name.apply(times.get(i))));
       }
       highest = values.get(i) > values.get(highest) ? i : highest;

@@ -19,21 +19,21 @@ public record Shortfall(String condition, String sentence, int alone) {
       case PRICE ->
           new Shortfall(
               "Price",
-              "The cheapest node charges %s, and your limit is %s."
+              "The cheapest device charges %s, and your limit is %s."
                   .formatted(money(refusal.want()), money(refusal.got())),
               refusal.alone());
       case MODEL ->
           new Shortfall(
-              "Model", "These nodes lack the model, or run no containers.", refusal.alone());
+              "Model", "These devices lack the model, or run no containers.", refusal.alone());
       case GRADE ->
           new Shortfall(
-              "Verification", "These nodes do not offer the grade you chose.", refusal.alone());
+              "Verification", "These devices do not offer the grade you chose.", refusal.alone());
       case DEVICE_CLASS ->
-          new Shortfall("Hardware", "These nodes are of another class.", refusal.alone());
-      case GPU_COUNT -> new Shortfall("GPUs", "These nodes have fewer GPUs.", refusal.alone());
+          new Shortfall("Hardware", "These devices are of another class.", refusal.alone());
+      case GPU_COUNT -> new Shortfall("GPUs", "These devices have fewer GPUs.", refusal.alone());
       case LIMITS -> new Shortfall("Limits", refusal.want() + ".", refusal.alone());
       case OPERATOR ->
-          new Shortfall("Provider", "These nodes belong to other providers.", refusal.alone());
+          new Shortfall("Provider", "These devices belong to other providers.", refusal.alone());
       case CAPACITY ->
           new Shortfall("Room", "There is " + refusal.want() + ". Try again.", refusal.alone());
       default ->

@@ -175,7 +175,7 @@ class FiguresApiTest {
         .contains("No settled job yet", "No device was on offer", "unknown")
         .doesNotContain("0.0 %", "<rect");
     assertThat(page("/nodes"))
-        .contains("unknown: never on offer at this server", "no settled job yet")
+        .contains("never on offer at this coordinator", "no settled job yet")
         .doesNotContain("0.0 %", ">on offer<");
   }
 

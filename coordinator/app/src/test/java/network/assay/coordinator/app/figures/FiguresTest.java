@@ -199,7 +199,7 @@ class FiguresTest {
   void aDeviceCountsWhileItIsConnectedWithAnOffer() {
     Address device = TestParties.key(1).address();
     OnlineTimeRecorder seen =
-        new OnlineTimeRecorder(database, "life", () -> java.util.Set.of(device));
+        new OnlineTimeRecorder(database, "life", () -> java.util.Set.of(device), java.util.Set::of);
     history.registered(device, device, CPU).at(2_000);
     seen.step();
     TestParties.offers(chain, new OfferService(database, chain, () -> 7L), 1, 10);

@@ -19,7 +19,7 @@ class JobViewTest {
         """;
     assertThat(said("RUNNING", metered))
         .endsWith(
-            "It costs 0.0002 a second. So far 0.0124 of 0.10 are used; all of it lasts until"
+            "It costs $0.0002 a second. So far $0.0124 of $0.10 are used; all of it lasts until"
                 + " 23:59:59 (UTC).");
     assertThat(said("FINAL", metered)).doesNotContain("a second");
     assertThat(said("RUNNING", "\"amount\": \"5\"")).doesNotContain("queue", "a second");

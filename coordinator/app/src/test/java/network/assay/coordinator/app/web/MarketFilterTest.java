@@ -84,7 +84,7 @@ class MarketFilterTest {
     assertThat(
             List.of(
                 row.node().hardware(), row.vram(), row.memory(), row.hourPrice(), row.jobPrice()))
-        .containsExactly("2 × H100", "80 GiB", "64 GiB", "1.80", "0.90");
+        .containsExactly("2 × H100", "80 GiB", "64 GiB", "$1.80", "$0.90");
     assertThat(row.buyLink(""))
         .startsWith("/?work=container&owner=" + TestParties.address(0xb2).hex())
         .endsWith("&price=0.90");
@@ -95,7 +95,7 @@ class MarketFilterTest {
     Hardware timed = H100.withLimits(Resources.NONE.with(Resource.TIME, 30_000));
     MarketRow row =
         MarketRow.of(List.of(offer(3, Offer.FIXED, 10_000, timed, Grade.ACCEPTED))).getFirst();
-    assertThat(row.hourPrice() + " " + row.hourTerms()).isEqualTo("1.20 in jobs of 30 s");
+    assertThat(row.hourPrice() + " " + row.hourTerms()).isEqualTo("$1.20 in jobs of 30 s");
   }
 
   @Test

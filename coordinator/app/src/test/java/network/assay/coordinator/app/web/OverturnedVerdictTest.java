@@ -92,8 +92,8 @@ class OverturnedVerdictTest {
     happens("DisputeOpened", Map.of("resolveUntil", later(600)));
     assertThat(page())
         .returns("The verdict is disputed", JobView::headline)
-        .returns("0.80", JobView::escrow)
-        .returns("0.00", JobView::paid)
+        .returns("$0.80", JobView::escrow)
+        .returns("$0.00", JobView::paid)
         .returns(false, JobView::over);
     chain.nowS += 100;
     happens(
@@ -107,22 +107,22 @@ class OverturnedVerdictTest {
     happens("JobSlashed", Map.of("taken", "1600000", "compensation", "400000"));
     assertThat(page())
         .returns("The verdict was overturned", JobView::headline)
-        .returns("0.00", JobView::paid)
-        .returns("0.80", JobView::refunded)
-        .returns("0.00", JobView::escrow)
+        .returns("$0.00", JobView::paid)
+        .returns("$0.80", JobView::refunded)
+        .returns("$0.00", JobView::escrow)
         .returns(true, JobView::over);
     assertThat(page().lines())
         .extracting(JobLine::text)
         .contains(
-            "an entry of the result was computed on chain: the node reported 7; the correct value is -8",
-            "the verdict is overturned and is now FRAUD: 0.00 goes to the node, and the rest is refunded to you",
-            "the node's stake was slashed by 1.60, of which 0.40 go to you");
+            "an entry of the result was computed on chain: the provider reported 7; the correct value is -8",
+            "the verdict is overturned and is now FRAUD: $0.00 goes to the provider, and the rest is refunded to you",
+            "the provider's stake was slashed by $1.60, of which $0.40 go to you");
   }
 
   @Test
   void oneThatStandsIsAsItWas() {
     ruled(OK, PRICE, true);
-    assertThat(page()).returns("0.80", JobView::paid).returns("0.00", JobView::refunded);
+    assertThat(page()).returns("$0.80", JobView::paid).returns("$0.00", JobView::refunded);
     assertThat(page().headline()).startsWith("Verified");
     assertThat(page().lines()).extracting(JobLine::text).contains("the verdict is upheld");
   }

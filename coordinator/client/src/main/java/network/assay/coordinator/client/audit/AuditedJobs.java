@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.EvidenceLeaf;
@@ -57,8 +58,8 @@ public final class AuditedJobs {
     Task task = Task.of(request.triedAtMost(1));
     BigInteger left = rule.left(file.read(), request.priceMax()).max(BigInteger.ZERO);
     told.accept(
-        "the audit budget has %s base units left: %d %% of the cost of your jobs, with an advance for 100 jobs"
-            .formatted(left, rule.sharePercent()));
+        "the audit budget has %s left: %d %% of the cost of your jobs, with an advance for 100 jobs"
+            .formatted(Units.dollars(left), rule.sharePercent()));
     Market market = new ClientMarket(client, limit, progress, told, check);
     return new Auditor(market, file, rule, Seeds::next, told).run(task).ordered().order();
   }

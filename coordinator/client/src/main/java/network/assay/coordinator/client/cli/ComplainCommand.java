@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.EvidenceLeaf;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Receipt;
@@ -95,8 +96,8 @@ final class ComplainCommand implements Callable<Integer> {
     note(
         found.why()
             + ": a bond of "
-            + bond
-            + " base units is deposited, and the result's key published");
+            + Units.dollars(bond)
+            + " is deposited, and the result's key published");
   }
 
   private void note(String sentence) {

@@ -110,9 +110,11 @@ public final class ConsumerCommand implements Runnable {
 
   /** Dollars on a terminal, and base units for a program that reads the line. */
   static String amount(BigInteger units) {
-    boolean isTerminal =
-        Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
-    return isTerminal ? Amounts.dollars(units) : units + " base units";
+    return isTerminal() ? Amounts.dollars(units) : units + " base units";
+  }
+
+  static boolean isTerminal() {
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
   }
 
   public static void main(String[] args) {

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.cli;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.contracts.client.assay.DisputeCalls.Demand;
 import network.assay.contracts.client.assay.DisputeCalls.Entry;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.Workload;
 import network.assay.contracts.protocol.matrix.MatrixInput;
@@ -128,7 +130,7 @@ final class DoubtCommand implements Callable<Integer> {
     out.put("entry", List.of(ended.i(), ended.j()));
     out.put("bond", ended.bond().toString());
     out.put("answerUntilS", ended.answerUntil());
-    String bond = ended.bond() + " base units";
+    String bond = Units.dollars(ended.bond());
     return say(
         out,
         switch (outcome) {
@@ -136,8 +138,8 @@ final class DoubtCommand implements Callable<Integer> {
           case "WRONG_OR_SILENT" ->
               "the entry is wrong or the provider did not respond: the provider loses stake, and your bond is returned";
           case "OPEN" ->
-              "the provider may respond until chain time "
-                  + ended.answerUntil()
+              "the provider may respond until "
+                  + Instant.ofEpochSecond(ended.answerUntil())
                   + "; run the command again to see the outcome";
           default -> "the dispute ended another way: your bond of " + bond + " is back";
         });

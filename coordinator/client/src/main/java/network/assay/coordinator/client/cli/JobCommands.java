@@ -144,8 +144,7 @@ final class JobCommands implements Runnable {
     PrintWriter err = spec.commandLine().getErr();
     try (ConsumerClient client = options.open()) {
       // Every job has a deadline on chain, which ends the wait long before this limit.
-      JobStatus status =
-          client.awaitResult(id, Duration.ofDays(365), now -> err.println(RunCommand.line(now)));
+      JobStatus status = client.awaitResult(id, Duration.ofDays(365), new JobProgress(err));
       print(options.json(), status, RunCommand.line(status));
       return status.newest().isPaid()
               && client.result(status.orderHash()).flatMap(DecryptedResult::failure).isEmpty()

@@ -38,6 +38,8 @@ import picocli.CommandLine.Option;
  * loses nothing: the order goes on, and job get finds it.
  */
 final class OrderAndWait {
+  private static final List<String> AMOUNTS = List.of("paid", "refunded", "held", "premium");
+
   @Option(
       names = {"-o", "--out"},
       paramLabel = "FOLDER",
@@ -208,7 +210,10 @@ final class OrderAndWait {
 
   private static void print(CommandSpec spec, ClientOptions options, Map<String, Object> summary) {
     BigInteger paid = new BigInteger(String.valueOf(summary.get("paid")));
-    spec.commandLine().getErr().println("Total paid: " + Amounts.dollars(paid));
+    if (options.json() || !ConsumerCommand.isTerminal()) {
+      // Standard output is for a program then, and has base units.
+      spec.commandLine().getErr().println("Total paid: " + Amounts.dollars(paid));
+    }
     spec.commandLine()
         .getOut()
         .println(options.json() ? CoordinatorApi.JSON.writeValueAsString(summary) : lines(summary));
@@ -309,12 +314,17 @@ final class OrderAndWait {
   }
 
   private static Consumer<JobStatus> told(PrintWriter err) {
-    return status -> err.println(RunCommand.line(status));
+    return new JobProgress(err);
   }
 
   /** The verdict OK says only that the provider did its part, so a failure is shown instead. */
   private static String lines(Map<String, Object> summary) {
     Map<String, Object> shown = new LinkedHashMap<>(summary);
+    if (ConsumerCommand.isTerminal()) {
+      AMOUNTS.forEach(name ->
+          shown.computeIfPresent(
+              name, (_, units) -> Amounts.dollars(new BigInteger(units.toString()))));
+    }
     if (summary.containsKey("exitCode")) {
       shown.put("verdict", "FAILED: the container ran and was paid, but did not succeed");
     }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import network.assay.contracts.client.governance.Units;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.audit.AuditRule;
 import network.assay.coordinator.client.audit.AuditedJobs;
@@ -97,14 +98,13 @@ final class OwnersCommand implements Callable<Integer> {
                           standing.passed(),
                           standing.credibility(),
                           standing.jobs(),
-                          standing.paid(),
+                          Units.dollars(standing.paid()),
                           known.testedPpm() / 10_000.0));
     }
     return out.append("jobs cost ")
-        .append(summary.jobsPaid())
+        .append(Units.dollars(summary.jobsPaid()))
         .append(", tests ")
-        .append(summary.testsPaid())
-        .append(" base units")
+        .append(Units.dollars(summary.testsPaid()))
         .toString();
   }
 }

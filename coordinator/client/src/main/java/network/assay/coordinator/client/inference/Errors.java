@@ -2,7 +2,6 @@ package network.assay.coordinator.client.inference;
 
 import java.math.BigInteger;
 import java.util.Set;
-import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.service.Amounts;
 import network.assay.oracle.inference.workload.RequestRefused;
 
@@ -74,8 +73,8 @@ final class Errors {
         402,
         INSUFFICIENT_QUOTA,
         "",
-        "This coordinator opens no session below $%s. Start the proxy with a larger --budget."
-            .formatted(Units.inDollars(depositMin).toPlainString()));
+        "This coordinator opens no session below %s. Start the proxy with a larger --budget."
+            .formatted(Amounts.dollars(depositMin)));
   }
 
   static RequestRefused invalidResponse(String problem) {

@@ -7,6 +7,7 @@ import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.DeviceCalls.Device;
 import network.assay.contracts.client.assay.MoneyCalls.Stake;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -137,8 +138,12 @@ public final class Onboarding {
     BigInteger tokens = ContractsChain.read(() -> contracts.money().tokenBalance(provider));
     if (tokens.compareTo(amount) < 0) {
       throw new PortException(
-          "Provider %s has too few tokens to stake: it has %s and needs %s base units of %s."
-              .formatted(provider, tokens, amount, contracts.deployment().token()));
+          "Provider %s has too few tokens to stake: it has %s and needs %s of the token %s."
+              .formatted(
+                  provider,
+                  Units.dollars(tokens),
+                  Units.dollars(amount),
+                  contracts.deployment().token()));
     }
     Address vault = contracts.deployment().vault();
     if (ContractsChain.read(() -> contracts.money().allowance(provider, vault)).compareTo(amount)

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.execute.PortException;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -96,8 +97,8 @@ final class AuditFailures {
       remember(request, reason);
       onModel.accept(served.get().session().model());
       tell(
-          "The response to %s failed its audit with %s. That costs its price of %s base units, and a penalty of at least half as much."
-              .formatted(request, reason, served.get().response().amount()));
+          "The response to %s failed its audit with %s. That costs its price of %s, and a penalty of at least half as much."
+              .formatted(request, reason, Units.dollars(served.get().response().amount())));
     }
   }
 
@@ -114,8 +115,9 @@ final class AuditFailures {
     }
     forfeited = forfeited.add(forfeit.total());
     tell(
-        "The failed audit of %s (%s) cost %s base units."
-            .formatted(forfeit.request(), reasons.get(forfeit.request()), forfeit.total()));
+        "The failed audit of %s (%s) cost %s."
+            .formatted(
+                forfeit.request(), reasons.get(forfeit.request()), Units.dollars(forfeit.total())));
   }
 
   private static String describe(int kind) {

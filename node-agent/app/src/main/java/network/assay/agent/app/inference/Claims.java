@@ -115,4 +115,11 @@ final class Claims {
         .map(WindowClaim::heldPay)
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
+
+  /** The price of the responses that the chain does not know yet. */
+  BigInteger unclaimedPay() {
+    return running.values().stream()
+        .map(WindowClaim::uncommittedPay)
+        .reduce(builder.unclaimedPay(), BigInteger::add);
+  }
 }

@@ -226,7 +226,8 @@ public final class InferenceService implements AutoCloseable {
         membership.isSuspended(account) ? account.suspendedUntil() : 0,
         models.wanted().stream().map(this::status).toList(),
         failures.count(),
-        failures.forfeited());
+        failures.forfeited(),
+        claims.unclaimedPay());
   }
 
   private InferenceStatus.Model status(HostedModels.Wanted wanted) {

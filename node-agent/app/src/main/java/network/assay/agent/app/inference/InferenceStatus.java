@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Bytes32;
  * @param suspendedUntil chain time; 0 unless the provider is suspended now
  * @param failedAudits since the agent started
  * @param forfeited the refunds and penalties of those that are on chain
+ * @param unclaimed the price of the responses that are served, but in no committed window
  */
 public record InferenceStatus(
     String membership,
@@ -27,7 +28,8 @@ public record InferenceStatus(
     long suspendedUntil,
     List<Model> models,
     long failedAudits,
-    BigInteger forfeited) {
+    BigInteger forfeited,
+    BigInteger unclaimed) {
 
   /**
    * A listed model that the agent is configured to sell.

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.governance.Units;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,11 +131,11 @@ final class Membership {
     BigInteger free = context.market().freeStake();
     if (free.compareTo(bond) < 0) {
       throw new PortException(
-          "The market's bond is %s base units, but only %s of the provider's stake is free. Raise \"stake\" in agent.json by at least %s and restart the agent."
-              .formatted(bond, free, bond.subtract(free)));
+          "The market's bond is %s, but only %s of the provider's stake is free. Raise \"stake\" in agent.json by at least %s base units and restart the agent."
+              .formatted(Units.dollars(bond), Units.dollars(free), bond.subtract(free)));
     }
     context.market().join();
-    LOG.info("Joined the inference market with a bond of {} base units.", bond);
+    LOG.info("Joined the inference market with a bond of {}.", Units.dollars(bond));
     context.view().refresh();
   }
 

@@ -1,6 +1,7 @@
 package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
+import network.assay.contracts.client.governance.Units;
 import network.assay.oracle.inference.workload.RequestRefused;
 
 /**
@@ -24,8 +25,8 @@ final class Refusals {
         409,
         "SESSION_EXHAUSTED",
         "",
-        "This request may cost %s base units, but the session has %s left. Open another session."
-            .formatted(needed, left));
+        "This request may cost %s, but the session has %s left. Open another session."
+            .formatted(Units.dollars(needed), Units.dollars(left)));
   }
 
   static RequestRefused unavailable(String message) {

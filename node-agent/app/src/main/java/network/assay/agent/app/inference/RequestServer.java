@@ -13,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.inference.journal.ServedResponse;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRequest;
@@ -216,8 +217,8 @@ final class RequestServer {
     if (cost.compareTo(call.request().amountMax()) > 0) {
       throw Refusals.invalid(
           "AMOUNT_TOO_LOW",
-          "This request may cost %s base units, but it authorises only %s."
-              .formatted(cost, call.request().amountMax()));
+          "This request may cost %s, but it authorises only %s."
+              .formatted(Units.dollars(cost), Units.dollars(call.request().amountMax())));
     }
     return cost;
   }

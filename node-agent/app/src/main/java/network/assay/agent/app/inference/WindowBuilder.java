@@ -1,5 +1,6 @@
 package network.assay.agent.app.inference;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,6 +66,12 @@ final class WindowBuilder {
   synchronized void dissolve(Bytes32 window) {
     context.journal().dissolveWindow(window);
     reload();
+  }
+
+  /** The price of the responses that are in no window yet. */
+  synchronized BigInteger unclaimedPay() {
+    return ServedResponse.pay(
+        batches.values().stream().flatMap(batch -> batch.responses.stream()).toList());
   }
 
   synchronized boolean isEmpty() {

@@ -11,6 +11,7 @@ import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.AuditSampling;
@@ -43,6 +44,7 @@ final class WindowClaim {
   private List<Bytes32> demanded = List.of();
   private @Nullable BigInteger explainedPay;
   private volatile BigInteger heldPay = BigInteger.ZERO;
+  private volatile boolean committed;
 
   /** {@code dissolve} is run instead of a commit if oracles refuse the window's enclave. */
   WindowClaim(
@@ -72,6 +74,10 @@ final class WindowClaim {
     return heldPay;
   }
 
+  BigInteger uncommittedPay() {
+    return committed ? BigInteger.ZERO : ServedResponse.pay(context.journal().responses(id));
+  }
+
   /** Why oracles did not certify this window at the last attempt, if it is for this model. */
   Optional<String> refusalFor(Bytes32 model) {
     return refusal.filter(_ -> window.model().equals(model));
@@ -86,6 +92,7 @@ final class WindowClaim {
   /** Does what is due and returns the pause before the next step. */
   Duration step() throws PortException, InterruptedException {
     InferenceState.Window state = context.market().window(id);
+    committed = state.phase() != InferenceState.Phase.NONE;
     heldPay = state.phase() == InferenceState.Phase.OPEN ? state.pay() : BigInteger.ZERO;
     return switch (state.phase()) {
       case NONE -> commit();
@@ -185,9 +192,9 @@ final class WindowClaim {
         .flatMap(Market.Outcome::paid)
         .ifPresent(paid ->
             LOG.info(
-                "Released the pay of window {}: {} base units after fees, refunds and debt.",
+                "Released the pay of window {}: {} after fees, refunds and debt.",
                 id,
-                paid));
+                Units.dollars(paid)));
     return finish();
   }
 

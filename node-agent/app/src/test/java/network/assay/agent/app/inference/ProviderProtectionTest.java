@@ -61,14 +61,14 @@ class ProviderProtectionTest extends ProviderTestBase {
     provider.oracles.get(2).failures.add(failure(failed, "WRONG_LOGITS"));
     market.skip(11);
     provider.awaitProblem(
-        failed + " failed its audit with WRONG_LOGITS. That costs its price of 20 base units");
+        failed + " failed its audit with WRONG_LOGITS. That costs its price of $0.00002");
     assertThat(market.commits).isEmpty();
 
     market.fail(
         provider.commitWindow().id(),
         new Market.Forfeit(failed, AuditFailure.SAMPLED, BigInteger.valueOf(500)),
         20);
-    provider.awaitProblem("(WRONG_LOGITS) cost 500 base units");
+    provider.awaitProblem("(WRONG_LOGITS) cost $0.0005");
     assertThat(provider.service().status().failedAudits()).isOne();
     assertThat(provider.service().status().forfeited()).isEqualTo(500);
     assertThat(provider.engine.requalifications).hasValue(1);

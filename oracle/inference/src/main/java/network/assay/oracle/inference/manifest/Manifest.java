@@ -3,6 +3,7 @@ package network.assay.oracle.inference.manifest;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -69,6 +70,15 @@ public record Manifest(
   public Manifest calibrated(Map<String, Double> measuredBands, Map<String, String> method) {
     return new Manifest(
         name, kind, precision, contextTokens, source, files, settings, measuredBands, method);
+  }
+
+  /** Whether the model has output tokens, and so an output price. */
+  public boolean writesText() {
+    return writesText(kind);
+  }
+
+  public static boolean writesText(String kind) {
+    return Set.of("chat", CHECKPOINT, VISION_CHECKPOINT).contains(kind);
   }
 
   /** This manifest under another name. */

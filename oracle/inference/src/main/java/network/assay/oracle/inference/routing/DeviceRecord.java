@@ -29,11 +29,21 @@ final class DeviceRecord {
   private double errors;
   private double firstTokenMs;
   private double delayMs;
+  private double outputTokens;
+  private double outputMs;
 
   void firstToken(long tookMs, double promptFactor) {
     double weight = Math.max(WEIGHT, 1.0 / (double) ++answers);
     firstTokenMs += weight * ((double) tookMs - firstTokenMs);
     delayMs += WEIGHT * ((double) tookMs / promptFactor - delayMs);
+  }
+
+  /** Counts the tokens after the first, so that reading the prompt does not lower the speed. */
+  void output(long tokens, long tookMs) {
+    if (tokens > 0 && tookMs > 0) {
+      outputTokens += WEIGHT * ((double) tokens - outputTokens);
+      outputMs += WEIGHT * ((double) tookMs - outputMs);
+    }
   }
 
   /** Each failure doubles the pause. A failure that wasted time starts with a longer one. */
@@ -67,6 +77,9 @@ final class DeviceRecord {
         running,
         requests,
         answers == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(firstTokenMs)),
+        outputMs > 0
+            ? OptionalLong.of(Math.round(1_000 * outputTokens / outputMs))
+            : OptionalLong.empty(),
         (int) Math.round(100 * errors));
   }
 }

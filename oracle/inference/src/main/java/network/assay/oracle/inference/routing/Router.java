@@ -54,7 +54,12 @@ public final class Router {
   public record Option(Target target, int slots, int takenElsewhere, double cost) {}
 
   /** What was measured of an offer. The averages favour the last few requests. */
-  public record Figures(int running, long requests, OptionalLong firstTokenMs, int errorPercent) {}
+  public record Figures(
+      int running,
+      long requests,
+      OptionalLong firstTokenMs,
+      OptionalLong tokensPerS,
+      int errorPercent) {}
 
   /**
    * The bounds of a router.
@@ -271,6 +276,9 @@ public final class Router {
 
     public void succeed(long outputTokens) {
       token();
+      synchronized (Router.this) {
+        record.output(outputTokens - 1, elapsedMs() - firstTokenMs);
+      }
       finish(
           contested
               || (double) Math.max(firstTokenMs, elapsedMs() - SLOW_TOKEN_MS * outputTokens)

@@ -21,6 +21,7 @@ import network.assay.oracle.inference.manifest.ModelException;
 /** Downloads one file, and resumes after a broken connection or a crash. */
 final class BlobDownload {
   private static final int ATTEMPTS_MAX = 4;
+  private static final long REPORTED_BYTES_MIN = 10_000_000;
   private static final long PROGRESS_INTERVAL_NS = Duration.ofSeconds(2).toNanos();
 
   private final HubHttp http;
@@ -87,7 +88,8 @@ final class BlobDownload {
       }
       OutputStream file = Channels.newOutputStream(out.position(out.size()));
       byte[] buffer = new byte[1 << 16];
-      long reportAtNs = System.nanoTime();
+      // A small file is reported only if it turns out to be slow.
+      long reportAtNs = System.nanoTime() + (bytes < REPORTED_BYTES_MIN ? PROGRESS_INTERVAL_NS : 0);
       for (long done = out.size(); done < bytes; ) {
         if (System.nanoTime() - reportAtNs >= 0) {
           progress.accept(

@@ -1,6 +1,7 @@
 package network.assay.oracle.node.bond;
 
 import java.math.BigInteger;
+import network.assay.contracts.service.Amounts;
 
 /** One transaction towards a {@link BondTarget}. Amounts are token base units. */
 public sealed interface BondStep {
@@ -29,15 +30,15 @@ public sealed interface BondStep {
   /** For an operator who watches. */
   default String text() {
     return switch (this) {
-      case Approve(var amount) -> "let the vault take " + Dollars.text(amount);
-      case Deposit(var amount) -> "pay " + Dollars.text(amount) + " into the vault";
-      case Register(var amount) -> "register the key with " + Dollars.text(amount);
-      case Add(var amount) -> "add " + Dollars.text(amount) + " to the stake";
-      case RequestUnbonding(var amount) -> "unbond " + Dollars.text(amount) + "";
+      case Approve(var amount) -> "let the vault take " + Amounts.dollars(amount);
+      case Deposit(var amount) -> "pay " + Amounts.dollars(amount) + " into the vault";
+      case Register(var amount) -> "register the key with " + Amounts.dollars(amount);
+      case Add(var amount) -> "add " + Amounts.dollars(amount) + " to the stake";
+      case RequestUnbonding(var amount) -> "unbond " + Amounts.dollars(amount) + "";
       case CancelUnbonding() -> "cancel the unbonding request";
       case Withdraw() -> "withdraw the unbonded stake";
       case Collect(var amount) ->
-          "withdraw " + Dollars.text(amount) + " of vault credit to the wallet";
+          "withdraw " + Amounts.dollars(amount) + " of vault credit to the wallet";
       case Resign() -> "remove the key from every committee";
     };
   }

@@ -3,6 +3,7 @@ package network.assay.oracle.node.bond;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
@@ -25,7 +26,7 @@ public sealed interface BondTarget {
       if (total.compareTo(now.params().bondMin()) < 0) {
         throw new OracleProblem(
             "An oracle needs a stake of at least %s, but %s was requested."
-                .formatted(Dollars.text(now.params().bondMin()), Dollars.text(total)));
+                .formatted(Amounts.dollars(now.params().bondMin()), Amounts.dollars(total)));
       }
       return Optional.of(pay(now, missing));
     }
@@ -38,10 +39,10 @@ public sealed interface BondTarget {
               "Operator %s has %s in the wallet and %s in the vault, but needs %s. Send it %s."
                   .formatted(
                       now.operator(),
-                      Dollars.text(now.tokens()),
-                      Dollars.text(now.credit()),
-                      Dollars.text(missing),
-                      Dollars.text(deposit.subtract(now.tokens()))));
+                      Amounts.dollars(now.tokens()),
+                      Amounts.dollars(now.credit()),
+                      Amounts.dollars(missing),
+                      Amounts.dollars(deposit.subtract(now.tokens()))));
         }
         return now.allowance().compareTo(deposit) < 0
             ? new BondStep.Approve(deposit)
@@ -64,13 +65,13 @@ public sealed interface BondTarget {
         throw new OracleProblem(
             ("%s is already unbonding. First withdraw it (assay oracle bond withdraw) or"
                     + " cancel the request (assay oracle bond rebond).")
-                .formatted(Dollars.text(now.bond().unbonding())));
+                .formatted(Amounts.dollars(now.bond().unbonding())));
       }
       if (now.seated() && keep.compareTo(now.params().bondMin()) < 0) {
         throw new OracleProblem(
             ("A member of the current committee must keep at least %s staked. Wait for the"
                     + " next committee, or leave permanently (assay oracle bond resign).")
-                .formatted(Dollars.text(now.params().bondMin())));
+                .formatted(Amounts.dollars(now.params().bondMin())));
       }
       return Optional.of(new BondStep.RequestUnbonding(rest));
     }
@@ -98,7 +99,7 @@ public sealed interface BondTarget {
           throw new OracleProblem(
               "%s can be withdrawn in %s, and is slashable until then."
                   .formatted(
-                      Dollars.text(now.bond().unbonding()), text(Duration.ofSeconds(leftS))));
+                      Amounts.dollars(now.bond().unbonding()), text(Duration.ofSeconds(leftS))));
         }
         return Optional.of(new BondStep.Withdraw());
       }

@@ -2,7 +2,6 @@ package network.assay.oracle.node.bond;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import network.assay.contracts.client.governance.Units;
 import network.assay.oracle.node.error.OracleProblem;
 
 /** Amounts of the token as people write them. */
@@ -11,11 +10,6 @@ public final class Dollars {
   private static final int TEXT_MAX = 40;
 
   private Dollars() {}
-
-  /** Base units as people say them. */
-  public static String text(BigInteger units) {
-    return Units.inDollars(units).stripTrailingZeros().toPlainString() + " dollars";
-  }
 
   /** Whole tokens to base units; refuses what is negative or does not come out even. */
   public static BigInteger parse(String text) {

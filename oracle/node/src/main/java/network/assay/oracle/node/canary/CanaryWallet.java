@@ -15,8 +15,8 @@ import network.assay.contracts.protocol.DeviceRegistration;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.node.bond.BondService;
-import network.assay.oracle.node.bond.Dollars;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
@@ -51,7 +51,8 @@ public final class CanaryWallet {
         JOBS * BPS.longValue() + params.lockBps() + Math.max(params.lockBps(), params.slashBps());
     BigInteger price = budget.subtract(ROUNDED).multiply(BPS).divide(BigInteger.valueOf(parts));
     if (price.signum() <= 0) {
-      throw new OracleProblem("The budget of " + Dollars.text(budget) + " is too small for a job.");
+      throw new OracleProblem(
+          "The budget of " + Amounts.dollars(budget) + " is too small for a job.");
     }
     return price;
   }
@@ -98,7 +99,8 @@ public final class CanaryWallet {
     if (money.tokenBalance(wallet).compareTo(amount) < 0) {
       throw new OracleProblem(
           "The wallet %s has %s, but needs %s."
-              .formatted(wallet, Dollars.text(money.tokenBalance(wallet)), Dollars.text(amount)));
+              .formatted(
+                  wallet, Amounts.dollars(money.tokenBalance(wallet)), Amounts.dollars(amount)));
     }
     if (money.allowance(wallet, vault).compareTo(amount) < 0) {
       send(money.approve(id(), vault, amount));

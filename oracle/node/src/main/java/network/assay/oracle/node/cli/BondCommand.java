@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.Json;
 import network.assay.oracle.node.bond.BondState;
 import network.assay.oracle.node.bond.BondTarget;
@@ -159,22 +160,22 @@ public final class BondCommand implements Runnable {
         "operator", now.isRegistered() ? now.bond().operator().toString() : "none: not registered");
     text.put(
         "stake",
-        Dollars.text(now.bond().active())
+        Amounts.dollars(now.bond().active())
             + " (at least "
-            + Dollars.text(now.params().bondMin())
+            + Amounts.dollars(now.params().bondMin())
             + ")"
             + (now.bond().punished() ? "   SLASHED for equivocation" : ""));
     if (now.bond().availableAt() != 0) {
       text.put(
           "unbonding",
-          Dollars.text(now.bond().unbonding())
+          Amounts.dollars(now.bond().unbonding())
               + ", free in "
               + Math.max(0, now.bond().availableAt() - now.nowS())
               + " s");
     }
     if (!now.operator().equals(Address.ZERO)) {
-      text.put("credit", Dollars.text(now.credit()) + " in the vault");
-      text.put("wallet", Dollars.text(now.tokens()));
+      text.put("credit", Amounts.dollars(now.credit()) + " in the vault");
+      text.put("wallet", Amounts.dollars(now.tokens()));
     }
     return text;
   }

@@ -7,11 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.oracle.node.bond.BondState;
 import network.assay.oracle.node.bond.BondTarget;
-import network.assay.oracle.node.bond.Dollars;
 import network.assay.oracle.node.error.OracleProblem;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -102,7 +102,7 @@ public final class ExitCommand implements Callable<Integer> {
     if (now.isRegistered() && now.bond().active().signum() > 0) {
       plan.add(
           "unbond "
-              + Dollars.text(now.bond().active())
+              + Amounts.dollars(now.bond().active())
               + ": it remains liable for signed reports until about "
               + date(
                   Math.max(now.nowS(), now.bond().availableAt()) + now.params().unbondingDelayS()));
@@ -111,7 +111,7 @@ public final class ExitCommand implements Callable<Integer> {
       boolean free = now.nowS() >= now.bond().availableAt();
       plan.add(
           "take "
-              + Dollars.text(now.bond().unbonding())
+              + Amounts.dollars(now.bond().unbonding())
               + (free
                   ? ", which are free now"
                   : ", which are free from " + date(now.bond().availableAt())));
@@ -120,7 +120,9 @@ public final class ExitCommand implements Callable<Integer> {
       plan.add(
           "withdraw the vault credit to the wallet "
               + now.operator()
-              + (now.credit().signum() > 0 ? ": " + Dollars.text(now.credit()) + " so far" : ""));
+              + (now.credit().signum() > 0
+                  ? ": " + Amounts.dollars(now.credit()) + " so far"
+                  : ""));
     }
     return plan;
   }
@@ -138,7 +140,7 @@ public final class ExitCommand implements Callable<Integer> {
       out.print(Json.writePretty(view));
     } else if (plan.isEmpty()) {
       out.println("out: no seat, no stake, nothing in the vault");
-      out.println("wallet " + now.operator() + " has " + Dollars.text(now.tokens()));
+      out.println("wallet " + now.operator() + " has " + Amounts.dollars(now.tokens()));
     } else {
       out.println(yes ? "run this command again to:" : "with --yes this command would:");
       plan.forEach(step -> out.println("  " + step));

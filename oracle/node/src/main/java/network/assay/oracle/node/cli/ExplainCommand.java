@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import network.assay.oracle.node.bond.Dollars;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.node.read.Responses;
 import picocli.CommandLine.Command;
@@ -92,11 +92,11 @@ public final class ExplainCommand implements Callable<Integer> {
 
   private static String money(Responses.Event event) {
     Object paid = event.values().get("paid");
-    return paid == null ? "" : ", paid " + Dollars.text(new BigInteger(paid.toString()));
+    return paid == null ? "" : ", paid " + Amounts.dollars(new BigInteger(paid.toString()));
   }
 
   private static String text(Responses.Verdict verdict) {
-    return verdict.code() + ", pays " + Dollars.text(new BigInteger(verdict.paid()));
+    return verdict.code() + ", pays " + Amounts.dollars(new BigInteger(verdict.paid()));
   }
 
   private static String text(Responses.Place place) {

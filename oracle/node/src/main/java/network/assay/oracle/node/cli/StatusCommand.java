@@ -9,7 +9,7 @@ import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
-import network.assay.oracle.node.bond.Dollars;
+import network.assay.contracts.service.Amounts;
 import network.assay.oracle.node.inference.ModelLoader;
 import network.assay.oracle.node.operate.Gas;
 import network.assay.oracle.node.operate.OperatorStatus;
@@ -63,7 +63,10 @@ public final class StatusCommand implements Callable<Integer> {
     out.println("  appeals  " + now.appeals().map(StatusCommand::appeals).orElse("not known"));
     now.models().orElse(List.of()).forEach(model -> out.println("  model    " + model(model)));
     now.peers().forEach(peer -> out.println("  peer     " + peer(peer)));
-    out.printf("  clock    %d s ahead of the newest block%n", now.clock().aheadS());
+    long aheadS = now.clock().aheadS();
+    out.printf(
+        "  clock    %d s %s the newest block%n",
+        Math.abs(aheadS), aheadS < 0 ? "behind" : "ahead of");
     OperatorStatus.SignOnce signed = now.signOnce();
     out.printf(
         "  signed   %d reports, the last at height %d of epoch %d; %s%n",
@@ -87,7 +90,7 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   private static String pay(BigInteger credit) {
-    return Dollars.text(credit)
+    return Amounts.dollars(credit)
         + " in the operator's credit; assay oracle bond withdraw collects it";
   }
 
@@ -117,11 +120,12 @@ public final class StatusCommand implements Callable<Integer> {
             ? ""
             : "; %s unbonding, withdrawable from %s"
                 .formatted(
-                    Dollars.text(stake.unbonding()), Instant.ofEpochSecond(stake.unbondingFromS()));
-    return Dollars.text(stake.atRisk())
+                    Amounts.dollars(stake.unbonding()),
+                    Instant.ofEpochSecond(stake.unbondingFromS()));
+    return Amounts.dollars(stake.atRisk())
         + (stake.atRisk().subtract(stake.unbonding()).compareTo(stake.wanted()) < 0
             ? ", and %s is required (assay oracle bond stake)"
-                .formatted(Dollars.text(stake.wanted()))
+                .formatted(Amounts.dollars(stake.wanted()))
             : " if this key contradicts itself")
         + free
         + (stake.removed() ? "; REMOVED from every committee" : "");

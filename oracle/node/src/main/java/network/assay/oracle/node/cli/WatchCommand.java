@@ -26,6 +26,7 @@ import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.dispute.EvidenceClient;
@@ -166,7 +167,7 @@ public final class WatchCommand implements Callable<Integer> {
               "Watching as "
                   + wallet.address()
                   + ", with a budget of "
-                  + Dollars.text(settings.budget())
+                  + Amounts.dollars(settings.budget())
                   + ".");
       run(tower, rpc.read("the head", RpcNode::headNumber));
     } catch (StoreException e) {

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.oracle.node.store.DebtorStore;
 import org.slf4j.Logger;
@@ -70,7 +71,8 @@ final class Debts {
       }
       BigInteger unsecured = context.market().unsecuredDebt(provider);
       if (unsecured.compareTo(params.feesOrDefaults().penaltyMin()) >= 0) {
-        LOG.info("Collecting a debt of {} base units from the stake of {}.", unsecured, provider);
+        LOG.info(
+            "Collecting a debt of {} from the stake of {}.", Units.dollars(unsecured), provider);
         context.market().collectDebt(provider);
       }
     } catch (RuntimeException e) {

@@ -14,7 +14,7 @@ import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
-import network.assay.oracle.node.bond.Dollars;
+import network.assay.contracts.service.Amounts;
 
 /** What the chain says of the key: code, seat, TLS pin, stake, coins. */
 final class SeatChecks {
@@ -128,7 +128,7 @@ final class SeatChecks {
       return Finding.stop(STAKE, "the key is permanently banned for equivocation", NEW_KEY);
     }
     BigInteger wanted = contracts.oracleStake().params().bondMin();
-    String found = Dollars.text(bond.active()) + " of " + Dollars.text(wanted);
+    String found = Amounts.dollars(bond.active()) + " of " + Amounts.dollars(wanted);
     return bond.active().compareTo(wanted) >= 0
         ? Finding.good(STAKE, found)
         : Finding.look(

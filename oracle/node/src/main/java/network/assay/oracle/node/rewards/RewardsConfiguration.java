@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import network.assay.contracts.client.reports.Distributor;
+import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.telemetry.score.HourScores;
@@ -76,7 +77,7 @@ public class RewardsConfiguration implements SchedulingConfigurer {
     try {
       publisher.step(distributor, chain.head().timestampS());
       lastFailures.remove(distributor.source());
-    } catch (ChainException e) {
+    } catch (ChainException | RpcException e) {
       LOG.debug("Rewards wait for the chain: {}", e.getMessage());
     } catch (RuntimeException e) {
       String cause = String.valueOf(e.getMessage());

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.service.dispute.EvidenceClient;
@@ -95,7 +96,11 @@ final class VerdictCheck {
             ? new Result(Kind.RIGHT, reason)
             : new Result(
                 Kind.WRONG,
-                "The work earns " + earned + " base units, not " + shown.outcome().paid() + ".");
+                "The work earns "
+                    + Units.dollars(earned)
+                    + ", not "
+                    + Units.dollars(shown.outcome().paid())
+                    + ".");
       }
       case Findings.Conclusion.Correct _ ->
           new Result(

@@ -66,8 +66,8 @@ record CoordinatorFigures(JsonNode figures, JsonNode nodes) {
     for (Map.Entry<String, JsonNode> field : Json.mapper().valueToTree(own).properties()) {
       String name = field.getKey();
       JsonNode value = field.getValue();
-      // A coordinator of release 0.2.0 shows no inference.
-      if (NOT_IN_FIGURES.contains(name) || (name.equals("inference") && !shown.has(name))) {
+      // A coordinator of release 0.2.0 shows no inference, and one of 0.3.0 no refunds for it.
+      if (NOT_IN_FIGURES.contains(name) || (name.startsWith("inference") && !shown.has(name))) {
         continue;
       }
       if (value.isObject()) {

@@ -39,6 +39,7 @@ record JobFigures(
     BigInteger slashed,
     WorkCounts work,
     InferenceSales inference,
+    BigInteger inferenceRefunded,
     Map<String, Node> nodes) {
   private static final int INPUT_BYTES_MAX = 1 << 20;
 
@@ -65,6 +66,7 @@ record JobFigures(
         work(contracts, paid.stream().filter(job -> job.slashedTx == null).toList(), progress),
         ledger.inference(period.throughBlock(), period.fromS(), period.toS()).values().stream()
             .reduce(InferenceSales.NONE, InferenceSales::plus),
+        ledger.inferenceRefunds(period.throughBlock(), period.fromS(), period.toS()),
         nodes);
   }
 

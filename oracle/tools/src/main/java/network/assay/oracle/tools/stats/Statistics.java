@@ -80,16 +80,18 @@ record Statistics(
             "Paid jobs",
             "%d attested, %d re-run, %d accepted only, %d unknown"
                 .formatted(work.attested(), work.rerun(), work.accepted(), work.unknown())),
-        line("Device time sold", jobs.soldS() + " s on " + jobs.nodes().size() + " devices"),
-        line("Paid by consumers", Amounts.dollars(jobs.paid())),
-        line("Refunded", Amounts.dollars(jobs.refunded())),
-        line("Slashed", Amounts.dollars(jobs.slashed())),
+        line("Job time sold", jobs.soldS() + " s"),
+        line("Devices with a paid job", jobs.nodes().size()),
+        line("Paid for jobs", Amounts.dollars(jobs.paid())),
+        line("Refunded for jobs", Amounts.dollars(jobs.refunded())),
+        line("Slashed for jobs", Amounts.dollars(jobs.slashed())),
         line(
             "Tokens sold",
             "%d input, %d output"
                 .formatted(jobs.inference().inputTokens(), jobs.inference().outputTokens())),
         line("Paid for inference", Amounts.dollars(jobs.inference().paid())),
-        line("Inference busy time", jobs.inference().busyS() + " s"));
+        line("Refunded for inference", Amounts.dollars(jobs.inferenceRefunded())),
+        line("Inference time sold", jobs.inference().busyS() + " s"));
   }
 
   private List<String> telemetryLines() {

@@ -37,6 +37,7 @@ class StatsCommandTest {
           BigInteger.ZERO,
           new WorkCounts(0, 1, 1, 0),
           InferenceSales.NONE,
+          BigInteger.ZERO,
           Map.of("0xd", new JobFigures.Node(60, PAID)));
 
   private final StringWriter output = new StringWriter();

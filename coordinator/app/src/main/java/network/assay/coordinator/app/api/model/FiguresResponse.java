@@ -35,7 +35,9 @@ public record FiguresResponse(
     List<Step> steps,
     @Schema(description = "Paid jobs, by what checked their results") WorkCounts work,
     @Schema(description = "From the oracles' hourly reports") TelemetryFigures telemetry,
-    @Schema(description = "Inference windows that were cleared") InferenceSales inference) {
+    @Schema(description = "Inference windows that were cleared") InferenceSales inference,
+    @Schema(description = "Token base units that consumers got back for failed responses")
+        BigInteger inferenceRefunded) {
 
   public static FiguresResponse of(Figures figures) {
     return new FiguresResponse(
@@ -55,7 +57,8 @@ public record FiguresResponse(
             .toList(),
         figures.work(),
         TelemetryFigures.of(figures.telemetry().totals(), figures.telemetry().unscored()),
-        figures.inference());
+        figures.inference(),
+        figures.inferenceRefunded());
   }
 
   public record TelemetryFigures(

@@ -23,7 +23,7 @@ public record ModelResponse(
     @Schema(description = "The same") @JsonProperty("max_model_len") @Nullable Integer maxModelLen,
     @Schema(description = "Token base units per million input tokens")
         @Nullable BigInteger inputPrice,
-    @Schema(description = "Token base units per million output tokens")
+    @Schema(description = "Token base units per million output tokens; 0 if the model writes none")
         @Nullable BigInteger outputPrice,
     @Schema(
             description =

@@ -73,7 +73,10 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
         context,
         context,
         cheapest.map(offer -> BigInteger.valueOf(offer.terms().inputPrice())).orElse(null),
-        cheapest.map(offer -> BigInteger.valueOf(offer.terms().outputPrice())).orElse(null),
+        cheapest
+            .map(offer ->
+                BigInteger.valueOf(manifest.writesText() ? offer.terms().outputPrice() : 0))
+            .orElse(null),
         cheapest
             .flatMap(DeviceOffer::cache)
             .map(cache -> BigInteger.valueOf(cache.price()))

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.AuditRecords;
@@ -18,8 +17,6 @@ import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.inference.ModelDirectory;
 import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.inference.routing.Router;
-import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.embeddings.RerankWorkload;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +35,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
 
   /** A model at one tier. A model without tiers shows its precision instead. */
   public record Row(
+      Bytes32 id,
       String name,
       String kind,
       String inputPrice,
@@ -45,23 +43,9 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       String outputPrice,
       int contextTokens,
       String tier,
-      List<Seller> sellers,
+      int devices,
       AuditRecords.Counts audits,
-      String request,
-      String rulesOut) {
-    public int devices() {
-      return sellers.size();
-    }
-  }
-
-  /** One offer, with what this replica measured. */
-  public record Seller(
-      String device,
-      String hardware,
-      String prices,
-      String slots,
-      String firstToken,
-      String errors) {}
+      String request) {}
 
   ModelShelf(InferenceModule inference) {
     this.inference = inference;
@@ -116,13 +100,14 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         inference.models().find(manifest.name()).filter(named -> named.id().equals(id)).isPresent()
             ? manifest.name()
             : id.hex();
-    boolean chats = manifest.kind().equals(ChatWorkload.KIND) || manifest.isCheckpoint();
+    boolean chats = manifest.writesText();
     InferenceTier tier = cheapest.rules().tier();
     String request =
         (tier == InferenceTier.REDUCED ? "# Start the proxy with --tier reduced.\n" : "")
             + "curl http://127.0.0.1:8484%s \\\n  -d '{\"model\": \"%s\", %s}'"
                 .formatted(model.workload().route(), name, example(manifest.kind(), chats));
     return new Row(
+        id,
         name,
         manifest.kind(),
         dollars(cheapest.terms().inputPrice()),
@@ -130,10 +115,9 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         chats ? dollars(cheapest.terms().outputPrice()) : "none",
         offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
         tier == InferenceTier.NONE ? manifest.precision() : tier.label(),
-        offers.stream().map(ModelShelf::seller).toList(),
+        offers.size(),
         inference.auditRecords().of(id),
-        request,
-        manifest.calibration().getOrDefault(Manifest.RULES_OUT, ""));
+        request);
   }
 
   private static String example(String kind, boolean chats) {
@@ -145,24 +129,7 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         : "\"input\": \"Hello\"";
   }
 
-  private static Seller seller(OfferBook.Available each) {
-    InferenceOffer terms = each.offer().terms();
-    Router.Figures measured = each.measured();
-    return new Seller(
-        terms.device().hex(),
-        each.offer().hardware(),
-        dollars(terms.inputPrice())
-            + " / "
-            + dollars(terms.outputPrice())
-            + each.offer().cache().map(cache -> ", cached " + dollars(cache.price())).orElse(""),
-        each.freeSlots() + " of " + terms.slots(),
-        measured.firstTokenMs().isPresent()
-            ? measured.firstTokenMs().getAsLong() + " ms"
-            : "unknown",
-        measured.requests() == 0 ? "unknown" : measured.errorPercent() + " %");
-  }
-
   private static String dollars(long baseUnits) {
-    return "$" + Units.withCents(BigInteger.valueOf(baseUnits));
+    return Units.dollars(BigInteger.valueOf(baseUnits));
   }
 }

@@ -1,5 +1,7 @@
 package network.assay.agent.app.inference.journal;
 
+import java.math.BigInteger;
+import java.util.List;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -24,5 +26,12 @@ public record ServedResponse(WindowEntry entry, long epoch, Bytes32 attestation,
 
   public InferenceSession session() {
     return InferenceSession.fromWords(entry.getSession().toByteArray());
+  }
+
+  /** What these responses earn before fees. Audit fees go to the oracles. */
+  public static BigInteger pay(List<ServedResponse> responses) {
+    return responses.stream()
+        .map(served -> served.response().amount())
+        .reduce(BigInteger.ZERO, BigInteger::add);
   }
 }

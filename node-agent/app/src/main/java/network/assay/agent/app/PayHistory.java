@@ -7,10 +7,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.AuditFailure;
 
-/** A provider's inference pay in a period, from the market's events. */
-record InferencePay(List<Held> held, List<Day> days, List<Failure> failures) {
+/** A provider's pay and losses in a period, from the contracts' events. */
+record PayHistory(List<Held> held, List<Day> days, List<Failure> failures) {
   /**
    * A window whose pay is not released yet.
    *
@@ -22,27 +21,14 @@ record InferencePay(List<Held> held, List<Day> days, List<Failure> failures) {
   /**
    * A day in UTC.
    *
-   * @param paid what became withdrawable, after fees and debt
-   * @param lost refunds and penalties
+   * @param inference the pay that was released, after fees and debt
+   * @param jobs the pay of jobs and rentals that was credited, after fees
+   * @param lost refunds, penalties and slashed stake
    */
-  record Day(LocalDate date, BigInteger paid, BigInteger lost) {}
+  record Day(LocalDate date, BigInteger inference, BigInteger jobs, BigInteger lost) {}
 
   /** A response that was refunded. {@code lost} is the refund and the penalty. */
   record Failure(LocalDate date, Bytes32 request, BigInteger lost, String reason) {}
-
-  static String reason(int kind) {
-    return switch (kind) {
-      case AuditFailure.SAMPLED -> "it failed a random audit, or was withheld from it";
-      case AuditFailure.REQUESTED ->
-          "it failed the audit that its consumer paid for, or was withheld from it";
-      case AuditFailure.CONTRADICTION -> "its token counts contradict its transcript";
-      case AuditFailure.UNJUDGED ->
-          "the oracles could not judge it, so it was refunded without a penalty";
-      case AuditFailure.INVALID -> "a complaint showed that it is invalid";
-      case AuditFailure.ROUNDED_UP -> "it failed an audit, and was drawn for the minimum penalty";
-      default -> "a failure of kind " + kind;
-    };
-  }
 
   String text() {
     StringBuilder text = new StringBuilder();
@@ -53,10 +39,12 @@ record InferencePay(List<Held> held, List<Day> days, List<Failure> failures) {
           "held          %s before fees, until %s or the end of its audits%n"
               .formatted(dollars(pay), Instant.ofEpochSecond(lastS)));
     }
-    String row = "%n%-12s  %14s  %14s";
-    text.append(row.formatted("day (UTC)", "inference pay", "lost"));
-    days.forEach(
-        day -> text.append(row.formatted(day.date(), dollars(day.paid()), dollars(day.lost()))));
+    String row = "%n%-12s  %14s  %14s  %14s";
+    text.append(row.formatted("day (UTC)", "inference pay", "job pay", "lost"));
+    days.forEach(day ->
+        text.append(
+            row.formatted(
+                day.date(), dollars(day.inference()), dollars(day.jobs()), dollars(day.lost()))));
     if (!failures.isEmpty()) {
       text.append(System.lineSeparator());
     }

@@ -1,0 +1,36 @@
+package network.assay.coordinator.app.web.explorer;
+
+import java.util.Optional;
+import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.web.FiguresPages;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.bind.annotation.ModelAttribute;
+
+/** The explorer's routes. */
+@Configuration(proxyBeanMethods = false)
+@Import({
+  ChainPages.class,
+  CommitteePage.class,
+  ModelPage.class,
+  ReceiptPage.class,
+  SearchPage.class,
+  ExplorerConfiguration.Names.class
+})
+public class ExplorerConfiguration {
+  /** Gives the models' names to each page that lists windows or audits. */
+  @ControllerAdvice(basePackageClasses = ChainPages.class, assignableTypes = FiguresPages.class)
+  public static class Names {
+    private final Optional<InferenceModule> inference;
+
+    public Names(Optional<InferenceModule> inference) {
+      this.inference = inference;
+    }
+
+    @ModelAttribute("names")
+    ListedModels names() {
+      return ListedModels.of(inference);
+    }
+  }
+}

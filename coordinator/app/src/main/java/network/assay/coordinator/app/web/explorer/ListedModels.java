@@ -1,0 +1,54 @@
+package network.assay.coordinator.app.web.explorer;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.web.PageFormats;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
+
+/** The listed models, for pages. A deployment without an inference market has none. */
+public record ListedModels(List<ListedModel> listed) {
+  private static final int SHOWN = 50;
+
+  /** Names are only labels, so a page is still shown while the chain is unavailable. */
+  public static ListedModels of(Optional<InferenceModule> inference) {
+    try {
+      return new ListedModels(inference.map(module -> module.models().listed()).orElse(List.of()));
+    } catch (Chain.ChainUnavailable _) {
+      return new ListedModels(List.of());
+    }
+  }
+
+  public Optional<ListedModel> find(Bytes32 id) {
+    return listed.stream().filter(model -> model.id().equals(id)).findFirst();
+  }
+
+  /** Anyone can list a model under a taken name, so such a model also shows its id. */
+  public String name(Bytes32 id) {
+    return find(id)
+        .map(model -> model.manifest().name())
+        .map(name -> ownsName(id, name) ? name : name + " (" + PageFormats.brief(id) + ")")
+        .orElse(PageFormats.brief(id));
+  }
+
+  private boolean ownsName(Bytes32 id, String name) {
+    return ModelCatalog.resolve(listed, name).filter(owner -> owner.id().equals(id)).isPresent();
+  }
+
+  /** As many models as one page shows. */
+  public List<ListedModel> first() {
+    return listed.stream().limit(SHOWN).toList();
+  }
+
+  List<ListedModel> matching(String part) {
+    String wanted = part.toLowerCase(Locale.ROOT);
+    return listed.stream()
+        .filter(model -> model.manifest().name().toLowerCase(Locale.ROOT).contains(wanted))
+        .limit(SHOWN)
+        .toList();
+  }
+}

@@ -1,0 +1,110 @@
+package network.assay.coordinator.app.web.explorer;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.coordinator.app.explorer.ModelActivity;
+import network.assay.coordinator.app.figures.FiguresService;
+import network.assay.coordinator.app.inference.DeviceOffer;
+import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.coordinator.app.inference.OfferBook;
+import network.assay.coordinator.app.web.PageFormats;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import org.springframework.stereotype.Controller;
+import org.springframework.ui.Model;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+
+/** A model's offers, sales and audits. */
+@Controller
+public class ModelPage {
+  private static final int OFFERS_SHOWN = 50;
+  private final FiguresService figures;
+  private final Optional<InferenceModule> inference;
+
+  private record Activity(Bytes32 model) {}
+
+  /** One offer, with what this coordinator measured. */
+  public record OfferRow(
+      Address device,
+      String hardware,
+      String tier,
+      String inputPrice,
+      String cachedPrice,
+      String outputPrice,
+      int contextTokens,
+      String slots,
+      String firstToken,
+      String speed,
+      String errors,
+      String uptime) {}
+
+  public ModelPage(FiguresService figures, Optional<InferenceModule> inference) {
+    this.figures = figures;
+    this.inference = inference;
+  }
+
+  @GetMapping("/explorer/models/{id}")
+  String page(@PathVariable("id") String text, Model model) {
+    Bytes32 id = PathIds.hash(text, "model");
+    InferenceModule market =
+        inference.orElseThrow(() -> PathIds.unknown("This network has no inference market."));
+    ListedModel listed =
+        market
+            .models()
+            .find(id.hex())
+            .orElseThrow(() ->
+                PathIds.unknown(
+                    "No model " + id + " is listed on this network. It may have been revoked."));
+    List<OfferBook.Available> offers =
+        market.offers().ofEveryTier(market.offers().nowS()).stream()
+            .filter(each -> each.offer().terms().model().equals(id))
+            .toList();
+    List<OfferBook.Available> shown = offers.stream().limit(OFFERS_SHOWN).toList();
+    List<Address> devices = shown.stream().map(each -> each.offer().terms().device()).toList();
+    ModelActivity activity =
+        figures.recent(new Activity(id), (tx, span) -> ModelActivity.of(tx, span, id, devices));
+    model.addAttribute("listed", listed);
+    model.addAttribute("offerCount", offers.size());
+    model.addAttribute("offers", shown.stream().map(offer -> row(offer, activity)).toList());
+    model.addAttribute("activity", activity);
+    model.addAttribute("counts", market.auditRecords().of(id));
+    model.addAttribute("rulesOut", listed.manifest().calibration().get(Manifest.RULES_OUT));
+    return "explorer/model";
+  }
+
+  private static OfferRow row(OfferBook.Available available, ModelActivity activity) {
+    DeviceOffer offer = available.offer();
+    InferenceOffer terms = offer.terms();
+    var measured = available.measured();
+    ModelActivity.Uptime uptime =
+        activity.uptime().getOrDefault(terms.device(), new ModelActivity.Uptime(0, 0));
+    return new OfferRow(
+        terms.device(),
+        offer.hardware(),
+        offer.rules().tier().label(),
+        price(terms.inputPrice()),
+        offer.cache().map(cache -> price(cache.price())).orElse("–"),
+        available.model().listed().manifest().writesText() ? price(terms.outputPrice()) : "–",
+        available.contextTokens(),
+        available.freeSlots() + " of " + terms.slots(),
+        withUnit(measured.firstTokenMs(), " ms"),
+        withUnit(measured.tokensPerS(), " tokens/s"),
+        measured.requests() == 0 ? "–" : measured.errorPercent() + " %",
+        PageFormats.share(uptime.seenS(), uptime.knownS()));
+  }
+
+  private static String price(long baseUnits) {
+    return Units.dollars(BigInteger.valueOf(baseUnits));
+  }
+
+  private static String withUnit(OptionalLong value, String unit) {
+    return value.isPresent() ? value.getAsLong() + unit : "–";
+  }
+}
