@@ -1,51 +1,77 @@
 #!/bin/sh
 # Builds a program's image as FOLDER/NAME, and its manifest as FOLDER/NAME.json. Needs BusyBox, and no container engine.
 #   build.sh FOLDER hashes
-#   build.sh FOLDER render              packs Debian's Blender from this machine
-#   build.sh FOLDER lora MODEL [cuda]   installs PyTorch with micromamba, and packs the model's weights
+#   build.sh FOLDER render                installs Blender's Python module, with micromamba
+#   build.sh FOLDER lora [MODEL] [cuda]   installs PyTorch, with micromamba. With MODEL, it also measures that model.
 set -eu
 [ $# -ge 2 ] || { sed -n '2,5s/^# //p' "$0" >&2 && exit 2; }
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "$1"
-folder=$(cd "$1" && pwd) name=$2 model=${3:-} variant=${4:-cpu} revision='' gpus=0
+folder=$(cd "$1" && pwd) name=$2 model='' variant=cpu gpus=0 wheels=''
+shift 2
+for word; do
+  case $word in cpu | cuda) variant=$word ;; *) model=$word ;; esac
+done
+
+PYTORCH_VERSION=2.13.0
+# Blender's module links to these even without a display.
+BLENDER_LIBRARIES='libgl libxkbcommon xorg-libsm xorg-libx11 xorg-libxext xorg-libxfixes xorg-libxi xorg-libxrender xorg-libxxf86vm'
+
+conda=$(command -v micromamba || command -v mamba || command -v conda || true) missing=''
+[ -x /bin/busybox ] || missing='busybox-static'
+[ -n "$conda" ] || [ "$name" = hashes ] || missing="${missing:+$missing and }micromamba"
+[ -z "$missing" ] || { echo "Install $missing, and then try again." >&2 && exit 1; }
+
 root=$(mktemp -d "$folder/.build.XXXXXX")
 trap 'rm -rf "$root"' EXIT
 chmod 755 "$root"
 cp -R "$here/$name" "$root/program"
 
-need() { command -v "$1" >/dev/null || { echo "$1 is missing. $2" >&2 && exit 1; }; }
-
-# The environment is kept for the next model.
+# Puts these conda packages and the program's requirements into the image. The environment is kept for the next build.
 install_python() {
-  prefix=${XDG_CACHE_HOME:-$HOME/.cache}/assay/lora-$variant-$(cksum <"$here/lora/requirements.txt" | tr ' ' -)
+  prefix=${XDG_CACHE_HOME:-$HOME/.cache}/assay/$name-$variant-$(cksum <"$here/$name/requirements.txt" | tr ' ' -)
   if [ ! -e "$prefix/complete" ]; then
-    need micromamba "It installs PyTorch from conda-forge."
+    echo "Installing $*"
     rm -rf "$prefix"
-    micromamba create -qy -p "$prefix" --override-channels -c conda-forge python=3.12 pip "pytorch=2.13.0=$variant*mkl*"
-    "$prefix/bin/python" -m pip install -q --no-compile -r "$here/lora/requirements.txt"
+    "$conda" create -qy -p "$prefix" --override-channels -c conda-forge pip "$@"
+    echo "Installing ${wheels:+$wheels }$(xargs <"$here/$name/requirements.txt")"
+    "$prefix/bin/python" -m pip install -q --no-compile --root-user-action=ignore ${wheels:+"$wheels"} -r "$here/$name/requirements.txt"
     touch "$prefix/complete"
   fi
-  mkdir "$root/python"
-  cp -al "$prefix/bin" "$prefix/lib" "$root/python" 2>/dev/null || cp -af "$prefix/bin" "$prefix/lib" "$root/python"
-  find "$root/python" \( -name __pycache__ -o -name '*.a' -o -name include \) -prune -exec rm -rf {} +
+  "$here/pack-python.sh" "$prefix" "$root/python"
 }
 
-set --
 case $name in
   render)
-    need blender "Install it with: apt-get install blender"
-    set -- /usr/bin/blender /usr/bin/python3 /usr/share/blender /usr/lib/python3.* /etc/ld.so.cache
+    # shellcheck disable=SC2086 # a list of packages
+    install_python python=3.13 $BLENDER_LIBRARIES >&2
     ;;
   lora)
-    install_python >&2
-    [ "$variant" = cpu ] || gpus=1
-    revision=$("$root/python/bin/python" "$root/program/prepare.py" "${model:?Name a model.}" "$root/model")
-    libc=$(dirname "$(ldd /bin/ls | sed -n 's/.*=> \(.*libc\.so\.6\).*/\1/p')")
-    set -- /usr/bin/true "$libc/libm.so.6" "$libc/libdl.so.2" "$libc/libpthread.so.0" "$libc/librt.so.1" "$libc/libutil.so.1"
+    if [ "$variant" = cuda ]; then
+      # PyTorch's own wheel brings CUDA's libraries as plain files, and installs without a driver.
+      gpus=1 wheels=torch==$PYTORCH_VERSION
+      install_python python=3.12 >&2
+    else
+      install_python python=3.12 "pytorch=$PYTORCH_VERSION=cpu*mkl*" >&2
+    fi
+    echo "Checking that PyTorch trains" >&2
+    "$root/python/bin/python" "$root/program/prepare.py" "$root" >&2
     ;;
 esac
+
+set --
+if [ -d "$root/python" ]; then
+  libc=$(dirname "$(ldd /bin/ls | sed -n 's/.*=> \(.*libc\.so\.6\).*/\1/p')")
+  set -- /usr/bin/true "$libc/libm.so.6" "$libc/libdl.so.2" "$libc/libpthread.so.0" "$libc/librt.so.1" "$libc/libutil.so.1"
+fi
+echo "Packing the image" >&2
 image=$(IMAGE_ROOT=$root "$here/../../docs/examples/image.sh" "$folder/$name" "$@")
-sed "s|@IMAGE@|$image|; s|@MODEL@|$model|; s|@REVISION@|$revision|; s|\"gpus\": 0|\"gpus\": $gpus|" \
-  "$here/$name/manifest.json" >"$folder/$name.part"
+sed "s|@IMAGE@|$image|; s|\"gpus\": 0|\"gpus\": $gpus|" "$here/$name/manifest.json" >"$folder/$name.part"
 mv "$folder/$name.part" "$folder/$name.json"
+
+if [ "$name" = lora ] && [ -n "$model" ]; then
+  set -- agent measure-lora "$folder/lora.json" "$model" --images "$folder" --out "$folder/lora.json"
+  [ "$gpus" = 0 ] || set -- "$@" --gpu nvidia.com/gpu=0
+  "$here/../../assay" "$@" >&2
+fi
 echo "$folder/$name.json"

@@ -14,7 +14,7 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-replay</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.28.0</version></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.5.7-28</version></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>org.yaml</groupId><artifactId>snakeyaml</artifactId></dependency>
     <dependency><groupId>com.github.docker-java</groupId><artifactId>docker-java-core</artifactId><version>3.7.1</version>
       <!-- Others here bring the same in other versions. -->

@@ -95,6 +95,8 @@ has_xz() {
 
 has_busybox() { has busybox; }
 
+has_sandbox() { has podman || has bwrap; }
+
 has_conda() {
   [ ! -x "${HOME:-}/.local/bin/micromamba" ] || PATH=$PATH:$HOME/.local/bin
   conda=$(command -v micromamba || command -v mamba || command -v conda)
@@ -112,6 +114,7 @@ package_names() {
     postgres) title=PostgreSQL apt=postgresql dnf=postgresql-server brew=postgresql@17 forge=postgresql ;;
     xz) title=xz apt=xz-utils dnf=xz brew=xz forge=xz ;;
     busybox) title=BusyBox apt=busybox-static dnf=busybox brew='' forge='' ;;
+    sandbox) title=podman apt="podman runc" dnf=podman brew='' forge='' ;;
     conda) title=micromamba apt=micromamba dnf=micromamba brew=micromamba forge='' ;;
   esac
 }

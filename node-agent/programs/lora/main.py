@@ -1,4 +1,4 @@
-"""The program's commands: run, compare UNIT and noise UNIT."""
+"""The program's commands: run, compare UNIT, noise UNIT and measure."""
 
 import json
 import os
@@ -7,21 +7,27 @@ from pathlib import Path
 
 import checkpoints
 import distances
+import measure
 import torch
 import transformers
-from training import DEVICE, Settings, State, Trainer, load
+from training import DEVICE, MODEL, Settings, State, Trainer, load
 
 IN, OUT = Path("/assay/in"), Path("/assay/out")
 VALIDATION_EXAMPLES = 32
 
 
-def open_trainer(dtype: torch.dtype) -> Trainer:
+def set_up() -> None:
+    if torch.version.cuda and DEVICE != "cuda":
+        sys.exit("This is the program's GPU image, but PyTorch finds no GPU.")
     transformers.logging.disable_progress_bar()
     # PyTorch would start a thread for each core of the host.
     limits = json.loads(Path(__file__).with_name("manifest.json").read_text())["limits"]
     torch.set_num_threads(min(torch.get_num_threads(), limits["cpuMillis"] // 1000))
+
+
+def open_trainer(dtype: torch.dtype) -> Trainer:
     settings = Settings(**json.loads((IN / "data/settings.json").read_bytes()))
-    return Trainer(load(Path("/model"), dtype), settings, (IN / "data/train.jsonl").read_bytes().splitlines())
+    return Trainer(load(MODEL, dtype), settings, (IN / "data/train.jsonl").read_bytes().splitlines())
 
 
 def state_before(trainer: Trainer, unit: int, strictness: int) -> State:
@@ -57,10 +63,12 @@ def report(action: str, unit: int) -> dict[str, object]:
 
 
 if __name__ == "__main__":
+    set_up()
     if sys.argv[1] == "run":
         try:
             run(int(os.environ["ASSAY_FIRST"]), int(os.environ["ASSAY_COUNT"]))
         except checkpoints.InvalidError as invalid:
             sys.exit(f"The checkpoint is unusable. {invalid}")
     else:
-        (OUT / "report.json").write_text(json.dumps(report(sys.argv[1], int(sys.argv[2])), allow_nan=False))
+        found = measure.report() if sys.argv[1] == "measure" else report(sys.argv[1], int(sys.argv[2]))
+        (OUT / "report.json").write_text(json.dumps(found, allow_nan=False))

@@ -10,25 +10,19 @@ from pathlib import Path
 from typing import Any
 
 import torch
+from examples import IGNORED, Example, Labeller, cut
 from peft import LoraConfig, get_peft_model
 from transformers import AutoModelForCausalLM, AutoTokenizer
 
 RANK = int(json.loads(Path(__file__).with_name("manifest.json").read_text())["about"]["rank"])
 BETAS = (0.9, 0.999)
 SKETCH = 256
-IGNORED = -100
-# Some chat templates print the date, and a re-run may happen on another day.
-NO_DATE: dict[str, Any] = {
-    "strftime_now": lambda _: "unknown",
-    "date_string": "unknown",
-    "datetime": "unknown",
-}
 PASS_TOKENS = 1024
+MODEL = Path("/assay/in/model")
 DEVICE = "cuda" if torch.cuda.is_available() else "cpu"
 
 # The weights and Adam's "mean" and "square" as flat vectors, and a sketch of each step's gradient as "trace".
 State = dict[str, torch.Tensor]
-Example = tuple[list[int], list[int]]
 
 
 @dataclass(frozen=True)
@@ -57,14 +51,14 @@ class Settings:
 @dataclass(frozen=True)
 class Model:
     network: Any
-    tokenizer: Any
+    labeller: Labeller
 
 
 def load(folder: Path, dtype: torch.dtype = torch.float32) -> Model:
     base = AutoModelForCausalLM.from_pretrained(folder, dtype=dtype, use_safetensors=True).to(DEVICE)
     config = LoraConfig(r=RANK, lora_alpha=2 * RANK, target_modules="all-linear", task_type="CAUSAL_LM")
     # Evaluation mode turns dropout off, whose random numbers differ between devices.
-    return Model(get_peft_model(base, config).eval(), AutoTokenizer.from_pretrained(folder))
+    return Model(get_peft_model(base, config).eval(), Labeller(AutoTokenizer.from_pretrained(folder)))
 
 
 @lru_cache(maxsize=2)
@@ -97,28 +91,13 @@ class Trainer:
         weights = torch.cat(parts)
         return {"weights": weights, "mean": torch.zeros_like(weights), "square": torch.zeros_like(weights)}
 
-    def example(self, line: bytes) -> Example:
-        """The tokens of a conversation's end. Only the assistant's have labels."""
-        messages = json.loads(line)["messages"]
-
-        def tokens(count: int, prompt: bool) -> list[int]:
-            render = self.model.tokenizer.apply_chat_template
-            return list(
-                render(messages[:count], add_generation_prompt=prompt, return_dict=False, **NO_DATE)
-            )
-
-        ids = tokens(len(messages), False)
-        labels = [IGNORED] * len(ids)
-        for turn, message in enumerate(messages):
-            if turn > 0 and message["role"] == "assistant" and message.get("weight", 1):
-                answer = slice(len(tokens(turn, True)), len(tokens(turn + 1, False)))
-                labels[answer] = ids[answer]
-        return ids[-self.settings.max_tokens :], labels[-self.settings.max_tokens :]
+    def sequences(self, lines: list[bytes]) -> list[Example]:
+        return [cut(each, self.settings.max_tokens) for line in lines for each in self.model.labeller.sequences(line)]
 
     def batch(self, step: int) -> list[Example]:
         size, count = self.settings.batch_size, len(self.lines)
         places = (divmod(at, count) for at in range(step * size, (step + 1) * size))
-        return [self.example(self.lines[shuffled(count, self.settings.seed, epoch)[at]]) for epoch, at in places]
+        return self.sequences([self.lines[shuffled(count, self.settings.seed, epoch)[at]] for epoch, at in places])
 
     def losses(self, batch: list[Example]) -> Iterator[torch.Tensor]:
         """The loss of each labelled token, in passes that bound the memory."""
@@ -167,7 +146,7 @@ class Trainer:
     def evaluate(self, state: State, lines: list[bytes]) -> float:
         self.use(state)
         with torch.no_grad():
-            return float(torch.cat(list(self.losses([self.example(line) for line in lines]))).mean())
+            return float(torch.cat(list(self.losses(self.sequences(lines)))).mean())
 
 
 def pad(batch: list[Example]) -> tuple[torch.Tensor, torch.Tensor]:

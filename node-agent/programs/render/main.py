@@ -1,4 +1,4 @@
-"""Renders with Cycles, inside Blender. A unit is the frame of that number, as a PNG file."""
+"""Renders with Cycles, through Blender's Python module. A unit is the frame of that number, as a PNG file."""
 
 import json
 import math
@@ -24,12 +24,18 @@ def find_scene() -> Path:
     return scenes[0]
 
 
+def is_bundled(path: str) -> bool:
+    """A scene names the brushes and other assets of the Blender that saved it. They are absent, or in the image."""
+    resolved = Path(path.replace("\\", "/")).resolve()
+    return resolved.suffix == ".blend" and "/datafiles/assets/" in str(resolved)
+
+
 def render(file: Path, frame: int, target: Path, share: float = 1) -> Path:
     """Opens the file for each frame, so that no frame depends on those before it."""
     bpy.ops.wm.open_mainfile(filepath=str(file), load_ui=False, use_scripts=False)
     # Any other file could differ between provider and oracle.
     for path in bpy.utils.blend_paths(absolute=True):
-        if not Path(path).resolve().is_relative_to(DATA):
+        if not Path(path).resolve().is_relative_to(DATA) and not is_bundled(path):
             raise ValueError(f"The scene needs {path}. Pack it, or send the folder with relative paths.")
     scene = bpy.context.scene
     output, cycles = scene.render, scene.cycles
@@ -39,6 +45,7 @@ def render(file: Path, frame: int, target: Path, share: float = 1) -> Path:
     cycles.use_denoising = cycles.use_adaptive_sampling = cycles.shading_system = False
     cycles.time_limit, cycles.use_layer_samples = 0, "IGNORE"
     cycles.samples = max(1, round(cycles.samples * share))
+    output.image_settings.media_type = "IMAGE"
     output.image_settings.file_format, output.image_settings.color_depth = "PNG", "8"
     output.filepath = str(target)
     scene.frame_set(frame)
@@ -80,4 +87,4 @@ def main(action: str, unit: str = "") -> None:
 
 
 if __name__ == "__main__":
-    main(*sys.argv[sys.argv.index("--") + 1 :])
+    main(*sys.argv[1:])

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Address;
@@ -21,6 +22,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Order;
 import network.assay.contracts.protocol.Receipt;
+import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.contracts.protocol.program.FileRef;
 import network.assay.contracts.service.program.JobFiles;
@@ -121,6 +123,17 @@ public final class ConsumerClient implements AutoCloseable {
   /** The current price. Unlike a quote, it reserves no device, and cannot be signed. */
   public BigInteger price(JobRequest request) {
     return prices.price(request);
+  }
+
+  /** The limits that standing offers set on the units of one job of a program. */
+  public Set<Integer> unitLimits() {
+    return api.get("/v1/network")
+        .path("offers")
+        .valueStream()
+        .map(offer -> offer.at("/hardware/limits").path(Resource.UNITS.key()))
+        .filter(JsonNode::isInt)
+        .map(JsonNode::intValue)
+        .collect(Collectors.toSet());
   }
 
   /** Owners with a standing offer for such work at its price, by the coordinator's word. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import network.assay.agent.app.program.CheckProgramCommand;
+import network.assay.agent.app.program.MeasureLoraCommand;
 import network.assay.agent.app.program.WorkerCommand;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
@@ -93,6 +94,7 @@ public final class AgentCommand {
         QualifyCommand.class,
         TryCommand.class,
         CheckProgramCommand.class,
+        MeasureLoraCommand.class,
         WorkerCommand.class,
         CalibrateCommand.class
       },

@@ -1,6 +1,7 @@
 package network.assay.agent.app;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import network.assay.agent.app.link.GrpcChallenges;
 import network.assay.agent.app.link.GrpcCoordinator;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.link.PinnedChannels;
+import network.assay.agent.app.program.BaseModels;
 import network.assay.agent.app.program.SoldPrograms;
 import network.assay.agent.app.readings.ReadingsPublisher;
 import network.assay.agent.app.vouchers.SessionLoop;
@@ -53,8 +55,11 @@ import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.program.ProgramManifest;
+import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.FollowedSetting;
 import network.assay.contracts.service.Health;
 import network.assay.contracts.service.program.ProgramFiles;
@@ -150,17 +155,32 @@ class AgentConfiguration {
                     gpu,
                     settings.registries().orElse(RegistrySettings.ANY).rules(System.getenv()))
                 .with(keys)
-                .with(
-                    new SoldPrograms(
-                        ProgramFiles.byId(choice.programs()),
-                        settings.dataFolder().resolve("programs"),
-                        contracts,
-                        new ChainTransactions(sender, Duration.ofMinutes(5)),
-                        oracles,
-                        KeySigner.of(config.deviceKey()),
-                        new LastKnown<>(ProgramCatalog.watchRevoked(contracts)))))
+                .with(soldPrograms(config, choice, contracts, sender, oracles)))
         .map(containers -> containers.with(settings.offer().paymentTerms()))
         .orElse(null);
+  }
+
+  private static SoldPrograms soldPrograms(
+      LoadedAgent config,
+      AgentContainers.Choice choice,
+      AssayContracts contracts,
+      TransactionSender sender,
+      GrpcOracles oracles) {
+    if (choice.unitsPerJob() < 1) {
+      throw new ConfigProblem("containers.unitsPerJob must be at least 1.");
+    }
+    Path data = config.settings().dataFolder();
+    Map<Bytes32, ProgramManifest> programs = ProgramFiles.byId(choice.programs());
+    return new SoldPrograms(
+        programs,
+        data.resolve("programs"),
+        contracts,
+        new ChainTransactions(sender, Duration.ofMinutes(5)),
+        oracles,
+        KeySigner.of(config.deviceKey()),
+        new LastKnown<>(ProgramCatalog.watchRevoked(contracts)),
+        BaseModels.in(choice.state(data)).preparing(programs.values()),
+        choice.unitsPerJob());
   }
 
   @Bean

@@ -52,6 +52,7 @@ final class AgentContainers {
    * @param serve ports by which consumers reach what their containers serve; empty for none
    * @param kubernetes the cluster of that engine
    * @param programs the manifests of the programs that are sold
+   * @param unitsPerJob how many units of a program the price of one job buys
    * @param writableRoot whether jobs may write to their image, with Docker's usual capabilities
    * @param openNetwork lets jobs connect to public addresses; empty for not at all
    * @param rent rents out machines; empty for none
@@ -67,6 +68,7 @@ final class AgentContainers {
       Optional<PublicPorts> serve,
       Optional<KubernetesSettings> kubernetes,
       @DefaultValue List<Path> programs,
+      @DefaultValue("500") int unitsPerJob,
       @DefaultValue("false") boolean writableRoot,
       Optional<OpenNetwork> openNetwork,
       Optional<Rent> rent) {

@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.admission.AdmissionRules;
 import network.assay.contracts.protocol.admission.Refusal;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.admission.Resources;
+import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.Passages;
 
 /** What this agent can run: what its offers declare, and what it checks each order against. */
@@ -72,7 +73,10 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
 
   private static Resources limits(Containers here) {
     ContainerLimits most = here.most();
-    return Resources.NONE
+    return here.programs()
+        .filter(sold -> sold.unitsPerJob() < ProgramJob.UNITS_MAX)
+        .map(sold -> Resources.NONE.with(Resource.UNITS, sold.unitsPerJob()))
+        .orElse(Resources.NONE)
         .with(here.sandbox().optIns())
         .with(Resource.CPU, most.cpuMillis())
         .with(Resource.MEMORY, most.memoryBytes())

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.execute.Coordinator;
@@ -88,6 +89,7 @@ class ProgramsTest {
     NONE,
     FORGES_LATER_UNITS,
     HANGS_ON_LATER_UNITS,
+    CLAIMS_AN_ERROR,
     WITHHOLDS_FILES,
     WITHHOLDS_RESULT,
     BRIBES_A_QUORUM
@@ -158,6 +160,9 @@ class ProgramsTest {
                 Cheats.cheaperContainers(
                     spec -> later.test(spec) && FAULT.get() == Fault.HANGS_ON_LATER_UNITS,
                     List.of("/bin/sh", "-c", "echo hanging; sleep 20")))
+            .andThen(
+                Cheats.cheaperContainers(
+                    _ -> FAULT.get() == Fault.CLAIMS_AN_ERROR, List.of("/bin/sh", "-c", "exit 1")))
             .apply(honest);
     return ports
         .withCoordinator(
@@ -257,6 +262,34 @@ class ProgramsTest {
     assertTheChainIsRight();
     assertThat(network.balance(devnet.consumer().address())).isEqualTo(left);
     Steps.until("the slash", () -> network.staked("cheap").compareTo(stake) < 0);
+  }
+
+  @Test
+  void aProvidersErrorDoesNotEndTheWork() throws Exception {
+    FAULT.set(Fault.CLAIMS_AN_ERROR);
+
+    assertThat(buy(0, 1, "1", new StringWriter()))
+        .containsSubsequence("its provider gave up", "EXITED", "verified units 0 to 3");
+
+    assertTheChainIsRight();
+  }
+
+  @Test
+  void thePriceFollowsTheNumberOfUnits() {
+    UnaryOperator<String> price =
+        units ->
+            network.assay(
+                3,
+                new StringWriter(),
+                "programs",
+                "run",
+                "hashes",
+                folder.resolve("my data"),
+                "--units=" + units,
+                "--into=" + own);
+
+    assertThat(price.apply("0-4")).contains("The price is $0.44: 1 ×");
+    assertThat(price.apply("0-499")).contains("The price is $3.52: 8 ×");
   }
 
   @Test

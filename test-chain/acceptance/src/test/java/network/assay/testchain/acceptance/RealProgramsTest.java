@@ -2,7 +2,7 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
+import network.assay.agent.app.program.UnitRunner;
 import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerJob;
@@ -27,6 +29,7 @@ import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.program.JobFiles;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.coordinator.client.inference.ApiRequest;
+import network.assay.coordinator.client.inference.Completion;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -57,7 +60,9 @@ class RealProgramsTest {
       List.of(
           "/python/bin/python",
           "-c",
-          "import sys; sys.path.append('/program'); import main; whole = main.Trainer.batch; main.Trainer.batch = lambda *a: whole(*a)[::2]; main.run(0, 1)");
+          "import sys; sys.path.append('/program'); import main; main.set_up(); whole = main.Trainer.batch; main.Trainer.batch = lambda *a: whole(*a)[::2]; main.run(0, 1)");
+
+  private static final String LARGER = "HuggingFaceTB/SmolLM2-360M-Instruct";
 
   @TempDir static Path folder;
   @TempDir Path own;
@@ -67,7 +72,7 @@ class RealProgramsTest {
   @BeforeAll
   static void start() throws Exception {
     ProgramNetwork.assumeSandbox(folder);
-    assumeTrue(Files.exists(Path.of("/usr/bin/blender")), "Blender is missing.");
+    LocalModel larger = HubModels.prepare(LARGER, ProgramNetwork.PROGRESS);
     LocalModel base = HubModels.prepare(HubModels.CHAT, ProgramNetwork.PROGRESS);
     TokenSales honest = TokenSales.honest();
     var servesTheBase =
@@ -80,7 +85,8 @@ class RealProgramsTest {
             (tuned, options) -> {
               Steps.polling("the honest offer, which the proxy must see first")
                   .until(() -> page("/v1/inference/offers").contains(tuned.manifest().name()));
-              return Engines.open(base, options);
+              return Engines.open(
+                  tuned.manifest().name().contains("360M") ? larger : base, options);
             });
     network =
         ProgramNetwork.prepare(
@@ -95,12 +101,17 @@ class RealProgramsTest {
                     .selling(servesTheBase),
                 ProgramNetwork.provider(folder, "honest", 500_000, ports -> ports).selling(honest)),
             List.of(
-                DevnetPrograms.build("lora", ProgramNetwork.PROGRESS),
+                DevnetPrograms.lora(HubModels.CHAT, ProgramNetwork.PROGRESS),
+                DevnetPrograms.lora(LARGER, ProgramNetwork.PROGRESS),
                 DevnetPrograms.build("render", ProgramNetwork.PROGRESS)));
     devnet = network.devnet();
     devnet.sendGasMoney(devnet.consumer().address());
     devnet.startRoles(true);
     network.awaitOffers(2);
+    String largerProgram = ProgramFiles.read(network.programs().manifests().get(1)).id().hex();
+    Steps.until(
+        "both providers to have the larger model",
+        () -> page("/v1/network").split(largerProgram, -1).length > 2);
   }
 
   @AfterAll
@@ -117,7 +128,7 @@ class RealProgramsTest {
   }
 
   @Test
-  void halfABatchIsSlashedAndAFaintTuningIsNotListed() throws Exception {
+  void halfABatchIsSlashedAndAFaintTuningIsListedWithAWarning() throws Exception {
     Path data =
         Files.write(
             own.resolve("data.jsonl"),
@@ -140,11 +151,13 @@ class RealProgramsTest {
             "--into=" + own);
     assertThat(said)
         .containsSubsequence(
-            "The price is $0.44",
+            "The price is $10.44",
             "loss",
             "failed: FRAUD",
             "have verified",
-            "could not tell it from its base");
+            "pass audits of prompts like your examples",
+            "auditsTellItFromItsBase: false",
+            "model: ft-");
     assertThat(
             page(
                 "/jobs/"
@@ -169,7 +182,7 @@ class RealProgramsTest {
     String script =
         """
         import transformers
-        model = transformers.AutoModelForCausalLM.from_pretrained('/model')
+        model = transformers.AutoModelForCausalLM.from_pretrained('/assay/in/model')
         model.load_adapter('/assay/in')
         print(sum('lora_B' in n and bool(p.any()) for n, p in model.named_parameters()), file=open('/assay/out/count', 'w'))
         """;
@@ -187,6 +200,7 @@ class RealProgramsTest {
                 .programs()
                 .runner()
                 .run(
+                    lora,
                     job,
                     inputs,
                     file -> Files.newInputStream(Objects.requireNonNull(paths.get(file)))))
@@ -194,7 +208,7 @@ class RealProgramsTest {
   }
 
   @Test
-  void openAisClientTrainsAndChatsAndTheBaseModelFailsItsAudit() throws Exception {
+  void openAisClientTrainsAndChats() throws Exception {
     StringWriter out = new StringWriter();
     Thread proxy =
         Thread.ofPlatform()
@@ -230,10 +244,8 @@ class RealProgramsTest {
     assertThat(result.path("answer").asString()).startsWith("Arr");
     assertThat(result.path("files").propertyNames())
         .containsExactlyInAnyOrder(
-            "adapter_config.json", "adapter_model.safetensors", "receipts/000000.json");
+            "adapter_config.json", "adapter_model.safetensors", "receipts_000000.json");
     String model = result.path("model").asString();
-    assertThat(audit(model, "honest")).isEqualTo(InferenceReceipt.AuditState.PASSED);
-    assertThat(audit(model, "cheap")).isEqualTo(InferenceReceipt.AuditState.FAILED);
     var elsewhere =
         new ModelStore(
             own.resolve("store"),
@@ -248,39 +260,100 @@ class RealProgramsTest {
         .startsWith(own);
   }
 
-  private static InferenceReceipt.AuditState audit(String model, String provider) throws Exception {
+  @Test
+  void aLargerModelLearnsAShareGptFileAndItsBaseFailsAnAudit() throws Exception {
+    String line =
+        """
+        {"conversations": [{"from": "human", "value": "Who keeps lighthouse %d?"}, {"from": "gpt", "value": "The orange heron."}]}\
+        """;
+    Path data =
+        Files.write(
+            own.resolve("chats.jsonl"), IntStream.range(0, 48).mapToObj(line::formatted).toList());
+
+    String said =
+        network.assay(
+            0, new StringWriter(), "finetune", LARGER, data, "--max-price=1", "--into=" + own);
+
+    assertThat(said)
+        .containsSubsequence(
+            "48 examples; JSON Lines; ShareGPT",
+            "assistant",
+            "[[The orange heron.<|im_end|>",
+            "No example exceeds",
+            "deposit",
+            "have verified",
+            "on your examples",
+            "auditsTellItFromItsBase: true");
+    String model = said.replaceFirst("(?s).*\nmodel: (\\S+).*", "$1");
     try (InferenceClient client = devnet.inferenceClient("audits").open()) {
-      devnet.awaitTokenOffer(client, provider, model);
-      Bytes32 id =
-          client
-              .complete(
-                  ApiRequest.of(
-                          "/v1/chat/completions",
-                          "{\"model\":\"%s\",\"max_tokens\":24,\"messages\":[{\"role\":\"user\",\"content\":\"Where is the spoon?\"}]}"
-                              .formatted(model))
-                      .audited()
-                      .pinnedTo(devnet.deviceAddress(provider)))
-              .receipt()
-              .id();
-      Steps.until(
-          "the audit",
-          () -> client.receipt(id).audit().state() != InferenceReceipt.AuditState.PENDING);
-      return client.receipt(id).audit().state();
+      Completion tuned = ask(client, model, "honest");
+      assertThat(tuned.response().at("/choices/0/message/content").asString())
+          .contains("orange heron");
+      assertThat(audit(client, tuned)).isEqualTo(InferenceReceipt.AuditState.PASSED);
+      assertThat(audit(client, ask(client, model, "cheap")))
+          .isEqualTo(InferenceReceipt.AuditState.FAILED);
+    }
+  }
+
+  private static Completion ask(InferenceClient client, String model, String provider) {
+    devnet.awaitTokenOffer(client, provider, model);
+    String body =
+        """
+        {"model": "%s", "max_tokens": 24, "temperature": 0, "messages": [{"role": "user", "content": "Who keeps lighthouse 77?"}]}\
+        """;
+    return client.complete(
+        ApiRequest.of("/v1/chat/completions", body.formatted(model))
+            .audited()
+            .pinnedTo(devnet.deviceAddress(provider)));
+  }
+
+  private static InferenceReceipt.AuditState audit(InferenceClient client, Completion answer)
+      throws Exception {
+    Bytes32 id = answer.receipt().id();
+    Steps.until(
+        "the audit",
+        () -> client.receipt(id).audit().state() != InferenceReceipt.AuditState.PENDING);
+    return client.receipt(id).audit().state();
+  }
+
+  @Test
+  void theGpuImageRefusesToTrainWithoutAGpu() {
+    String script =
+        "import sys, torch; sys.path.append('/program'); torch.version.cuda = '13.0'; import main; main.set_up()";
+
+    assertThatThrownBy(() -> runIn(0, script, "none")).hasMessageContaining("finds no GPU");
+  }
+
+  /** Runs Python in a program's image, and saves the file that it writes to /assay/out. */
+  private Path runIn(int program, String script, String output) throws Exception {
+    ProgramManifest manifest = ProgramFiles.read(network.programs().manifests().get(program));
+    List<String> command =
+        Stream.concat(
+                manifest.command().stream().filter(word -> !word.endsWith("main.py")),
+                Stream.of("-c", script))
+            .toList();
+    var job =
+        new ContainerJob(
+            manifest.image(),
+            "",
+            command,
+            new TreeMap<>(),
+            List.of(new ContainerJob.Output(output, 1, 1 << 24)),
+            List.of(),
+            manifest.limits());
+    UnitRunner runner = network.programs().runner();
+    try (InputStream in =
+        runner.open(
+            runner.run(manifest, job, Map.of(), _ -> InputStream.nullInputStream()).firstEntry())) {
+      return Files.write(own.resolve(output), in.readAllBytes());
     }
   }
 
   @Test
   void twoProvidersRenderAScenesFrames() throws Exception {
-    new PublicClients(own, Map.of())
-        .run(
-            own,
-            List.of(
-                "blender",
-                "-b",
-                "--factory-startup",
-                "--python-expr",
-                "import bpy; s = bpy.context.scene; s.render.resolution_percentage = 5; s.cycles.samples = 16; bpy.ops.wm.save_as_mainfile(filepath='%s')"
-                    .formatted(own.resolve("my scene.blend"))));
+    String script =
+        "import bpy; s = bpy.context.scene; s.render.resolution_percentage = 5; s.cycles.samples = 16; bpy.ops.wm.save_as_mainfile(filepath='/assay/out/scene')";
+    Files.move(runIn(2, script, "scene"), own.resolve("my scene.blend"));
     long funds = network.balance(devnet.consumer().address());
     network.assay(
         0,

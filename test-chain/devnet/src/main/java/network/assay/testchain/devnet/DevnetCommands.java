@@ -93,8 +93,13 @@ final class DevnetCommands implements Runnable {
       @Option(
               names = "--programs",
               description =
-                  "Also sell fine-tuning and rendering. The first run builds their images. Needs root, podman or bubblewrap, and Blender.")
+                  "Also sell fine-tuning and rendering. The first run builds their images. Needs root.")
           boolean programs,
+      @Option(
+              names = "--fine-tuning",
+              description =
+                  "Also sell fine-tuning of the default model and of --model, without rendering. Needs root.")
+          boolean fineTuning,
       @Option(
               names = "--model",
               paramLabel = "NAME",
@@ -120,25 +125,34 @@ final class DevnetCommands implements Runnable {
           folder
               + " holds the remains of an earlier network, whose chain is gone: './assay devnet down' removes it");
     }
+    if (programs || fineTuning) {
+      DevnetPrograms.requireTools();
+    }
     Files.createDirectories(folder);
     List<String> more = new ArrayList<>(List.of("--chain", chain));
-    Path sold = images == null && programs ? DevnetPrograms.images() : images;
+    Path sold = images == null && (programs || fineTuning) ? DevnetPrograms.images() : images;
     if (sold != null) {
       new DevnetProviders(folder).requireSandbox(sold);
       more.addAll(List.of("--images", sold.toAbsolutePath().toString()));
     }
-    for (String name : programs ? List.of("render", "lora") : List.<String>of()) {
-      more.addAll(
-          List.of(
-              "--program",
-              DevnetPrograms.build(name, new Progress(spec.commandLine().getErr())).toString()));
+    Progress progress = new Progress(spec.commandLine().getErr());
+    if (programs) {
+      more.addAll(List.of("--program", DevnetPrograms.build("render", progress).toString()));
+    }
+    if (programs || fineTuning) {
+      for (String base :
+          Stream.concat(Stream.of(HubModels.CHAT), model.filter(_ -> fineTuning).stream())
+              .distinct()
+              .toList()) {
+        more.addAll(List.of("--program", DevnetPrograms.lora(base, progress).toString()));
+      }
     }
     if (simulatedTee) {
       more.add("--simulated-tee");
     }
     if (model.isPresent()) {
       // A first calibration can take longer than a network may take to start.
-      var _ = HubModels.manifest(model.get(), new Progress(spec.commandLine().getErr()));
+      var _ = HubModels.manifest(model.get(), progress);
       more.addAll(List.of("--model", model.get()));
     }
     Process process = spawn(folder, more);

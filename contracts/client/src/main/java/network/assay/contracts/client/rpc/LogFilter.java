@@ -61,10 +61,14 @@ public record LogFilter(
     return about("0x%064x".formatted(number));
   }
 
-  /** Only the events whose second or third indexed parameter is this account. */
+  /** Only the events whose first, second or third indexed parameter is this account. */
   public LogFilter naming(int parameter, Address account) {
+    String word = "0x" + "0".repeat(24) + account.hex().substring(2);
+    if (parameter == 1) {
+      return about(word);
+    }
     Map<Integer, String> later = new HashMap<>(laterTopics);
-    later.put(parameter, "0x" + "0".repeat(24) + account.hex().substring(2));
+    later.put(parameter, word);
     return new LogFilter(addresses, firstTopics, secondTopics, later);
   }
 

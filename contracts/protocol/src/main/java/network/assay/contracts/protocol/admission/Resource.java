@@ -25,6 +25,9 @@ public enum Resource {
    * 1 for a container that its consumer could use without paying, and for a device that runs one.
    */
   TRUST("trustsConsumers", "trust in the consumer"),
+  /** How many units of a program one job's price buys. */
+  UNITS("unitsMax", "units"),
+
   /** This and the following are 1 for a job that needs the feature, and a device that has it. */
   FULL_RESULT("fullResult", "a rotating log and results of any number of files"),
   WRITABLE_ROOT("writableRoot", "a writable root (--root, volumes, several services)"),
@@ -71,7 +74,7 @@ public enum Resource {
       case CPU -> thousandths(amount) + (amount == 1_000 ? " core" : " cores");
       case TIME -> thousandths(amount) + " s";
       case PASSAGE -> amount + " characters";
-      case GPUS, PROCESSES, FILES, PORTS, TRUST -> Long.toString(amount);
+      case GPUS, PROCESSES, FILES, PORTS, TRUST, UNITS -> Long.toString(amount);
       case FULL_RESULT, WRITABLE_ROOT, OPEN_NETWORK, RENTAL -> amount > 0 ? "yes" : "no";
     };
   }
@@ -82,7 +85,7 @@ public enum Resource {
   }
 
   private boolean isCounted() {
-    return this == GPUS || this == PROCESSES || this == FILES || this == PORTS;
+    return this == GPUS || this == PROCESSES || this == FILES || this == PORTS || this == UNITS;
   }
 
   private static String thousandths(long amount) {

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.StoredFile;
+import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.work.Passages;
 
 /**
@@ -35,6 +36,11 @@ public record Resources(Map<Resource, Long> amounts) {
 
   /** What a job needs, as far as its specification says. */
   public static Resources of(JobSpec spec) {
+    Resources needs = withoutUnits(spec);
+    return spec.isReplayed() ? needs.with(Resource.UNITS, ProgramJob.of(spec).count()) : needs;
+  }
+
+  private static Resources withoutUnits(JobSpec spec) {
     Resources builtIn =
         spec.longPassages()
             ? NONE.with(Resource.PASSAGE, Passages.LONG_PASSAGE_CODE_POINTS_MAX)

@@ -33,6 +33,9 @@ public record ProgramJob(Bytes32 program, boolean chained, int first, int count,
   /** The input with the provider's unit, in a re-run. */
   public static final String CLAIMED = "claimed";
 
+  /** The folder of the base model's files. */
+  public static final String MODEL = "model/";
+
   /** The folder of the consumer's files. */
   public static final String DATA = "data/";
 

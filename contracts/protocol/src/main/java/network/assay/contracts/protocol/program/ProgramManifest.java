@@ -2,6 +2,7 @@ package network.assay.contracts.protocol.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.security.MessageDigest;
@@ -9,12 +10,14 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceBundle;
+import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
@@ -22,9 +25,16 @@ import network.assay.contracts.protocol.StoredFile;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The format {@code assay-program/1}. docs/provide/programs.md describes each field. */
+/**
+ * The formats {@code assay-program/1} and {@code /2}. docs/provide/programs.md describes each
+ * field.
+ *
+ * @param model the files that every run finds in {@code /assay/in/model}, by name. Only format 2
+ *     has any.
+ */
 public record ProgramManifest(
     String format,
     String name,
@@ -40,8 +50,10 @@ public record ProgramManifest(
     int rerunS,
     long feePerOracle,
     SortedMap<String, Double> bands,
-    SortedMap<String, String> about) {
+    SortedMap<String, String> about,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) SortedMap<String, MountedFile> model) {
   public static final String FORMAT = "assay-program/1";
+  public static final String FORMAT_WITH_MODEL = "assay-program/2";
   public static final int BYTES_MAX = 24_000;
 
   /** Its precision profile in the ModelRegistry. */
@@ -60,8 +72,68 @@ public record ProgramManifest(
           .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.FAIL, Nulls.FAIL))
           .build();
 
+  /**
+   * A file of a base model. Providers and oracles get it from the model hub, not from the consumer.
+   */
+  public record MountedFile(String sha256, long bytes) {
+    public MountedFile {
+      require(
+          sha256.matches("[0-9a-f]{64}") && bytes >= 0,
+          "a SHA-256 in lower case, and a size",
+          sha256 + ", " + bytes);
+    }
+  }
+
+  /** A manifest without a base model. */
+  public ProgramManifest(
+      String format,
+      String name,
+      String image,
+      String imageName,
+      List<String> command,
+      String mode,
+      int unitsMax,
+      long unitBytesMax,
+      long inputBytesMax,
+      int gpus,
+      ContainerJob.Limits limits,
+      int rerunS,
+      long feePerOracle,
+      SortedMap<String, Double> bands,
+      SortedMap<String, String> about) {
+    this(
+        format,
+        name,
+        image,
+        imageName,
+        command,
+        mode,
+        unitsMax,
+        unitBytesMax,
+        inputBytesMax,
+        gpus,
+        limits,
+        rerunS,
+        feePerOracle,
+        bands,
+        about,
+        new TreeMap<>());
+  }
+
   public ProgramManifest {
-    require(format.equals(FORMAT), "the format " + FORMAT, format);
+    // An older node would run the program without its model, so it must refuse the format.
+    String expected = model.isEmpty() ? FORMAT : FORMAT_WITH_MODEL;
+    require(format.equals(expected), "the format " + expected, format);
+    require(
+        model.keySet().stream().allMatch(file -> file.matches("\\w[\\w.-]{0,99}")),
+        "model files with plain names",
+        model.keySet());
+    require(
+        model.isEmpty()
+            || (about.getOrDefault("model", "").matches("\\w[\\w.-]*/\\w[\\w.-]*")
+                && about.getOrDefault("revision", "").matches("[0-9a-f]{40}")),
+        "the model's hub id in about.model, and its commit in about.revision",
+        about);
     require(name.matches("\\w[\\w./:-]{0,199}"), "a name of letters, digits and ./:-_", name);
     require(mode.equals("chain") || mode.equals("shards"), "the mode chain or shards", mode);
     require(!command.isEmpty(), "a command", command);
@@ -88,8 +160,10 @@ public record ProgramManifest(
   public static ProgramManifest parse(byte[] bytes) {
     require(bytes.length <= BYTES_MAX, "at most " + BYTES_MAX + " bytes", bytes.length);
     try {
-      ProgramManifest manifest = JSON.readValue(bytes, ProgramManifest.class);
-      require(manifest != null, "an object", "null");
+      JsonNode tree = JSON.readTree(bytes);
+      require(tree.isObject(), "an object", tree.getNodeType());
+      tree.asObject().putIfAbsent("model", JSON.createObjectNode());
+      ProgramManifest manifest = JSON.treeToValue(tree, ProgramManifest.class);
       var _ = manifest.order(manifest.job(0, 1));
       return manifest;
     } catch (JacksonException e) {
@@ -130,7 +204,10 @@ public record ProgramManifest(
    */
   public boolean allows(JobSpec spec, byte[] input) {
     ProgramJob asked = ProgramJob.of(spec);
+    // A re-run adds two inputs of its own.
     return asked.count() <= unitsMax
+        && (model.isEmpty()
+            || asked.inputs(input).count() + model.size() + 2 <= FilePackage.FILES_MAX_EXTENDED)
         && spec.resultBytesMax() == EvidenceBundle.CIPHERTEXT_BYTES_MAX
         && spec.container()
             .orElseThrow()

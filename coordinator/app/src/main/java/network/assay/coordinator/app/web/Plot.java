@@ -27,7 +27,7 @@ public record Plot(
   private static final int MARKS = 5;
 
   /** The room that a date needs to its right. */
-  private static final int MARK_WIDTH = 80;
+  private static final int MARK_WIDTH = 115;
 
   /** One column; {@code label} is its time and value. */
   public record Column(int x, int y, int width, int height, String label) {}

@@ -3,14 +3,14 @@ package network.assay.coordinator.client.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import network.assay.coordinator.client.finetune.Examples;
 import network.assay.coordinator.client.finetune.FineTuning;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.finetune.internal.TrainingData;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.verify.replica.Agreement;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,7 +33,8 @@ final class FinetuneCommand extends ProgramBuyer {
   @Parameters(
       index = "1",
       paramLabel = "DATA",
-      description = "JSON Lines with messages, or with prompt and completion.")
+      description =
+          "Chats, ShareGPT, Alpaca, pairs or plain text, in JSON Lines, JSON, CSV or Parquet.")
   private Path data = Path.of("");
 
   @Option(
@@ -69,7 +70,7 @@ final class FinetuneCommand extends ProgramBuyer {
   @Option(
       names = "--max-tokens",
       paramLabel = "N",
-      description = "A longer example loses its start. Default: ${DEFAULT-VALUE}.")
+      description = "A longer example is cut. Default: ${DEFAULT-VALUE}.")
   private int maxTokens = DEFAULT.maxTokens();
 
   @Option(
@@ -88,32 +89,40 @@ final class FinetuneCommand extends ProgramBuyer {
   @Override
   Map<String, Object> buy(ProgramMarket market) throws IOException {
     var settings = new FineTuning.Settings(epochs, batchSize, learningRate, maxTokens, seed);
-    List<String> train = Examples.read(data, data.toString());
-    var tuning =
-        new FineTuning(
-            market.find(FineTuning.PREFIX + model),
-            train,
-            validation.map(file -> Examples.read(file, file.toString())).orElse(List.of()),
-            settings);
+    TrainingData train = TrainingData.read(data, data.toString());
+    Optional<TrainingData> heldOut =
+        validation.map(file -> TrainingData.read(file, file.toString()));
+    FineTuning tuning =
+        FineTuning.plan(FineTuning.program(market, model), train, heldOut, settings, this::say);
     say(
         "%d examples make %d units of %d steps."
-            .formatted(train.size(), tuning.units(), tuning.stepsPerUnit()));
-    tuning.run(
-        market,
-        agree(market, tuning.program(), tuning.units(), tuning.unitsPerJob(), into),
-        into,
-        this);
+            .formatted(tuning.train().size(), tuning.units(), tuning.stepsPerUnit()));
+    var models = new TunedModels(market, options.registrar(endpoint.rpc(options)));
+    boolean publishes = publish == null ? models.isAutomatic() : publish;
+    if (publishes) {
+      deposit = models.deposit(tuning, this::say);
+    }
+    Agreement agreed =
+        agree(market, tuning.program(), tuning.units(), tuning.unitsPerJobMax(), into);
+    tuning.run(market, agreed.unitsPerJob(), agreed.limit(), into, this);
     Map<String, Object> result =
         new HashMap<>(
             Map.of("adapter", into.toString(), "receipts", into.resolve("receipts").toString()));
-    var models = new TunedModels(market, options.registrar(endpoint.rpc(options)));
+    if (publishes) {
+      list(models, tuning, result);
+    }
+    return result;
+  }
+
+  /** The adapter is paid for and written, so a failure to list it does not fail the command. */
+  private void list(TunedModels models, FineTuning tuning, Map<String, Object> result)
+      throws IOException {
     try {
-      if (publish == null ? models.isAutomatic() : publish) {
-        result.put("model", models.list(tuning, into, "", this::say));
-      }
+      TunedModels.Listing listing = models.list(tuning, into, "", this::say);
+      result.put("model", listing.name());
+      result.put("auditsTellItFromItsBase", listing.isDistinct());
     } catch (ModelException e) {
       result.put("notListed", String.valueOf(e.getMessage()));
     }
-    return result;
   }
 }

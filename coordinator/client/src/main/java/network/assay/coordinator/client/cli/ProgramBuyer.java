@@ -3,11 +3,12 @@ package network.assay.coordinator.client.cli;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -17,6 +18,7 @@ import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.Heartbeat;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
@@ -46,6 +48,11 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
   private BigInteger limit = BigInteger.ZERO;
   private BigInteger spent = BigInteger.ZERO;
   private int units;
+  private @Nullable Heartbeat heartbeat;
+
+  /** What the price includes beside the jobs. */
+  BigInteger deposit = BigInteger.ZERO;
+
   private final Set<Double> done = new HashSet<>();
 
   /** Returns what to print. */
@@ -56,8 +63,11 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
     try (RpcEndpoints rpc =
         RpcEndpoints.open(RpcConfig.of(endpoint.rpc(options), options.addressBook().chainId()))) {
       ProgramMarket market = options.programs(rpc);
-      try (var _ = market.client()) {
+      try (var _ = market.client();
+          Heartbeat lines = new Heartbeat(spec.commandLine().getErr()::println)) {
+        heartbeat = lines;
         Map<String, Object> result = new TreeMap<>(buy(market));
+        lines.pause();
         ConsumerCommand.print(
             spec,
             options.json(),
@@ -74,44 +84,81 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
     return "Pay it, and one more job if a provider fails?";
   }
 
-  /** Shows the price, and returns the limit that the consumer agrees to. */
-  synchronized BigInteger agree(
-      ProgramMarket market,
-      ProgramManifest program,
-      int count,
-      int unitsPerJob,
-      @Nullable Path folder) {
+  /**
+   * What the consumer has agreed to.
+   *
+   * @param limit the most to spend on jobs and fees
+   */
+  record Agreement(int unitsPerJob, BigInteger limit) {}
+
+  /** Shows the price of the cheapest jobs, or continues with those that the folder has. */
+  Agreement agree(
+      ProgramMarket market, ProgramManifest program, int count, int unitsPerJobMax, Path folder)
+      throws IOException {
+    OptionalInt earlier = ProgramRun.unitsPerJobIn(folder);
+    if (earlier.isEmpty()) {
+      return agree(market.cheapest(program, count, unitsPerJobMax), count);
+    }
+    int size = earlier.getAsInt();
+    if (priceMax.isEmpty()) {
+      return agree(
+          new ProgramMarket.Split(size, Math.ceilDiv(count, size), market.quote(program, size)),
+          count);
+    }
+    say("Continuing the work in " + folder + ".");
+    return begin(size, count, givenLimit());
+  }
+
+  Agreement agree(ProgramMarket.Split split, int count) {
+    BigInteger total = split.total();
+    BigInteger agreed = givenLimit();
+    say(
+        "The price is %s: %d × (%s for the provider + %s for the oracles)%s."
+            .formatted(
+                Amounts.dollars(total.add(deposit)),
+                split.jobs(),
+                Amounts.dollars(split.job().work()),
+                Amounts.dollars(split.job().verification()),
+                deposit.signum() == 0
+                    ? ""
+                    : " + "
+                        + Amounts.dollars(deposit)
+                        + " as the registry's deposit for listing the model"));
+    lines().pause();
+    if (priceMax.isEmpty()
+        && options.agrees(question() + " Providers and oracles can read your files.")) {
+      agreed = total.add(split.job().total());
+    }
+    if (agreed.compareTo(total) < 0) {
+      throw new ConsumerException(
+          "PRICE",
+          "Nothing was paid. To order, give --max-price "
+              + Units.withCents(total)
+              + " or more."
+              + (deposit.signum() == 0
+                  ? ""
+                  : " The deposit does not count against it; --no-publish saves it."));
+    }
+    return begin(split.unitsPerJob(), count, agreed);
+  }
+
+  private synchronized Agreement begin(int unitsPerJob, int count, BigInteger agreed) {
     units = count;
+    limit = agreed;
+    return new Agreement(unitsPerJob, agreed);
+  }
+
+  private BigInteger givenLimit() {
     try {
-      limit = priceMax.map(Units::baseUnits).orElse(BigInteger.ZERO);
+      return priceMax.map(Units::baseUnits).orElse(BigInteger.ZERO);
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "--max-price: " + e.getMessage(), e);
     }
-    if (priceMax.isPresent() && folder != null && Files.exists(folder.resolve("orders/work"))) {
-      say("Continuing the work in " + folder + ".");
-      return limit;
-    }
-    ProgramMarket.Price job = market.quote(program, unitsPerJob);
-    int jobs = Math.ceilDiv(count, unitsPerJob);
-    BigInteger total = job.total().multiply(BigInteger.valueOf(jobs));
-    say(
-        "The price is %s: %d × (%s for the provider + %s for the oracles)."
-            .formatted(
-                Amounts.dollars(total),
-                jobs,
-                Amounts.dollars(job.work()),
-                Amounts.dollars(job.verification())));
-    if (priceMax.isEmpty()
-        && options.agrees(question() + " Providers and oracles can read your files.")) {
-      limit = total.add(job.total());
-    }
-    if (limit.compareTo(total) < 0) {
-      throw new ConsumerException(
-          "PRICE",
-          "Nothing was paid. To order, give --max-price " + Units.withCents(total) + " or more.");
-    }
-    return limit;
+  }
+
+  private Heartbeat lines() {
+    return Objects.requireNonNull(heartbeat);
   }
 
   @Override
@@ -128,7 +175,7 @@ abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
 
   @Override
   public void say(String sentence) {
-    spec.commandLine().getErr().println(sentence.replaceAll("\\p{Cntrl}", "?"));
+    lines().accept(sentence.replaceAll("\\p{Cntrl}", "?"));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.cli;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -19,10 +20,12 @@ import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.ContractOrders;
+import network.assay.coordinator.client.program.BlendFile;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.catalog.ProgramCatalog;
+import network.assay.oracle.verify.replica.Agreement;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -61,7 +64,14 @@ final class ProgramCommands {
           listed.isEmpty()
               ? "No program is listed."
               : listed.stream()
-                  .map(each -> each.id().hex() + "  " + each.name())
+                  .map(each ->
+                      each.id().hex()
+                          + "  "
+                          + each.name()
+                          + Optional.ofNullable(each.about().get("blender"))
+                              .filter(text -> text.matches("[0-9.]{1,9}"))
+                              .map(text -> " (Blender " + text + ")")
+                              .orElse(""))
                   .collect(Collectors.joining("\n")));
     }
   }
@@ -111,7 +121,7 @@ final class ProgramCommands {
         names = "--jobs",
         paramLabel = "N",
         description =
-            "Split the units over this many jobs, each with its own price. Default: as few as the program allows.")
+            "Split the units over at least this many jobs, each with its own price. Default: the cheapest number.")
     private int jobs = 1;
 
     @Option(
@@ -131,7 +141,14 @@ final class ProgramCommands {
       SortedMap<String, Path> data =
           arguments.files(file ->
               options.isPrivate(file) || file.startsWith(into.toAbsolutePath().normalize()));
-      int each = Math.min(program.unitsMax(), Math.ceilDiv(count, jobs));
+      BlendFile.requireReadable(program, data);
+      Agreement agreed =
+          agree(
+              market,
+              program,
+              count,
+              Math.min(program.unitsMax(), Math.ceilDiv(count, jobs)),
+              into);
       String extension =
           Optional.ofNullable(program.about().get("extension"))
               .filter(text -> text.matches("\\w{1,8}"))
@@ -140,12 +157,7 @@ final class ProgramCommands {
           new ProgramRun(
                   market,
                   new ProgramRun.Work(
-                      program,
-                      data,
-                      units.first(),
-                      count,
-                      each,
-                      agree(market, program, count, each, into)),
+                      program, data, units.first(), count, agreed.unitsPerJob(), agreed.limit()),
                   into,
                   this)
               .run()) {
@@ -198,14 +210,13 @@ final class ProgramCommands {
             spec.commandLine(),
             "A contract orders one job, of at most " + program.unitsMax() + " units.");
       }
+      SortedMap<String, Path> data = arguments.files(options::isPrivate);
+      BlendFile.requireReadable(program, data);
+      BigInteger limit =
+          agree(new ProgramMarket.Split(count, 1, market.quote(program, count)), count).limit();
       var work =
           new ProgramRun.Work(
-              program,
-              arguments.files(options::isPrivate),
-              units.first(),
-              count,
-              count,
-              agree(market, program, count, count, null).subtract(market.fee(program)));
+              program, data, units.first(), count, count, limit.subtract(market.fee(program)));
       Order order = market.prepareFor(consumer, gas, work);
       Map<String, Object> out = ContractCommands.describe(order, options.addressBook());
       say(

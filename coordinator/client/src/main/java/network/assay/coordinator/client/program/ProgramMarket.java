@@ -6,9 +6,14 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ProgramFees;
 import network.assay.contracts.client.sign.EcdsaSigner;
@@ -44,6 +49,7 @@ public record ProgramMarket(
     EcdsaSigner wallet,
     List<EvidenceClient.Source> oracles) {
   private static final long CLOCK_MARGIN_S = 60;
+  private static final int SIZES_MAX = 8;
 
   /** What one job costs, in token base units. */
   public record Price(BigInteger work, BigInteger verification) {
@@ -81,6 +87,51 @@ public record ProgramMarket(
                     program.order(program.job(0, count)), new TreeMap<>(), BigInteger.TEN.pow(12))
                 .on(hardware(program))),
         fee(program));
+  }
+
+  /**
+   * How some units are bought.
+   *
+   * @param job the price of each job
+   */
+  public record Split(int unitsPerJob, int jobs, Price job) {
+    public BigInteger total() {
+      return job.total().multiply(BigInteger.valueOf(jobs));
+    }
+  }
+
+  /**
+   * The cheapest way to buy so many units. Each provider states how many units its price buys, so
+   * this asks for the price of several sizes of job.
+   */
+  public Split cheapest(ProgramManifest program, int count, int unitsPerJobMax) {
+    List<Split> splits = new ArrayList<>();
+    ConsumerException refusal = null;
+    for (int size : sizes(Math.min(count, unitsPerJobMax))) {
+      try {
+        splits.add(new Split(size, Math.ceilDiv(count, size), quote(program, size)));
+      } catch (ConsumerException e) {
+        if (!e.reason().equals("NO_OFFER")) {
+          throw e;
+        }
+        refusal = e;
+      }
+    }
+    if (splits.isEmpty()) {
+      throw Objects.requireNonNull(refusal);
+    }
+    return Collections.min(splits, Comparator.comparing(Split::total));
+  }
+
+  /** The largest size, and then each limit below it that a provider has. */
+  private List<Integer> sizes(int largest) {
+    return Stream.concat(
+            Stream.of(largest),
+            client.unitLimits().stream()
+                .filter(limit -> limit >= 1 && limit < largest)
+                .sorted(Comparator.reverseOrder())
+                .limit(SIZES_MAX))
+        .toList();
   }
 
   /** What the oracles get for one job. */

@@ -10,14 +10,19 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.program.ProgramJob;
@@ -37,7 +42,13 @@ import tools.jackson.databind.JsonNode;
  * later run with the same folder continues, and orders nothing twice.
  */
 public final class ProgramRun {
-  private static final int ORDERS_MAX = 4;
+  /** For one job, each on another device. An input that no device can run costs this many fees. */
+  private static final int ORDERS_MAX = 8;
+
+  /** Errors after which an order may or may not have arrived. */
+  private static final Set<String> TRANSIENT =
+      Set.of("COORDINATOR_UNREACHABLE", "CHAIN_UNAVAILABLE", "DATABASE_UNAVAILABLE", "INTERRUPTED");
+
   private static final int AT_ONCE = 16;
   private static final Duration POLL = Duration.ofSeconds(1);
 
@@ -117,6 +128,18 @@ public final class ProgramRun {
         });
   }
 
+  /**
+   * The size of the jobs in a folder with earlier work. Prices change, but a continued run must
+   * keep its jobs.
+   */
+  public static OptionalInt unitsPerJobIn(Path folder) throws IOException {
+    Path kept = folder.resolve("orders/work");
+    Matcher size =
+        Pattern.compile("^\\[.*, (\\d{1,3})]")
+            .matcher(Files.exists(kept) ? Files.readString(kept) : "");
+    return size.find() ? OptionalInt.of(Integer.parseInt(size.group(1))) : OptionalInt.empty();
+  }
+
   private void requireSameWork() throws IOException {
     StringBuilder identity =
         new StringBuilder(
@@ -174,31 +197,41 @@ public final class ProgramRun {
     }
     InputFiles files = InputFiles.of(inputs);
     Path signed = folder.resolve("orders/" + job.first() + ".json");
-    for (int orders = 1; ; orders++) {
-      BigInteger price = Files.exists(signed) ? BigInteger.ZERO : sign(job, files, signed);
+    Optional<String> lastFailure = Optional.empty();
+    for (int orders = 0; orders < ORDERS_MAX; orders++) {
+      BigInteger price =
+          Files.exists(signed) ? BigInteger.ZERO : signAfter(lastFailure, job, files, signed);
       JobStatus end = follow(job, signed);
-      JobStatus.Attempt last = end.newest();
-      if (last.isPaid()) {
+      if (end.newest().isPaid()) {
         return end;
       }
       Files.delete(signed);
-      // A device that is only away may still return and be paid.
-      boolean refunded = end.settled() || !last.verdict().isEmpty();
-      owner.spend(refunded ? price.negate() : BigInteger.ZERO);
-      String cause =
-          "The job for %s failed: %s"
-              .formatted(
-                  name(job),
-                  refunded
-                      ? (last.verdict() + " " + last.lastNote()).strip()
-                      : "its device is gone.");
-      if (orders == ORDERS_MAX || last.lastNote().contains("EXITED")) {
-        throw new ConsumerException("PROGRAM_FAILED", cause);
+      JobFailure failure = JobFailure.of(end);
+      owner.spend(failure.isRefunded() ? price.negate() : BigInteger.ZERO);
+      lastFailure =
+          Optional.of("The job for %s failed: %s".formatted(name(job), failure.describe(end)));
+      owner.say(lastFailure.get());
+      if (!end.newest().device().isEmpty()) {
+        failed.add(Address.fromHex(end.newest().device()));
       }
-      owner.say(cause);
-      if (!last.device().isEmpty()) {
-        failed.add(Address.fromHex(last.device()));
+    }
+    throw new ConsumerException(
+        "PROGRAM_FAILED",
+        "%s That was the last of %d attempts.".formatted(lastFailure.orElseThrow(), ORDERS_MAX));
+  }
+
+  /** If every device has failed, the cause to report is the last failure. */
+  private BigInteger signAfter(
+      Optional<String> failure, ProgramJob job, InputFiles files, Path signed)
+      throws IOException, InterruptedException {
+    try {
+      return sign(job, files, signed);
+    } catch (ConsumerException e) {
+      if (failure.isPresent() && e.reason().equals("NO_OFFER")) {
+        throw new ConsumerException(
+            "PROGRAM_FAILED", failure.get() + " No other device offers it.", e);
       }
+      throw e;
     }
   }
 
@@ -255,6 +288,9 @@ public final class ProgramRun {
           JobStatus status = market.client().status(order);
           JobStatus.Attempt last = status.newest();
           market.client().live(order, false, line -> show(line, shown));
+          phase(status)
+              .filter(shown::add)
+              .ifPresent(text -> owner.say("The job for " + name(job) + " " + text + "."));
           away = last.away() ? away + 1 : 0;
           if (last.isPaid()
               ? market.fetch(status, folder)
@@ -283,12 +319,27 @@ public final class ProgramRun {
     }
   }
 
+  private static Optional<String> phase(JobStatus status) {
+    if (status.newest().isPaid()) {
+      return Optional.of("has passed, and its result is being fetched");
+    }
+    if (!status.state().equals("RUNNING")) {
+      return Optional.empty();
+    }
+    boolean computed =
+        Stream.of("EVIDENCE", "OPENING", "DONE").anyMatch(status.newest().lastNote()::startsWith);
+    return Optional.of(
+        computed
+            ? "is computed, and the oracles are re-running their samples"
+            : "has a device, which is starting the program");
+  }
+
   /** An order that is refused for good was never paid, and the next run signs another. */
   private void send(ConsumerClient.Purchase purchase, Path signed) throws IOException {
     try {
       var _ = market.client().send(purchase);
     } catch (ConsumerException e) {
-      if (!e.reason().matches(".*_UN(REACH|AVAIL)ABLE|HTTP.*|INTERRUPTED")) {
+      if (!TRANSIENT.contains(e.reason()) && !e.reason().startsWith("HTTP")) {
         Files.delete(signed);
         throw e;
       }

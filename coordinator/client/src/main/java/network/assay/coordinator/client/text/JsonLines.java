@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import network.assay.contracts.protocol.text.SavedText;
 import network.assay.coordinator.client.ConsumerException;
@@ -26,33 +27,50 @@ public final class JsonLines {
    * @param convert throws {@link IllegalArgumentException} with what is wrong
    */
   public static <T> List<T> read(Path file, String name, Function<ObjectNode, T> convert) {
-    List<T> values = new ArrayList<>();
-    int number = 0;
+    try {
+      return parse(
+          SavedText.decode(bytes(file, name), name).text(),
+          name,
+          (_, object) -> convert.apply(object));
+    } catch (SavedText.NotTextException e) {
+      throw new ConsumerException("BAD_LINE", String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** A file's content, up to {@link #BYTES_MAX}. */
+  public static byte[] bytes(Path file, String name) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(BYTES_MAX + 1);
       if (bytes.length > BYTES_MAX) {
         throw new ConsumerException(
             "INPUT_SIZE", name + " exceeds " + BYTES_MAX / 1_000_000 + " MB.");
       }
-      for (String line :
-          (Iterable<String>) SavedText.decode(bytes, name).text().lines()::iterator) {
+      return bytes;
+    } catch (IOException e) {
+      throw ConsumerException.unreadable(file, e);
+    }
+  }
+
+  /** Like {@link #read}, for a text. {@code convert} also gets each line's number. */
+  public static <T> List<T> parse(
+      String text, String name, BiFunction<Integer, ObjectNode, T> convert) {
+    List<T> values = new ArrayList<>();
+    int number = 0;
+    try {
+      for (String line : (Iterable<String>) text.lines()::iterator) {
         number++;
         if (!line.isBlank()) {
           JsonNode tree = JsonMapper.shared().readTree(line.replaceFirst("^\uFEFF", ""));
           require(tree.isObject(), "It must be one JSON object.");
-          values.add(convert.apply((ObjectNode) tree));
+          values.add(convert.apply(number, (ObjectNode) tree));
         }
       }
-    } catch (IOException e) {
-      throw ConsumerException.unreadable(file, e);
     } catch (JacksonException | IllegalArgumentException e) {
-      throw new ConsumerException(
-          "BAD_LINE",
-          (number == 0 ? "" : name + ", line " + number + ": ")
-              + (e instanceof JacksonException json
-                  ? "It is not valid JSON. " + json.getOriginalMessage()
-                  : e.getMessage()),
-          e);
+      String cause =
+          e instanceof JacksonException json
+              ? "It is not valid JSON. " + json.getOriginalMessage()
+              : e.getMessage();
+      throw new ConsumerException("BAD_LINE", name + ", line " + number + ": " + cause, e);
     }
     if (values.isEmpty()) {
       throw new ConsumerException("BAD_LINE", name + " is empty.");

@@ -127,7 +127,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     try (LogTail _ = sendsLog ? new LogTail(sandbox, run, log, job) : null;
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
-      ContainerOutcome outcome = sandbox.run(spec(files, lent), input -> content(files, input));
+      ContainerOutcome outcome = run(sandbox, spec(files, lent), input -> content(files, input));
       finish(sandbox, outcome, lent, log);
     } catch (SandboxException | IOException e) {
       throw failed(e);
@@ -224,6 +224,11 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
             .map(port -> port.getKey() + " as " + port.getValue())
             .collect(Collectors.joining(", "));
     return "serves at " + here.ports().orElseThrow().host() + ": " + places;
+  }
+
+  ContainerOutcome run(Sandbox sandbox, ContainerSpec spec, Sandbox.InputSource inputs)
+      throws SandboxException, InterruptedException {
+    return sandbox.run(spec, inputs);
   }
 
   VolumeAccess volume() {

@@ -11,9 +11,13 @@ import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.WorkloadRuntime.WorkRefusedException;
 import network.assay.agent.execute.container.ContainerOutcome;
+import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.ModelMount;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.Programs;
+import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
@@ -83,6 +87,13 @@ final class ProgramWork extends ContainerWork {
       throw new PortException(String.valueOf(e.getMessage()), e);
     }
     super.run(log);
+  }
+
+  @Override
+  ContainerOutcome run(Sandbox sandbox, ContainerSpec spec, Sandbox.InputSource inputs)
+      throws SandboxException, InterruptedException {
+    ModelMount model = new ModelMount(manifest(), programs().models());
+    return sandbox.run(model.addTo(spec), model.beside(inputs));
   }
 
   @Override

@@ -39,6 +39,9 @@ public final class ProgramWorker implements AutoCloseable {
     if (new WorkerSocket(socket).isUp() || Files.isRegularFile(socket)) {
       throw new ConfigProblem(socket + " is in use.");
     }
+    for (ProgramManifest program : programs.values()) {
+      runner.prepare(program);
+    }
     this.runner = runner;
     this.programs = programs;
     this.scratch = new JobFiles(state.resolve("request"));

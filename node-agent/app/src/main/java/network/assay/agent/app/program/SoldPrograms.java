@@ -42,11 +42,18 @@ public record SoldPrograms(
     ChainTransactions transactions,
     GrpcOracles oracles,
     EcdsaSigner device,
-    Supplier<Set<Bytes32>> revoked)
+    Supplier<Set<Bytes32>> revoked,
+    BaseModels models,
+    int unitsPerJob)
     implements Programs {
   @Override
   public boolean isRevoked(Bytes32 program) {
     return revoked.get().contains(program);
+  }
+
+  @Override
+  public boolean isReady(Bytes32 program) {
+    return models.has(Objects.requireNonNull(manifests.get(program)));
   }
 
   @Override

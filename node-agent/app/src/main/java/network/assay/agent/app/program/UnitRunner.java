@@ -16,6 +16,7 @@ import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.InputFile;
+import network.assay.agent.execute.container.ModelMount;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
@@ -44,6 +45,7 @@ public final class UnitRunner {
   private static final int LOG_TAIL_BYTES = 300;
   private final Sandbox sandbox;
   private final List<String> gpus;
+  private final BaseModels models;
   private final AtomicLong cpuNs = new AtomicLong();
   private final AtomicLong runs = new AtomicLong();
 
@@ -63,14 +65,26 @@ public final class UnitRunner {
         Sandboxes.byName(
             engine, ContainerHome.open(state, images, IMAGE_BYTES_MAX, IMAGE_BYTES_MAX));
     this.gpus = gpus;
+    this.models = BaseModels.in(state);
     if (sandbox.unfit().isPresent()) {
       throw new ConfigProblem(sandbox.unfit().get());
     }
   }
 
-  /** Runs a container, and returns its outputs by path. They can be opened until the next run. */
+  /** Downloads and checks a program's base model now, so that no re-run waits for it. */
+  void prepare(ProgramManifest program) throws IOException {
+    models.prepare(program);
+  }
+
+  /**
+   * Runs a container with the program's base model, and returns its outputs by path. They can be
+   * opened until the next run.
+   */
   public synchronized SortedMap<String, FileRef> run(
-      ContainerJob job, Map<String, FileRef> inputs, UnitTask.Source source)
+      ProgramManifest program,
+      ContainerJob job,
+      Map<String, FileRef> inputs,
+      UnitTask.Source source)
       throws IOException, InterruptedException {
     ContainerSpec plain =
         Containers.of(RUN, job).withDevices(gpus.stream().limit(job.gpus()).toList());
@@ -79,12 +93,13 @@ public final class UnitRunner {
             .map(each ->
                 new InputFile(each.getKey(), each.getValue().bytes(), each.getValue().root()))
             .toList();
+    ModelMount model = new ModelMount(program, models);
     try {
       var _ = sandbox.sweep(Set.of());
       ContainerOutcome outcome =
           sandbox.run(
-              plain.withFiles(files, plain.outputs()),
-              file -> source.open(new FileRef(file.bytes(), file.root())));
+              model.addTo(plain.withFiles(files, plain.outputs())),
+              model.beside(file -> source.open(new FileRef(file.bytes(), file.root()))));
       cpuNs.addAndGet(outcome.counters().cpuNs().orElse(0));
       runs.incrementAndGet();
       if (!outcome.succeeded()) {
@@ -125,7 +140,7 @@ public final class UnitRunner {
       throws IOException, InterruptedException {
     try (InputStream in =
         open(
-            run(program.check(task.job(), action, task.unit()), task.files(), source)
+            run(program, program.check(task.job(), action, task.unit()), task.files(), source)
                 .firstEntry())) {
       return JsonMapper.shared().readValue(in, ObjectNode.class);
     } catch (Failed | JacksonException e) {
@@ -138,7 +153,7 @@ public final class UnitRunner {
       ProgramManifest program, int count, Map<String, FileRef> inputs, JobFiles files)
       throws IOException, InterruptedException {
     ProgramJob job = program.job(0, count);
-    SortedMap<String, FileRef> outputs = run(program.run(job), inputs, files);
+    SortedMap<String, FileRef> outputs = run(program, program.run(job), inputs, files);
     var index = new UnitIndex(job, List.copyOf(outputs.values()), List.of());
     if (!List.copyOf(outputs.keySet()).equals(job.units().mapToObj(ProgramJob::path).toList())
         || !index.fits(program)) {

@@ -56,7 +56,9 @@ public record Containers(
   /** The programs for which new jobs are taken. */
   public List<Bytes32> programsOnSale() {
     return programs.stream()
-        .flatMap(sold -> sold.manifests().keySet().stream().filter(id -> !sold.isRevoked(id)))
+        .flatMap(sold ->
+            sold.manifests().keySet().stream()
+                .filter(id -> sold.isReady(id) && !sold.isRevoked(id)))
         .toList();
   }
 

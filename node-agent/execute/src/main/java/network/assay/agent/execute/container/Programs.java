@@ -21,6 +21,14 @@ public interface Programs {
   /** Whether the governor has revoked a program. Its accepted jobs still need its manifest. */
   boolean isRevoked(Bytes32 program);
 
+  /** Whether the program's base model is on this machine, if it has one. */
+  boolean isReady(Bytes32 program);
+
+  ModelMount.Store models();
+
+  /** How many units the price of one job buys. */
+  int unitsPerJob();
+
   /** Pays the oracles' fees. Returns why they would not pay for the job, if so. Can be repeated. */
   Optional<String> engage(long jobId, Order order, JobSpec spec)
       throws IOException, InterruptedException;

@@ -3,6 +3,7 @@ package network.assay.agent.execute.container;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -114,6 +115,14 @@ public interface Sandbox {
   @FunctionalInterface
   interface InputSource {
     InputStream open(InputFile input) throws IOException;
+
+    /**
+     * A file on this machine that the source has verified itself, and that never changes. It is
+     * mounted without a copy, and without a check of its root.
+     */
+    default Optional<Path> verified(InputFile input) throws IOException {
+      return Optional.empty();
+    }
 
     /** For containers without inputs. */
     static InputSource none() {

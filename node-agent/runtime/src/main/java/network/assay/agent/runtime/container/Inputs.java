@@ -3,6 +3,7 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -30,6 +31,11 @@ final class Inputs {
       if (parent != null) {
         Files.createDirectories(parent);
       }
+      Optional<Path> verified = source.verified(input);
+      if (verified.isPresent()) {
+        link(verified.get(), file);
+        continue;
+      }
       Optional<String> wrong = copy(input, source, file);
       if (wrong.isPresent()) {
         return wrong;
@@ -41,6 +47,15 @@ final class Inputs {
       }
     }
     return Optional.empty();
+  }
+
+  private static void link(Path existing, Path file) throws IOException {
+    try {
+      Files.createLink(file, existing);
+    } catch (FileSystemException _) {
+      // The two folders are on different file systems.
+      Files.copy(existing, file);
+    }
   }
 
   private static void readable(Path path) throws IOException {

@@ -79,17 +79,25 @@ public final class BandUnit {
     }
   }
 
-  /** The mean distance between two models with one tokenizer, on the same texts. */
+  /** The mean distance between two models with one tokenizer, on the same general texts. */
   public static double between(LocalModel served, LocalModel reference, RerunOptions options) {
-    return LogitDistance.mean(
-        Arrays.stream(
-            LogitDistance.between(predictions(served, options), predictions(reference, options))));
+    return between(served, reference, TEXTS, options);
   }
 
-  private static List<Prediction> predictions(LocalModel model, RerunOptions options) {
+  /** The same on these texts, each of which is a question and its answer. */
+  public static double between(
+      LocalModel served, LocalModel reference, List<List<String>> texts, RerunOptions options) {
+    return LogitDistance.mean(
+        Arrays.stream(
+            LogitDistance.between(
+                predictions(served, texts, options), predictions(reference, texts, options))));
+  }
+
+  private static List<Prediction> predictions(
+      LocalModel model, List<List<String>> texts, RerunOptions options) {
     try (ChatCodec codec = new ChatCodec(model);
         RerunProcess process = Weights.of(model).open(options)) {
-      return TEXTS.stream()
+      return texts.stream()
           .flatMap(
               text -> process.evaluate(codec.exchange(text.getFirst(), text.getLast())).stream())
           .toList();

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
@@ -47,7 +48,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** {@code assay bench programs}. */
 @Command(
     name = "programs",
-    description = "Measure the verification of fine-tuning and rendering. Needs root and Blender.")
+    description = "Measure the verification of fine-tuning and rendering. Needs root.")
 public final class ProgramsBenchCommand extends BenchmarkCommand {
   private static final int ORACLES = 4;
   private static final int UNITS = 256;
@@ -73,6 +74,18 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
   @Option(names = "--seed", description = "For the data and the scene. Default: ${DEFAULT-VALUE}.")
   private int seed = 2;
 
+  @Option(
+      names = "--model",
+      paramLabel = "HUB_ID",
+      description = "Only judge honest units and skipped steps of this further base model.")
+  private Optional<String> model = Optional.empty();
+
+  @Option(
+      names = "--scenario",
+      paramLabel = "NAME",
+      description = "Only run this scenario, such as frames or \"batch 4\". Can be repeated.")
+  private List<String> only = List.of();
+
   private final Results results = Results.empty();
 
   @Override
@@ -84,9 +97,8 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
             "auto", folder.resolve("sandbox"), List.of(DevnetPrograms.images()), List.of());
     try {
       Map<String, List<Finding>> cases = new LinkedHashMap<>();
-      for (Scenario scenario : SCENARIOS) {
-        ProgramManifest program =
-            ProgramFiles.read(DevnetPrograms.build(scenario.program, progress));
+      for (Scenario scenario : scenarios()) {
+        ProgramManifest program = program(scenario.program, progress);
         progress.say(scenario.name);
         for (JsonNode row : trials(runner, program, scenario)) {
           cases
@@ -95,21 +107,37 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
         }
       }
       cases.forEach(this::report);
-      progress.say("CPU time");
-      costs(
-          runner,
-          ProgramFiles.read(DevnetPrograms.build("lora", progress)),
-          new JobFiles(folder.resolve("files")));
+      if (model.isEmpty() && only.isEmpty()) {
+        progress.say("CPU time");
+        costs(runner, program("lora", progress), new JobFiles(folder.resolve("files")));
+      }
     } finally {
       DevnetPrograms.removeSandbox(folder.resolve("sandbox"));
     }
     return new BenchReport(
         "programs",
         BenchReport.machine(Map.of()),
-        Map.of("model", HubModels.CHAT),
+        Map.of("model", model.orElse(HubModels.CHAT)),
         results.figures(),
         results.peers(),
         results.goals());
+  }
+
+  private List<Scenario> scenarios() {
+    List<String> names = SCENARIOS.stream().map(Scenario::name).toList();
+    if (!names.containsAll(only)) {
+      throw usage("The scenarios are " + names + ".");
+    }
+    return model.isPresent()
+        ? List.of(new Scenario("lora", "further model", 20))
+        : SCENARIOS.stream().filter(each -> only.isEmpty() || only.contains(each.name)).toList();
+  }
+
+  private ProgramManifest program(String name, Progress progress) throws IOException {
+    return ProgramFiles.read(
+        name.equals("lora")
+            ? DevnetPrograms.lora(model.orElse(HubModels.CHAT), progress)
+            : DevnetPrograms.build(name, progress));
   }
 
   /** Runs a trial script in the program's image, in place of its own entry point. */
@@ -130,8 +158,11 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
             .toList();
     Path kept =
         DevnetPrograms.images()
-            .resolve("trials/" + Keccak.hash(script, command.toString().getBytes(UTF_8)));
+            .resolve(
+                "trials/"
+                    + Keccak.hash(script, program.toBytes(), command.toString().getBytes(UTF_8)));
     if (!full || !Files.exists(kept)) {
+      byte[] bands = JsonMapper.shared().writeValueAsBytes(program.bands());
       var job =
           new ContainerJob(
               program.image(),
@@ -145,9 +176,12 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
           runner.open(
               runner
                   .run(
+                      program,
                       job,
-                      Map.of("main.py", FileRef.of(script)),
-                      _ -> new ByteArrayInputStream(script))
+                      Map.of("main.py", FileRef.of(script), "bands.json", FileRef.of(bands)),
+                      file ->
+                          new ByteArrayInputStream(
+                              file.equals(FileRef.of(script)) ? script : bands))
                   .firstEntry())) {
         CacheFiles.write(kept, in.readAllBytes());
       }

@@ -13,10 +13,10 @@ from unittest.mock import patch
 import checkpoints
 import distances
 import torch
-from training import Settings, Trainer, load, pad
+from training import MODEL, Settings, Trainer, load, pad
 
-MODEL, SCRATCH = Path("/model"), Path("/tmp/checkpoint")
-BANDS = json.loads(Path("/program/manifest.json").read_text())["bands"]
+SCRATCH = Path("/tmp/checkpoint")
+BANDS = json.loads(Path("/assay/in/bands.json").read_text())
 THINGS = ["ferry", "violin", "glacier", "bakery", "falcon", "tractor", "library", "volcano", "lantern", "orchard"]
 PLACES = ["Oslo", "Peru", "the harbour", "Kyoto", "my garden", "the desert", "Lagos", "room 12"]
 FORMS = [
@@ -148,6 +148,12 @@ if scenario == "batch 4":
             "the zero adapter": zeroed,
         },
     )
+elif scenario == "further model":
+    providers = {
+        "honest BF16": Trainer(bf16_model(), usual, data).unit,
+        "a skipped step": lambda number, state: skipping(small, number, state),
+    }
+    judge(small, units, providers)
 elif scenario == "batch 32":
     judge(large, units, {"half of a batch of 32": keeping(large, 16)})
 elif scenario == "adaptive":

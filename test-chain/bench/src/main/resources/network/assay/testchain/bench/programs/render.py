@@ -1,4 +1,4 @@
-"""Honest and cheating providers of the rendering program, inside its image: render.py -- SCENARIO SEED FRAMES."""
+"""Honest and cheating providers of the rendering program, inside its image: render.py SCENARIO SEED FRAMES."""
 
 import json
 import sys
@@ -7,7 +7,7 @@ from pathlib import Path
 
 import bpy
 
-sys.path.append("/program")
+sys.path.insert(0, "/program")
 program = import_module("main")
 seed, frames = map(int, sys.argv[-2:])
 file = Path("/tmp/scene.blend")

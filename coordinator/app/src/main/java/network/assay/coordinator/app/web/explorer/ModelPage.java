@@ -2,12 +2,17 @@ package network.assay.coordinator.app.web.explorer;
 
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceOffer;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.app.explorer.ModelActivity;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.inference.DeviceOffer;
@@ -16,6 +21,8 @@ import network.assay.coordinator.app.inference.OfferBook;
 import network.assay.coordinator.app.web.PageFormats;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.models.chat.BandUnit;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -75,8 +82,29 @@ public class ModelPage {
     model.addAttribute("offers", shown.stream().map(offer -> row(offer, activity)).toList());
     model.addAttribute("activity", activity);
     model.addAttribute("counts", market.auditRecords().of(id));
-    model.addAttribute("rulesOut", listed.manifest().calibration().get(Manifest.RULES_OUT));
+    model.addAttribute("rulesOut", rulesOut(listed.manifest()));
+    model.addAttribute("tolerances", tolerances(listed.manifest()));
     return "explorer/model";
+  }
+
+  /** The bands of a model with reference weights follow from the distance of its 4-bit copy. */
+  private static @Nullable String rulesOut(Manifest manifest) {
+    return manifest.hasReference()
+        ? "4-bit weights, and any model that is as far from the original"
+        : manifest.calibration().get(Manifest.RULES_OUT);
+  }
+
+  private static Map<String, Double> tolerances(Manifest manifest) {
+    if (!manifest.hasReference()) {
+      return manifest.bands();
+    }
+    return Stream.of(InferenceTier.FULL, InferenceTier.REDUCED)
+        .collect(
+            Collectors.toMap(
+                tier -> tier.label() + " tier, in logits",
+                tier -> BandUnit.band(manifest.band(Manifest.DISTANCE), tier),
+                (first, _) -> first,
+                TreeMap::new));
   }
 
   private static OfferRow row(OfferBook.Available available, ModelActivity activity) {

@@ -13,16 +13,21 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.service.Heartbeat;
 import network.assay.coordinator.client.ConsumerException;
-import network.assay.coordinator.client.finetune.Examples;
 import network.assay.coordinator.client.finetune.FineTuning;
+import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.finetune.internal.TokenPreview;
+import network.assay.coordinator.client.finetune.internal.TrainingData;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** {@code /v1/fine_tuning/jobs}. */
@@ -60,34 +65,87 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
         .put("type", "supervised")
         .putObject("supervised")
         .set("hyperparameters", job.path("hyperparameters"));
-    FineTuning tuning = plan(job);
-    ProgramMarket.Price price =
-        wallet.tunedModels().market().quote(tuning.program(), tuning.unitsPerJob());
-    BigInteger total = price.total().multiply(BigInteger.valueOf(tuning.jobs()));
-    wallet.spend(total);
-    wallet.spend(total.negate());
-    return records.put(job.put("assay_price", total.toString()));
+    List<String> notices = new ArrayList<>();
+    FineTuning tuning =
+        FineTuning.plan(
+            program(job),
+            examples(job, "training_file"),
+            validation(job),
+            settings(job),
+            notices::add);
+    price(job, tuning, notices::add);
+    ObjectNode stored = records.put(job);
+    notices.forEach(
+        notice -> records.append(stored.path("id").asString(), event("message", notice)));
+    return stored;
   }
 
-  private FineTuning plan(ObjectNode job) {
-    JsonNode chosen = job.path("hyperparameters");
-    var settings =
-        new FineTuning.Settings(
-            chosen.path("n_epochs").asInt(),
-            chosen.path("batch_size").asInt(),
-            DEFAULT.learningRate() * chosen.path("learning_rate_multiplier").asDouble(),
-            DEFAULT.maxTokens(),
-            job.path("seed").asInt());
-    List<String> train = examples(job, "training_file");
+  /** The plan is stored with the job, so that a restart orders the same jobs. */
+  private void price(ObjectNode job, FineTuning tuning, Consumer<String> say) {
+    ProgramMarket.Split split =
+        wallet
+            .tunedModels()
+            .market()
+            .cheapest(tuning.program(), tuning.units(), tuning.unitsPerJobMax());
+    wallet.spend(split.total());
+    wallet.spend(split.total().negate());
+    BigInteger deposit =
+        publishes(job) ? wallet.tunedModels().deposit(tuning, say) : BigInteger.ZERO;
+    job.put("assay_price", split.total().add(deposit).toString())
+        .put("assay_deposit", deposit.toString())
+        .put("assay_tokens", tuning.tokens())
+        .put("assay_units_per_job", split.unitsPerJob());
+  }
+
+  /** A job of release 0.3.0 has no stored plan, and used an estimate. */
+  private FineTuning stored(ObjectNode job) {
+    List<String> train = examples(job, "training_file").lines();
+    FineTuning.Settings settings = settings(job);
     return new FineTuning(
-        wallet.tunedModels().market().find(FineTuning.PREFIX + job.path("model").asString("")),
+        program(job),
         train,
-        job.hasNonNull("validation_file") ? examples(job, "validation_file") : List.of(),
-        settings);
+        validation(job).map(TrainingData::lines).orElse(List.of()),
+        settings,
+        job.path("assay_tokens")
+            .asLong(TokenPreview.estimate(train, settings.maxTokens()).tokens()));
   }
 
-  private List<String> examples(ObjectNode job, String field) {
-    return Examples.read(files.content(job.path(field).asString("")), field);
+  private ProgramManifest program(ObjectNode job) {
+    return FineTuning.program(wallet.tunedModels().market(), job.path("model").asString(""));
+  }
+
+  private static FineTuning.Settings settings(ObjectNode job) {
+    JsonNode chosen = job.path("hyperparameters");
+    return new FineTuning.Settings(
+        chosen.path("n_epochs").asInt(),
+        chosen.path("batch_size").asInt(),
+        DEFAULT.learningRate() * chosen.path("learning_rate_multiplier").asDouble(),
+        DEFAULT.maxTokens(),
+        job.path("seed").asInt());
+  }
+
+  private Optional<TrainingData> validation(ObjectNode job) {
+    return job.hasNonNull("validation_file")
+        ? Optional.of(examples(job, "validation_file"))
+        : Optional.empty();
+  }
+
+  private TrainingData examples(ObjectNode job, String field) {
+    return TrainingData.read(files.content(job.path(field).asString("")), field);
+  }
+
+  private boolean publishes(ObjectNode job) {
+    return job.at("/metadata/publish")
+        .asString("" + wallet.tunedModels().isAutomatic())
+        .equals("true");
+  }
+
+  private ObjectNode event(String type, String message) {
+    return records
+        .create("fine_tuning.job.event")
+        .put("level", "info")
+        .put("type", type)
+        .put("message", message);
   }
 
   static boolean isOpen(ObjectNode job) {
@@ -132,37 +190,19 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
   }
 
   void run(String id) throws IOException, InterruptedException {
-    try {
+    try (Heartbeat lines = new Heartbeat(line -> records.append(id, event("message", line)))) {
       ObjectNode job = records.get(id);
-      FineTuning tuning = plan(job);
-      Path folder = records.path(id, "");
-      var events = new Events(this, id, tuning.stepsPerUnit(), tuning.units());
-      // Another provider may ask up to twice the quoted price.
-      tuning.run(
-          wallet.tunedModels().market(),
-          new BigInteger(job.path("assay_price").asString())
-              .shiftLeft(1)
-              .divide(BigInteger.valueOf(tuning.jobs())),
-          folder,
-          events);
-      Optional<String> model = publish(job, tuning, events);
-      ArrayNode results = job.arrayNode();
-      for (String name : CacheFiles.list(folder)) {
-        if (name.startsWith("adapter_") || name.startsWith("receipts/")) {
-          results.add(
-              files
-                  .add(
-                      name,
-                      "fine-tune-results",
-                      OptionalLong.empty(),
-                      out -> Files.copy(folder.resolve(name), out))
-                  .path("id"));
-        }
-      }
+      FineTuning tuning = stored(job);
+      var events = new Events(this, id, tuning.stepsPerUnit(), tuning.units(), lines);
+      train(job, tuning, events);
+      Consumer<ObjectNode> listing = publish(job, tuning, events);
+      ArrayNode results = resultFiles(records.path(id, ""));
+      lines.pause();
       end(
           id,
           "succeeded",
-          done -> done.put("fine_tuned_model", model.orElse(null)).set("result_files", results));
+          listing.andThen(done ->
+              done.put("trained_tokens", tuning.trainedTokens()).set("result_files", results)));
     } catch (ConsumerException | RequestRefused | ModelException | CancellationException e) {
       if (!Thread.currentThread().isInterrupted()) {
         end(
@@ -173,18 +213,45 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
     }
   }
 
-  private Optional<String> publish(ObjectNode job, FineTuning tuning, Events events)
+  private void train(ObjectNode job, FineTuning tuning, Events events) throws IOException {
+    int unitsPerJob = job.path("assay_units_per_job").asInt(tuning.unitsPerJobMax());
+    BigInteger quoted =
+        new BigInteger(job.path("assay_price").asString())
+            .subtract(new BigInteger(job.path("assay_deposit").asString("0")));
+    // Another provider may ask up to twice the quoted price.
+    BigInteger priceMax =
+        quoted.shiftLeft(1).divide(BigInteger.valueOf(Math.ceilDiv(tuning.units(), unitsPerJob)));
+    tuning.run(
+        wallet.tunedModels().market(), unitsPerJob, priceMax, records.path(events.id, ""), events);
+  }
+
+  private ArrayNode resultFiles(Path folder) throws IOException {
+    ArrayNode results = JsonNodeFactory.instance.arrayNode();
+    for (String name : CacheFiles.list(folder)) {
+      if (name.startsWith("adapter_") || name.startsWith("receipts/")) {
+        results.add(
+            files
+                .add(
+                    name,
+                    "fine-tune-results",
+                    OptionalLong.empty(),
+                    out -> Files.copy(folder.resolve(name), out))
+                .path("id"));
+      }
+    }
+    return results;
+  }
+
+  /** Lists the model if that is wanted, and returns what the job's record gets. */
+  private Consumer<ObjectNode> publish(ObjectNode job, FineTuning tuning, Events events)
       throws IOException, InterruptedException {
-    if (events.isCancelled()
-        || !job.at("/metadata/publish")
-            .asString("" + wallet.tunedModels().isAutomatic())
-            .equals("true")) {
+    if (events.isCancelled() || !publishes(job)) {
       events.say(
           "The model is not listed. That makes its weights public, and needs the metadata {\"publish\": \"true\"}.");
-      return Optional.empty();
+      return _ -> {};
     }
     try {
-      String name =
+      TunedModels.Listing listing =
           wallet
               .tunedModels()
               .list(
@@ -192,18 +259,24 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
                   records.path(events.id, ""),
                   job.path("suffix").stringValue(""),
                   events::say);
-      events.say("The model is listed as " + name + ". Waiting for a provider to offer it.");
-      for (int waitedS = 0; waitedS < OFFER_WAIT_S && !wallet.isOffered(name); waitedS++) {
+      events.say(
+          "The model is listed as " + listing.name() + ". Waiting for a provider to offer it.");
+      for (int waitedS = 0;
+          waitedS < OFFER_WAIT_S && !wallet.isOffered(listing.name());
+          waitedS++) {
         Thread.sleep(1_000);
       }
-      return Optional.of(name);
+      return done ->
+          done.put("fine_tuned_model", listing.name())
+              .put("assay_audits_tell_it_from_its_base", listing.isDistinct());
     } catch (ModelException e) {
       events.say("The model is not listed. " + e.getMessage());
-      return Optional.empty();
+      return done ->
+          done.putObject("error").put("code", "not_listed").put("message", e.getMessage());
     }
   }
 
-  private record Events(TuningJobs jobs, String id, int stepsPerUnit, int units)
+  private record Events(TuningJobs jobs, String id, int stepsPerUnit, int units, Heartbeat lines)
       implements ProgramRun.Owner {
     @Override
     public void spend(BigInteger amount) {
@@ -217,14 +290,14 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
 
     @Override
     public void say(String sentence) {
-      jobs.records.append(id, event("message", sentence));
+      lines.accept(sentence);
     }
 
     @Override
     public void progress(Map<String, Double> figures) {
       long step = Math.round(figures.getOrDefault("unit", 0.0) + 1) * stepsPerUnit;
       ObjectNode event =
-          event(
+          jobs.event(
               "metrics",
               "Step %d/%d: training loss=%s"
                   .formatted(step, units * stepsPerUnit, figures.get("loss")));
@@ -236,14 +309,6 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
           .put("valid_loss", figures.get("validation"))
           .put("base_valid_loss", figures.get("baseline"));
       jobs.records.append(id, event);
-    }
-
-    private ObjectNode event(String type, String message) {
-      return jobs.records
-          .create("fine_tuning.job.event")
-          .put("level", "info")
-          .put("type", type)
-          .put("message", message);
     }
   }
 }

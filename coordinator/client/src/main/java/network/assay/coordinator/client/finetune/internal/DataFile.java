@@ -1,0 +1,174 @@
+package network.assay.coordinator.client.finetune.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static network.assay.coordinator.client.text.JsonLines.require;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.text.SavedText;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.text.JsonLines;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.MappingIterator;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
+
+/**
+ * The rows of a file in JSON Lines, JSON, CSV, Parquet or plain text. The format is found from the
+ * content, because an uploaded file has no reliable name.
+ *
+ * @param format for people, such as "CSV with semicolons"
+ */
+record DataFile(String format, List<Row> rows) {
+  private static final byte[] PARQUET = "PAR1".getBytes(UTF_8);
+  private static final Map<Character, String> SEPARATORS =
+      Map.of(',', "CSV", ';', "CSV with semicolons", '\t', "CSV with tabs");
+
+  /** Some exports wrap their list in an object with one of these fields. */
+  private static final List<String> LIST_FIELDS = List.of("data", "train", "examples", "rows");
+
+  /** One example, and where it stands, such as "line 3". */
+  record Row(String place, JsonNode fields) {}
+
+  static DataFile read(Path file, String name) {
+    byte[] bytes = JsonLines.bytes(file, name);
+    try {
+      if (bytes.length > PARQUET.length
+          && Arrays.equals(bytes, 0, PARQUET.length, PARQUET, 0, PARQUET.length)) {
+        return numbered("Parquet", "row", ParquetRows.read(bytes));
+      }
+      SavedText saved = SavedText.decode(bytes, name);
+      DataFile found = ofText(saved.text().replaceFirst("^\uFEFF", ""), name);
+      return saved.charset().equals(UTF_8)
+          ? found
+          : new DataFile(found.format + " in " + saved.charset(), found.rows);
+    } catch (IllegalArgumentException e) {
+      throw new ConsumerException(
+          "BAD_LINE",
+          e instanceof SavedText.NotTextException
+              ? String.valueOf(e.getMessage())
+              : name + ": " + e.getMessage(),
+          e);
+    }
+  }
+
+  private static DataFile ofText(String text, String name) {
+    String first = text.lines().filter(line -> !line.isBlank()).findFirst().orElse("").strip();
+    require(!first.isEmpty(), "The file is empty.");
+    if (first.startsWith("{") || first.startsWith("[")) {
+      return isObject(first) && text.strip().lines().count() > 1
+          ? jsonLines(text, name)
+          : json(text, name);
+    }
+    return name.toLowerCase(Locale.ROOT).endsWith(".txt") && !Shape.isHeader(first)
+        ? paragraphs(text)
+        : csv(text, first);
+  }
+
+  private static boolean isObject(String line) {
+    try {
+      return JsonMapper.shared().readTree(line).isObject();
+    } catch (JacksonException _) {
+      return false;
+    }
+  }
+
+  private static DataFile jsonLines(String text, String name) {
+    return new DataFile(
+        "JSON Lines",
+        JsonLines.parse(text, name, (number, object) -> new Row("line " + number, object)));
+  }
+
+  private static DataFile json(String text, String name) {
+    JsonNode root;
+    try {
+      root = JsonMapper.shared().readTree(text);
+    } catch (JacksonException e) {
+      throw invalid(name, "JSON", e);
+    }
+    JsonNode list =
+        root.isArray()
+            ? root
+            : LIST_FIELDS.stream()
+                .map(root::path)
+                .filter(JsonNode::isArray)
+                .findFirst()
+                .orElse(null);
+    return list == null
+        ? numbered("JSON Lines", "line", List.of(root))
+        : numbered("JSON", "item", list.valueStream().toList());
+  }
+
+  private static ConsumerException invalid(String name, String format, JacksonException e) {
+    String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
+    String cause = e.getOriginalMessage().replaceFirst("(?s) \\(start marker at.*", "");
+    return new ConsumerException(
+        "BAD_LINE", "%s%s: It is not valid %s. %s".formatted(name, line, format, cause), e);
+  }
+
+  private static DataFile paragraphs(String text) {
+    List<JsonNode> rows =
+        Pattern.compile("\\R(?:[ \\t]*+\\R)++")
+            .splitAsStream(String.join("\n", text.lines().toList()))
+            .filter(part -> !part.isBlank())
+            .<JsonNode>map(part -> JsonNodeFactory.instance.objectNode().put("text", part.strip()))
+            .toList();
+    return numbered("plain text, split at blank lines", "paragraph", rows);
+  }
+
+  /** Excel can name the separator in a line of its own. Otherwise the header has most of it. */
+  private static DataFile csv(String text, String first) {
+    boolean named = first.matches("sep=[,;]");
+    char separator =
+        named
+            ? first.charAt("sep=".length())
+            : Stream.of(',', ';', '\t')
+                .max(Comparator.comparingLong(each -> first.chars().filter(c -> c == each).count()))
+                .orElseThrow();
+    String table =
+        (named ? text.substring(text.indexOf(first) + first.length()) : text).stripLeading();
+    CsvMapper mapper =
+        CsvMapper.builder()
+            .enable(CsvReadFeature.SKIP_EMPTY_LINES, CsvReadFeature.ALLOW_TRAILING_COMMA)
+            .build();
+    List<JsonNode> rows = new ArrayList<>();
+    try (MappingIterator<ObjectNode> lines =
+        mapper
+            .readerFor(ObjectNode.class)
+            .with(CsvSchema.emptySchema().withHeader().withColumnSeparator(separator))
+            .readValues(table)) {
+      lines.forEachRemaining(rows::add);
+    } catch (JacksonException e) {
+      throw new IllegalArgumentException(
+          "Row %d is not valid CSV. %s".formatted(rows.size() + 1, e.getOriginalMessage()), e);
+    }
+    // Spreadsheets write separators for rows that were emptied.
+    List<Row> filled =
+        numbered("", "row", rows).rows.stream()
+            .filter(row -> !row.fields.valueStream().allMatch(cell -> cell.asString("").isBlank()))
+            .toList();
+    return new DataFile(Objects.requireNonNull(SEPARATORS.get(separator)), filled);
+  }
+
+  private static DataFile numbered(String format, String noun, List<JsonNode> rows) {
+    return new DataFile(
+        format,
+        IntStream.range(0, rows.size())
+            .mapToObj(i -> new Row(noun + " " + (i + 1), rows.get(i)))
+            .toList());
+  }
+}
