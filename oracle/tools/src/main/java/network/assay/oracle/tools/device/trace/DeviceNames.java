@@ -22,9 +22,45 @@ record DeviceNames(List<Heading> columns, List<String> names) {
               + "|vehicle|trip|track|traj|trajectory|sensor|site|inverter|system|host|node|bus|car"
               + "|taxi|plant) ?(id|name|no|nr|number|code|ref)?");
   private static final int CARDS_MAX = 16;
+  private static final String IGNORED = "ignored";
 
-  /** Looks among the {@code free} columns, which hold neither a time nor a field. */
-  static DeviceNames of(Sheet sheet, List<Heading> free, List<OptionalLong> times) {
+  /** Looks among the {@code unused} columns, which hold neither a time nor a field. */
+  static DeviceNames of(
+      Sheet sheet, List<Heading> unused, List<OptionalLong> times, boolean areCards, Notes notes) {
+    List<Heading> free = unused.stream().filter(heading -> !isMeasured(sheet, heading)).toList();
+    DeviceNames found = named(sheet, free, times, areCards);
+    DeviceNames devices =
+        found.repeats(times) * 5 > times.size() ? found.byRepeats(sheet, free, times) : found;
+    devices.columns().stream()
+        .filter(heading ->
+            !areCards
+                && !heading.mapped()
+                && sheet.mostly(heading, cell -> cell.matches("[-+]?[\\d.,]+")))
+        .forEach(heading ->
+            notes.add(
+                "The numbers in %s were read as the names of devices, %d in all. If they are measurements, pass %s."
+                    .formatted(heading.label(), devices.count(), heading.option(IGNORED))));
+    return devices;
+  }
+
+  /** A column with fractions holds measurements, whatever its name. */
+  private static boolean isMeasured(Sheet sheet, Heading heading) {
+    return heading.name().equals(IGNORED)
+        || (!heading.mapped()
+            && sheet.sample(heading).stream()
+                .anyMatch(cell -> cell.matches("[-+]?\\d*[.,]0*[1-9]\\d*")));
+  }
+
+  /** Whether the names return again and again, as a measurement's values do. */
+  private boolean alternates() {
+    return IntStream.range(1, names.size())
+            .filter(row -> !names.get(row).equals(names.get(row - 1)))
+            .count()
+        > count();
+  }
+
+  private static DeviceNames named(
+      Sheet sheet, List<Heading> free, List<OptionalLong> times, boolean areCards) {
     DeviceNames found =
         new DeviceNames(List.of(), Collections.nCopies(sheet.rows().size(), Trace.UNNAMED));
     for (Heading heading : free) {
@@ -36,10 +72,18 @@ record DeviceNames(List<Heading> columns, List<String> names) {
             finer.count() == times.size()
                 && found.repeats(times) == 0
                 && !heading.name().matches("device|gpu|entity");
-        found = finer.count() > found.count() && !numbersRows && !needless ? finer : found;
+        // Cards are read in turn, each at its own time. Elsewhere that pattern is a UV or heat
+        // index.
+        boolean measures =
+            !areCards
+                && heading.name().equals("index")
+                && found.repeats(times) == 0
+                && finer.alternates();
+        found =
+            finer.count() > found.count() && !numbersRows && !needless && !measures ? finer : found;
       }
     }
-    return found.repeats(times) * 5 > times.size() ? found.byRepeats(sheet, free, times) : found;
+    return found;
   }
 
   /** Many rows share a time: any column with few values that tells them apart names the device. */

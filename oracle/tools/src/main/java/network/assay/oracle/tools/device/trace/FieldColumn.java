@@ -7,10 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.Rule;
@@ -35,6 +37,7 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
           byName(sheet, field, free, notes).or(() -> byUnit(sheet, type, field, free, notes));
       if (heading.isPresent()) {
         free.remove(heading.get());
+        requireHemisphere(sheet, field, heading.get());
         FieldColumn stated =
             new FieldColumn(
                 index,
@@ -50,13 +53,23 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
     return found;
   }
 
+  private static void requireHemisphere(Sheet sheet, Field field, Heading heading) {
+    if (Angles.isAngle(field) && sheet.mostly(heading, Angles::lacksHemisphere)) {
+      throw new IllegalArgumentException(
+          heading.label()
+              + " looks like NMEA's degrees and minutes (ddmm.mm). Append the hemisphere to each value, as in 5010.1N, or write decimal degrees");
+    }
+  }
+
   private static Optional<Heading> byName(
       Sheet sheet, Field field, List<Heading> free, Notes notes) {
     List<Heading> fitting =
         free.stream()
             .filter(heading -> heading.rank(field) != Heading.NO_MATCH)
             .sorted(Comparator.comparingInt(heading -> heading.rank(field)))
-            .filter(heading -> !quantities(sheet, heading).isEmpty())
+            .filter(heading ->
+                sheet.sample(heading).stream()
+                    .anyMatch(cell -> sheet.numbers().read(cell, field).isPresent()))
             .limit(CHOICES_MAX)
             .toList();
     if (fitting.size() > 1 && !fitting.getFirst().isPreferredTo(fitting.get(1), field)) {
@@ -189,11 +202,10 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
             .findFirst()
             .orElse(0);
     return sheet.headings().stream()
-        .filter(heading -> stepS > 0 && field.unit().equals("W") && Vendors.isEnergyPerRow(heading))
+        .filter(heading -> stepS > 0 && field.unit().equals("W") && isEnergyPerRow(sheet, heading))
         .findFirst()
         .flatMap(heading ->
-            Unit.of(heading.unit())
-                .filter(energy -> energy.dimension().equals("energy"))
+            energyUnit(sheet, heading)
                 .map(energy ->
                     new Unit(
                         energy.name() + " per " + stepS + " s",
@@ -201,6 +213,32 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
                         energy.factor().divide(BigDecimal.valueOf(stepS), MathContext.DECIMAL64),
                         BigDecimal.ZERO))
                 .map(power -> new FieldColumn(0, field, heading, Optional.of(power))));
+  }
+
+  /** Meters' exports name the start or the end of each interval, and often the unit in a column. */
+  private static boolean isEnergyPerRow(Sheet sheet, Heading heading) {
+    boolean hasIntervals =
+        sheet.headings().stream()
+            .anyMatch(each ->
+                each.name()
+                    .matches("(interval|period) (start|end|begin).*|(start|end) (date )?time"));
+    return Vendors.isEnergyPerRow(heading)
+        || (hasIntervals
+            && heading.name().matches("energy|quantity|value|usage|production|generation")
+            && energyUnit(sheet, heading).isPresent());
+  }
+
+  private static Optional<Unit> energyUnit(Sheet sheet, Heading heading) {
+    Stream<String> inColumns =
+        sheet.headings().stream()
+            .filter(each -> each.name().matches("units?( of ?measure(ment)?)?|uom"))
+            .map(each -> Set.copyOf(sheet.sample(each)))
+            .filter(units -> units.size() == 1)
+            .flatMap(Set::stream);
+    return Stream.concat(Stream.of(heading.unit()), inColumns)
+        .flatMap(name -> Unit.of(name).stream())
+        .findFirst()
+        .filter(unit -> unit.dimension().equals("energy"));
   }
 
   private boolean isPossible(Numbers.Quantity quantity, DeviceClass type) {

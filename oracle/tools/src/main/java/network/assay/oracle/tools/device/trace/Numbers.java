@@ -6,17 +6,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.telemetry.Field;
 
 /** Reads the numbers of one file, which uses either decimal points or decimal commas. */
 record Numbers(boolean decimalComma) {
   private static final Pattern QUANTITY =
       Pattern.compile(
           "([-+\u2212]?(?:\\d[\\d.,' \u2019]{0,40}(?<=[\\d.])|[.,]\\d{1,40})(?:[eE][-+]?\\d{1,2})?)"
-              + " ?([\\p{L}%°℃℉][\\p{L}\\d%/²]{0,8})?");
+              + "(?!(?:st|nd|rd|th)$) ?([\\p{L}%°℃℉][\\p{L}\\d%/²]{0,8})?");
   private static final Pattern MISSING =
       Pattern.compile(
           "(?i)|\\[.*]|#?n/?a|n\\.a\\.|nan|null|none|nil|err!?|[-\u2013\u2014.?]+|not supported");
   private static final Pattern GROUPED = Pattern.compile("[-+]?[1-9]\\d{0,2}([.,]\\d{3})+");
+
+  /** A space or an apostrophe inside a number must separate thousands: "50 10.1" is not 5010.1. */
+  private static final Pattern NOT_THOUSANDS = Pattern.compile("[ '\u2019](?!\\d{3}(?!\\d))");
+
   private static final int SAMPLE_ROWS = 2000;
 
   /** A number and the text after it, which may be a unit. */
@@ -50,6 +55,13 @@ record Numbers(boolean decimalComma) {
     return QUANTITY.matcher(cell).matches();
   }
 
+  /** A latitude or longitude may also be written in degrees and minutes. */
+  Optional<Quantity> read(String cell, Field field) {
+    return Angles.isAngle(field)
+        ? Angles.read(cell).map(degrees -> new Quantity(degrees, "")).or(() -> read(cell))
+        : read(cell);
+  }
+
   Optional<Quantity> read(String cell) {
     Matcher matcher = QUANTITY.matcher(cell);
     if (!matcher.matches()) {
@@ -58,6 +70,9 @@ record Numbers(boolean decimalComma) {
         case "no", "false" -> Optional.of(new Quantity(BigDecimal.ZERO, ""));
         default -> Optional.empty();
       };
+    }
+    if (NOT_THOUSANDS.matcher(matcher.group(1)).find()) {
+      return Optional.empty();
     }
     try {
       String unit = Objects.requireNonNullElse(matcher.group(2), "");

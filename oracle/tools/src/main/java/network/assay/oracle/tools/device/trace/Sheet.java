@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -26,7 +27,7 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     int header = headerIndex(all, deviceClass);
     List<Table.Row> below = all.subList(header + 1, all.size());
     Table.Row none = new Table.Row(0, List.of());
-    Table.Row names = header < 0 ? none : withRowAbove(all, header);
+    Table.Row names = header < 0 ? none : withSecondRow(all, header, deviceClass);
     Table.Row units =
         header >= 0 && !below.isEmpty() && !isData(below.getFirst()) ? below.getFirst() : none;
     List<Table.Row> data = below.stream().filter(Sheet::isData).toList();
@@ -35,22 +36,46 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     }
     int width = header < 0 ? data.get(data.size() / 2).cells().size() : names.cells().size();
     List<Heading> headings = headings(names, units, width, renames);
-    return new Sheet(headings, aligned(data, width, notes), Numbers.of(table), header >= 0);
+    return new Sheet(
+        headings, aligned(data, width, table.delimiter(), notes), Numbers.of(table), header >= 0);
   }
 
-  /** If names repeat, the row above may hold their first words, as in "Out" over "Hum". */
-  private static Table.Row withRowAbove(List<Table.Row> all, int header) {
+  /**
+   * A heading can have two rows, as in "Out" over "Hum". They are joined if that names more fields,
+   * or tells repeated names apart.
+   */
+  private static Table.Row withSecondRow(List<Table.Row> all, int header, DeviceClass deviceClass) {
     Table.Row names = all.get(header);
-    Table.Row above = all.get(Math.max(0, header - 1));
-    List<String> joined =
-        IntStream.range(0, names.cells().size())
-            .mapToObj(column -> (above.cell(column) + " " + names.cell(column)).strip())
+    Optional<Table.Row> above = joined(all.get(Math.max(0, header - 1)), names);
+    Optional<Table.Row> below = joined(names, all.get(Math.min(all.size() - 1, header + 1)));
+    Predicate<Table.Row> namesMore =
+        row -> fieldsNamed(row, deviceClass) > fieldsNamed(names, deviceClass);
+    return above
+        .filter(
+            namesMore.or(row -> Set.copyOf(row.cells()).size() > Set.copyOf(names.cells()).size()))
+        .or(() -> below.filter(namesMore))
+        .orElse(names);
+  }
+
+  private static Optional<Table.Row> joined(Table.Row upper, Table.Row lower) {
+    if (upper.equals(lower)
+        || isData(upper)
+        || isData(lower)
+        || upper.cells().size() != lower.cells().size()) {
+      return Optional.empty();
+    }
+    List<String> cells =
+        IntStream.range(0, lower.cells().size())
+            .mapToObj(column -> (upper.cell(column) + " " + lower.cell(column)).strip())
             .toList();
-    return !isData(above)
-            && above.cells().size() == joined.size()
-            && Set.copyOf(joined).size() > Set.copyOf(names.cells()).size()
-        ? new Table.Row(names.line(), joined)
-        : names;
+    return Optional.of(new Table.Row(lower.line(), cells));
+  }
+
+  private static long fieldsNamed(Table.Row row, DeviceClass deviceClass) {
+    List<Heading> headings = row.cells().stream().map(cell -> Heading.of(0, cell, "")).toList();
+    return deviceClass.fields().stream()
+        .filter(field -> headings.stream().anyMatch(each -> each.rank(field) != Heading.NO_MATCH))
+        .count();
   }
 
   /** The row without numbers that names the most, or else the one just above the data. */
@@ -79,7 +104,9 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
   }
 
   private static boolean isData(Table.Row row) {
-    return row.cells().stream().anyMatch(Numbers::isNumber);
+    return row.cells().stream()
+        .anyMatch(cell ->
+            Numbers.isNumber(cell) || (cell.contains("°") && Angles.read(cell).isPresent()));
   }
 
   private static List<Heading> headings(
@@ -98,7 +125,8 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
   }
 
   /** Drops rows whose cells may be shifted, and a last row that the logger did not finish. */
-  private static List<Table.Row> aligned(List<Table.Row> data, int width, Notes notes) {
+  private static List<Table.Row> aligned(
+      List<Table.Row> data, int width, char delimiter, Notes notes) {
     List<Table.Row> rows = new ArrayList<>();
     for (Table.Row row : data) {
       if (row.cells().stream().skip(width).anyMatch(cell -> !cell.isEmpty())) {
@@ -111,7 +139,10 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     }
     if (2 * rows.size() < data.size()) {
       throw new IllegalArgumentException(
-          "most rows have more than the header's " + width + " cells. Quote decimal commas");
+          "most rows have more than the header's "
+              + width
+              + " cells. "
+              + (delimiter == ',' ? "Quote decimal commas" : "Give each column one heading"));
     }
     return rows;
   }

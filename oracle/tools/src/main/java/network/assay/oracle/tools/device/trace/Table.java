@@ -40,7 +40,9 @@ record Table(char delimiter, List<Row> rows) {
       }
     }
     String first =
-        OTHER_TABLE.matcher(text).replaceAll(found -> found.group().replaceAll("\\V", ""));
+        OTHER_TABLE
+            .matcher(AlignedHeader.join(text))
+            .replaceAll(found -> found.group().replaceAll("\\V", ""));
     String joined = INNER_SPACE.matcher(first.replaceAll("(?m)^[# ]+", "")).replaceAll("\u00a0");
     return new Table(' ', rows(joined.replaceAll(" +", "\t"), '\t'));
   }

@@ -1,5 +1,6 @@
 package network.assay.oracle.tools.device.trace;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
@@ -28,6 +30,7 @@ public final class TraceReader {
 
   private static final long UNDATED_BEFORE_MS = 365L * 86_400_000;
   private static final int UNUSED_SHOWN_MAX = 12;
+  private static final Pattern NUL_PADDING = Pattern.compile("\\x00{2,}+|\\x00(?=[\\r\\n])");
 
   private final DeviceClass deviceClass;
   private final ZoneId zone;
@@ -74,12 +77,28 @@ public final class TraceReader {
       ZoneId zone,
       Map<String, String> renames,
       List<Long> arrivalsMs) {
-    String text = SavedText.decode(bytes, name).text();
+    String text = decode(bytes, name);
     try {
       return new TraceReader(deviceClass, zone, renames)
           .read(Records.parse(text).orElseGet(() -> Table.parse(text)), arrivalsMs);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("Cannot read " + name + ": " + e.getMessage() + ".", e);
+    }
+  }
+
+  /**
+   * Loggers pad their headings with NUL bytes, and a power cut leaves a block of them in a file.
+   */
+  private static String decode(byte[] bytes, String name) {
+    try {
+      return SavedText.decode(bytes, name).text();
+    } catch (SavedText.NotTextException refused) {
+      String unpadded =
+          NUL_PADDING.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).replaceAll("");
+      if (unpadded.length() == bytes.length || unpadded.isEmpty()) {
+        throw refused;
+      }
+      return SavedText.decode(unpadded.getBytes(StandardCharsets.ISO_8859_1), name).text();
     }
   }
 
@@ -91,7 +110,11 @@ public final class TraceReader {
     if (fields.stream().noneMatch(column -> column.index() == 0)) {
       times
           .flatMap(each -> FieldColumn.meanPower(sheet, deviceClass, each.ms()))
-          .ifPresent(fields::addFirst);
+          .ifPresent(power -> {
+            // The energy of an interval is no counter.
+            fields.removeIf(column -> column.heading().equals(power.heading()));
+            fields.addFirst(power);
+          });
     }
     if (fields.isEmpty()) {
       throw noFields(sheet);
@@ -100,7 +123,7 @@ public final class TraceReader {
     free.removeAll(timeColumns);
     free.removeAll(fields.stream().map(FieldColumn::heading).toList());
     List<OptionalLong> ms = times.map(Times::ms).orElseGet(() -> evenlySpaced(sheet));
-    DeviceNames devices = DeviceNames.of(sheet, free, ms);
+    DeviceNames devices = DeviceNames.of(sheet, free, ms, deviceClass.compute(), notes);
     devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
     free.removeAll(devices.columns());
     if (!arrivalsMs.isEmpty() && ms.stream().allMatch(time -> time.orElse(0) < UNDATED_BEFORE_MS)) {
@@ -112,6 +135,8 @@ public final class TraceReader {
       devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
     } else if (times.isEmpty()) {
       ms = spacedByDevice(sheet, devices);
+    } else {
+      ms = RoundedTimes.spread(sheet, devices.names(), ms, notes);
     }
     for (int row = 0; row < ms.size(); row++) {
       add(sheet, fields, sheet.rows().get(row), devices.names().get(row), ms.get(row));
@@ -158,7 +183,7 @@ public final class TraceReader {
     long timeMs = time.getAsLong() + earlier.size() - 1;
     for (FieldColumn column : fields) {
       String cell = row.cell(column.heading().column());
-      Optional<Numbers.Quantity> quantity = sheet.numbers().read(cell);
+      Optional<Numbers.Quantity> quantity = sheet.numbers().read(cell, column.field());
       OptionalLong value = quantity.map(column::scaled).orElse(OptionalLong.empty());
       if (value.isPresent() && column.isMarker(quantity.orElseThrow(), deviceClass)) {
         notes.skipped("markers for a missing value of " + column.heading().label(), row, cell);
@@ -177,6 +202,16 @@ public final class TraceReader {
       if (field.required() && fields.stream().noneMatch(column -> column.field().equals(field))) {
         notes.add("No column holds the required field " + field.name() + ", so no reading counts.");
       }
+    }
+    Field first = deviceClass.fields().getFirst();
+    if (first.unit().equals("W")
+        && fields.stream().allMatch(column -> column.field().unit().equals("Wh"))) {
+      Heading energy = fields.getFirst().heading();
+      notes.doubt(
+          "A total of energy alone counts for nothing: %s is needed. If each row holds the energy of its interval, pass %s."
+              .formatted(
+                  first.name(),
+                  energy.option("energy per interval [" + fields.getFirst().unitName() + "]")));
     }
     if (!unused.isEmpty()) {
       notes.add("Not used: " + labels(unused) + ".");
@@ -199,6 +234,18 @@ public final class TraceReader {
   }
 
   private IllegalArgumentException noFields(Sheet sheet) {
+    List<Heading> empty =
+        sheet.headings().stream()
+            .filter(heading ->
+                deviceClass.fields().stream()
+                    .anyMatch(field -> heading.rank(field) != Heading.NO_MATCH))
+            .toList();
+    if (!empty.isEmpty()) {
+      return new IllegalArgumentException(
+          "the columns "
+              + labels(empty)
+              + " hold no values. Check that the sensor was on, or had a fix");
+    }
     List<String> names = deviceClass.fields().stream().map(Field::name).toList();
     return new IllegalArgumentException(
         String.format(
