@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import network.assay.agent.evidence.tee.AttestingTee;
+import network.assay.agent.evidence.tee.AzureVtpm;
 import network.assay.agent.evidence.tee.BootLog;
 import network.assay.agent.evidence.tee.Companion;
 import network.assay.agent.evidence.tee.ConfigFsTsm;
@@ -40,7 +42,7 @@ public final class AgentTee {
   /**
    * What the operator chose.
    *
-   * @param kind {@code configfs-tsm}, {@code nitro} or {@code simulator}
+   * @param kind {@code configfs-tsm}, {@code azure-vtpm}, {@code nitro} or {@code simulator}
    * @param collateral a bundle or folder of this machine's collateral, from {@code assay attest
    *     collateral}; read anew for every job
    * @param simulatorSecretFile everything simulated follows from its bytes
@@ -81,6 +83,12 @@ public final class AgentTee {
     }
   }
 
+  private static final String AZURE = "azure-vtpm";
+
+  /** Azure's attestation key, and every register. */
+  private static final Tpm AZURE_TPM =
+      new Tpm("0x81000003", IntStream.range(0, 24).boxed().toList(), List.of(), Optional.empty());
+
   private static final int SECRET_BYTES_MAX = 4096;
   private static final int CERTIFICATE_BYTES_MAX = 64 * 1024;
 
@@ -99,11 +107,13 @@ public final class AgentTee {
       }
       return switch (choice.kind()) {
         case "configfs-tsm" -> probed(ConfigFsTsm.open(), choice, clock, beside);
+        case AZURE ->
+            probed(AzureVtpm.open(tpm(choice.tpm().orElse(AZURE_TPM))), choice, clock, beside);
         case "nitro" -> probed(NitroNsm.open(), choice, clock, beside);
         case "simulator" -> simulated(choice, chainId, clock, beside);
         default ->
             throw new ConfigProblem(
-                "tee: The kind must be configfs-tsm, nitro or simulator, but is %s."
+                "tee: The kind must be configfs-tsm, azure-vtpm, nitro or simulator, but is %s."
                     .formatted(choice.kind()));
       };
     } catch (PortException | IllegalArgumentException e) {
@@ -121,19 +131,22 @@ public final class AgentTee {
       all.add(Companion.gpus(reports));
     }
     choice.eventLog().map(BootLog::of).ifPresent(all::add);
-    if (choice.tpm().isPresent()) {
-      Tpm tpm = choice.tpm().get();
-      List<byte[]> certificates = new ArrayList<>();
-      for (Path file : tpm.certificates()) {
-        certificates.add(
-            SavedFile.content(
-                small(file, CERTIFICATE_BYTES_MAX, "a certificate of the TPM's key")));
-      }
-      int handle = Integer.parseUnsignedInt(tpm.key().substring(2), 16);
-      int pcrBits = tpm.pcrs().stream().mapToInt(pcr -> 1 << pcr).sum();
-      all.add(TpmCompanion.open(handle, pcrBits, certificates, tpm.eventLog().map(BootLog::of)));
+    // On Azure the TPM's quote is part of the host's own evidence.
+    if (choice.tpm().isPresent() && !choice.kind().equals(AZURE)) {
+      all.add(tpm(choice.tpm().get()));
     }
     return all;
+  }
+
+  private static TpmCompanion tpm(Tpm tpm) throws PortException {
+    List<byte[]> certificates = new ArrayList<>();
+    for (Path file : tpm.certificates()) {
+      certificates.add(
+          SavedFile.content(small(file, CERTIFICATE_BYTES_MAX, "a certificate of the TPM's key")));
+    }
+    int handle = Integer.parseUnsignedInt(tpm.key().substring(2), 16);
+    int pcrBits = tpm.pcrs().stream().mapToInt(pcr -> 1 << pcr).sum();
+    return TpmCompanion.open(handle, pcrBits, certificates, tpm.eventLog().map(BootLog::of));
   }
 
   private static AttestingTee probed(

@@ -56,7 +56,7 @@ public final class ConfigFsTsm implements ReportSource {
     if (!files.exists(root)) {
       throw new PortException(
           ("%s is missing. Use a TDX or SEV-SNP guest with kernel 6.7 or newer and"
-                  + " configfs-tsm mounted.")
+                  + " configfs-tsm mounted. On Azure, set the kind to azure-vtpm.")
               .formatted(root));
     }
     Path entry = root.resolve(name());

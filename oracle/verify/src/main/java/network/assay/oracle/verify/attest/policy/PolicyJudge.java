@@ -43,7 +43,7 @@ public final class PolicyJudge {
     appraisal.claims().forEach(claim -> add(claims, waived(claim, rules)));
     debug(appraisal.facts(), rules, claims);
     advisories(appraisal, rules, claims);
-    grade(rules, policy, claims);
+    grade(gradeOf(appraisal, rules, policy), policy, claims);
     freshness(appraisal.facts(), rules, expectations, at, claims);
     references(appraisal.facts(), rules, claims);
     appraisal.underlying().ifPresent(below -> underlying(below, policy, claims));
@@ -110,11 +110,23 @@ public final class PolicyJudge {
         "only advisories that the policy tolerates");
   }
 
-  private static void grade(FamilyRules rules, PolicyDocument policy, Claims claims) {
+  /** A vTPM inside a confidential VM has no bus to tap, so it has the grade of that processor. */
+  private static PlatformGrade gradeOf(
+      Appraisal appraisal, FamilyRules rules, PolicyDocument policy) {
+    return appraisal
+        .underlying()
+        .filter(_ -> appraisal.family() == Family.TPM && rules.grade() == PlatformGrade.BOOT)
+        .map(below -> policy.families().get(below.family()))
+        .map(FamilyRules::grade)
+        .filter(below -> below.compareTo(rules.grade()) > 0)
+        .orElse(rules.grade());
+  }
+
+  private static void grade(PlatformGrade grade, PolicyDocument policy, Claims claims) {
     claims.check(
         "policy.grade",
-        rules.grade().compareTo(policy.gradeMin()) >= 0,
-        rules.grade().label(),
+        grade.compareTo(policy.gradeMin()) >= 0,
+        grade.label(),
         "at least " + policy.gradeMin().label());
   }
 
