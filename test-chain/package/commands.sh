@@ -13,6 +13,7 @@ Assay: verified GPU compute, paid straight from a wallet
   $1 proxy         serve a local OpenAI endpoint that pays per token from your wallet
   $1 finetune      fine-tune a model, verified by the oracles
   $1 programs      list, add and run other verified programs, such as rendering
+  $1 ask           ask a model a question on chain, as a contract would
   $1 rent          rent a machine with a shell
   $1 run           order a job, wait for it and fetch the result
   $1 job           order, follow, stop or dispute a job step by step
@@ -61,7 +62,7 @@ select_command() {
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
-    job | run | rent | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
+    job | run | ask | rent | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | device | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, which needs the optimising compiler.
     stats) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;

@@ -3,15 +3,18 @@ package network.assay.contracts.cli;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.TestDollarAbi;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.DrawParams;
 import network.assay.contracts.client.chains.ChainPreset;
 import network.assay.contracts.client.chains.ChainPreset.Randomness;
+import network.assay.contracts.client.chains.internal.DrawDelay;
 import network.assay.contracts.client.rpc.CallRequest;
 import network.assay.contracts.client.rpc.RawHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -56,21 +59,24 @@ final class PlanChecks {
     }
     List<String> warnings = new ArrayList<>(PlanWarnings.of(rpc.chainId(), plan));
     warnings.addAll(appeals.warnings());
-    preset.flatMap(this::randomnessWarning).ifPresent(warnings::add);
+    preset.ifPresent(chain -> {
+      Optional<Duration> measured = DrawDelay.measureBlockTime(rpc);
+      measured.flatMap(each -> DrawDelay.mismatch(chain, each)).ifPresent(warnings::add);
+      randomnessWarning(chain, measured).ifPresent(warnings::add);
+    });
     return warnings;
   }
 
   /** The pace of {@code block.number}. A network file can name a slower one than the preset's. */
   private BlockPace pace(Optional<Long> blockTimeS) {
-    Optional<Long> knownS =
+    Optional<Duration> known =
         preset
             .or(() -> arbitrum ? Optional.of(ChainPreset.ARBITRUM_SEPOLIA) : Optional.empty())
-            .map(ChainPreset::contractBlockTime)
-            .map(Duration::toSeconds);
-    if (knownS.isEmpty() && blockTimeS.isEmpty()) {
-      return rpc.read("the block interval", RpcNode::pace);
-    }
-    return BlockPace.ofSeconds(Math.max(knownS.orElse(0L), blockTimeS.orElse(0L)));
+            .map(ChainPreset::contractBlockTime);
+    return Stream.concat(known.stream(), blockTimeS.map(Duration::ofSeconds).stream())
+        .max(Comparator.naturalOrder())
+        .map(BlockPace::of)
+        .orElseGet(() -> rpc.read("the block interval", RpcNode::pace));
   }
 
   /** A reorganisation must not be able to consume a whole window in which a party can object. */
@@ -109,20 +115,13 @@ final class PlanChecks {
             + " Set it to false to use block hashes.");
   }
 
-  private Optional<String> randomnessWarning(ChainPreset chain) {
+  private Optional<String> randomnessWarning(ChainPreset chain, Optional<Duration> measured) {
     DrawParams draw = plan.court().draw();
     if (!draw.randao()) {
       return Optional.of(
           "Panels are drawn from block hashes, which a block producer can influence.");
     }
-    long safeBlocks = PresetTemplate.drawDelayBlocks(chain);
-    return chain.randomness() == Randomness.PARENT_RANDAO && draw.delayBlocks() < safeBlocks
-        ? Optional.of(
-            "This chain repeats the RANDAO of an earlier Ethereum block, which a challenger may know."
-                + " Set \"court.draw.delayBlocks\" to at least "
-                + safeBlocks
-                + ".")
-        : Optional.empty();
+    return DrawDelay.problem(chain, measured, draw.delayBlocks());
   }
 
   private void requireToken(DeploymentPlan.Token token) {

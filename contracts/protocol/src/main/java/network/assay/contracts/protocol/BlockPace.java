@@ -1,5 +1,7 @@
 package network.assay.contracts.protocol;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -31,10 +33,17 @@ public final class BlockPace {
     this.number = number;
     this.timestampS = timestampS;
     this.samplesMs = samplesMs;
-    this.intervalMs =
-        samplesMs.size() < SAMPLES_MIN
-            ? 0
-            : samplesMs.stream().sorted().toList().get((samplesMs.size() - 1) / 2);
+    this.intervalMs = samplesMs.size() < SAMPLES_MIN ? 0 : estimate(samplesMs);
+  }
+
+  /** Timestamps count whole seconds, so most gaps of a faster chain are 0. Their mean is not. */
+  private static long estimate(List<Long> samplesMs) {
+    long medianMs = samplesMs.stream().sorted().toList().get((samplesMs.size() - 1) / 2);
+    boolean isSubSecond =
+        samplesMs.size() == SAMPLES_MAX
+            && samplesMs.contains(0L)
+            && samplesMs.stream().allMatch(each -> each <= 1_000);
+    return isSubSecond ? samplesMs.stream().mapToLong(each -> each).sum() / SAMPLES_MAX : medianMs;
   }
 
   /** The pace of a chain with a known interval, such as a simulated one. */
@@ -43,8 +52,12 @@ public final class BlockPace {
       throw new IllegalArgumentException(
           "The block interval must not be negative, but it is " + intervalS + " s.");
     }
-    return new BlockPace(
-        -1, 0, Stream.generate(() -> intervalS * 1000).limit(SAMPLES_MAX).toList());
+    return of(Duration.ofSeconds(intervalS));
+  }
+
+  /** The same for an interval that may be shorter than a second. */
+  public static BlockPace of(Duration interval) {
+    return new BlockPace(-1, 0, Collections.nCopies(SAMPLES_MAX, Math.max(0, interval.toMillis())));
   }
 
   /** Adds a block. Blocks may be skipped or repeated, and a reorganisation may lower the number. */

@@ -2,6 +2,7 @@ package network.assay.contracts.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class BlockPaceTest {
@@ -48,5 +49,11 @@ class BlockPaceTest {
     }
 
     assertThat(pace.intervalMs()).isEqualTo(12_000);
+  }
+
+  @Test
+  void blocksThatShareATimestampGiveTheirMeanInterval() {
+    assertThat(after(0, 0, 0, 1, 1, 1, 1, 1, 2, 2, 2, 2, 2, 3, 3, 3).intervalMs()).isEqualTo(200);
+    assertThat(BlockPace.of(Duration.ofMillis(200)).marginS(9_000, 0)).isEqualTo(1_800);
   }
 }

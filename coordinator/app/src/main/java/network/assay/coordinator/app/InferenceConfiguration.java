@@ -3,7 +3,10 @@ package network.assay.coordinator.app;
 import io.grpc.BindableService;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.client.answers.internal.OpenQuestions;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.send.TransactionSender;
@@ -113,5 +116,16 @@ class InferenceConfiguration {
     Duration interval = Duration.ofSeconds(Math.clamp(holdS / 2, 1, AUDIT_INTERVAL_MAX_S));
     return tasks.background(
         "inference audits", interval, leader.whileHeld(inference::sweepReceipts));
+  }
+
+  @Bean
+  PeriodicTask questionTask(
+      PeriodicTasks tasks, Lease leader, AssayContracts contracts, InferenceModule inference) {
+    Optional<OpenQuestions> open =
+        AnswerCalls.of(contracts).map(router -> new OpenQuestions(contracts.rpc(), router));
+    return tasks.background(
+        "questions",
+        Duration.ofSeconds(1),
+        leader.whileHeld(() -> open.map(OpenQuestions::get).ifPresent(inference.answers()::sweep)));
   }
 }

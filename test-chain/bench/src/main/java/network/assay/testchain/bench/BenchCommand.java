@@ -10,6 +10,7 @@ import network.assay.testchain.bench.explorer.ExplorerBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
 import network.assay.testchain.bench.gateway.GatewayBenchCommand;
+import network.assay.testchain.bench.inference.AnswersBenchCommand;
 import network.assay.testchain.bench.inference.CheckpointsBenchCommand;
 import network.assay.testchain.bench.inference.ConversationsBenchCommand;
 import network.assay.testchain.bench.inference.EnginesBenchCommand;
@@ -35,6 +36,7 @@ public final class BenchCommand {
       mixinStandardHelpOptions = true,
       description = "Run a benchmark and compare it with the project's goals.",
       subcommands = {
+        AnswersBenchCommand.class,
         GasCommand.class,
         EconomicsBenchCommand.class,
         ExplorerBenchCommand.class,

@@ -10,7 +10,7 @@ import network.assay.contracts.protocol.Address;
 public enum ChainPreset {
   SEPOLIA(11_155_111, Stack.ETHEREUM, usdc("0x1c7d4b196cb0c7b01d743fbc6116a902379c7238", "USDC")),
   HOODI(560_048, Stack.ETHEREUM, Optional.empty()),
-  BASE_SEPOLIA(84_532, Stack.OP, usdc("0x036cbd53842c5426634e7929541ec2318f3dcf7e", "USDC")),
+  BASE_SEPOLIA(84_532, Stack.BASE, usdc("0x036cbd53842c5426634e7929541ec2318f3dcf7e", "USDC")),
   OP_SEPOLIA(11_155_420, Stack.OP, usdc("0x5fd84259d66cd46123540766be93dfe6d43130d7", "USDC")),
   ARBITRUM_SEPOLIA(
       421_614, Stack.ARBITRUM, usdc("0x75faf114eafb1bdbe2f0316df893fd58ce46aa4d", "USD Coin"));
@@ -31,6 +31,7 @@ public enum ChainPreset {
   private enum Stack {
     ETHEREUM(12_000, 12_000, 768, Randomness.RANDAO),
     OP(2_000, 2_000, 1_800, Randomness.PARENT_RANDAO),
+    BASE(200, 200, 1_800, Randomness.PARENT_RANDAO),
     ARBITRUM(250, 12_000, 900, Randomness.BLOCK_HASH);
 
     private final long blockMs;

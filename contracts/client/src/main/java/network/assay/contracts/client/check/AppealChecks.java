@@ -1,10 +1,15 @@
 package network.assay.contracts.client.check;
 
+import java.time.Duration;
+import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.CourtParams;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.assay.DrawParams;
 import network.assay.contracts.client.assay.SeatCalls;
+import network.assay.contracts.client.chains.ChainPreset;
+import network.assay.contracts.client.chains.internal.DrawDelay;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
@@ -14,6 +19,7 @@ final class AppealChecks {
   /** Where a chain keeps the hashes of 8,191 blocks. Source: EIP-2935. */
   private static final String HISTORY = "0x0000f90827f1c53a10cb7a02335b175320002935";
 
+  private static final String DELAY = "delay before a draw";
   private static final int HASHES_WITHOUT_HISTORY = 256;
   private static final int BLOCKS_LOOKED_AT = 64;
 
@@ -39,6 +45,7 @@ final class AppealChecks {
     findings.ask("appeals", this::way);
     findings.ask("time to draw a panel", this::time);
     findings.ask("hashes of past blocks", this::history);
+    ChainPreset.of(rpc.chainId()).ifPresent(chain -> findings.ask(DELAY, () -> delay(chain)));
   }
 
   /** Which of the two panels it would be; neither is no mistake, but nobody should overlook it. */
@@ -99,6 +106,19 @@ final class AppealChecks {
         ? new CheckResult.Accepted("time to draw a panel", shown)
         : new CheckResult.Noted(
             "time to draw a panel", shown + ": little or none is left, unless blocks come faster");
+  }
+
+  /** A chain can become faster after the deployment, whose delay is immutable. */
+  private CheckResult delay(ChainPreset chain) {
+    DrawParams draw = contracts.panel().params().draw();
+    Optional<Duration> measured = DrawDelay.measureBlockTime(rpc);
+    return DrawDelay.problem(chain, measured, draw.delayBlocks())
+        .filter(_ -> draw.randao())
+        .map(problem ->
+            problem + " The deployed delay cannot change, so this needs a new deployment.")
+        .or(() -> measured.flatMap(each -> DrawDelay.mismatch(chain, each)))
+        .<CheckResult>map(problem -> new CheckResult.Noted(DELAY, problem))
+        .orElse(new CheckResult.Accepted(DELAY, draw.delayBlocks() + " blocks suit " + chain.id()));
   }
 
   private CheckResult history() {

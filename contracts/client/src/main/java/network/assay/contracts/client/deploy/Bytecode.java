@@ -3,6 +3,7 @@ package network.assay.contracts.client.deploy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import network.assay.contracts.bindings.AccessManager;
+import network.assay.contracts.bindings.AnswerRouter;
 import network.assay.contracts.bindings.CallbackRouter;
 import network.assay.contracts.bindings.DepositAddress;
 import network.assay.contracts.bindings.DepositFactory;
@@ -91,6 +92,7 @@ public final class Bytecode {
     all.put("ReportFeed", ReportFeed.BINARY);
     all.put("SponsorPool", SponsorPool.BINARY);
     all.put("SponsorDistributor", SponsorDistributor.BINARY);
+    all.put("AnswerRouter", AnswerRouter.BINARY);
     return all;
   }
 }

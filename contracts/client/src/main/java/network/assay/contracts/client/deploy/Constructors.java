@@ -3,6 +3,7 @@ package network.assay.contracts.client.deploy;
 import java.math.BigInteger;
 import java.util.List;
 import network.assay.contracts.bindings.abi.AccessManagerAbi;
+import network.assay.contracts.bindings.abi.AnswerRouterAbi;
 import network.assay.contracts.bindings.abi.CallbackRouterAbi;
 import network.assay.contracts.bindings.abi.DepositFactoryAbi;
 import network.assay.contracts.bindings.abi.DeviceRegistryAbi;
@@ -359,6 +360,22 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("oraclePay"),
         link("governor"),
         link("guardian"));
+  }
+
+  /** Governance can change these first terms. */
+  String answerRouter() {
+    Arguments changeable = a.withoutViews();
+    return AnswerRouterAbi.constructor(
+        a.add("token", steps.token()),
+        link("committee"),
+        link("oracleStake"),
+        link("governor"),
+        new Structs.AnswerDeliveryTerms(
+            changeable.add("oracleFee", 10_000L, "token base units for a question"),
+            changeable.add("byteFee", 10L, "token base units for each of its bytes"),
+            changeable.add("gasFee", 100_000L, "token base units for a million gas"),
+            changeable.add("providerFee", 30_000L, "token base units for an answer"),
+            changeable.add("timeoutS", 600L, "seconds until a refund")));
   }
 
   String governance() {

@@ -51,6 +51,7 @@ public final class DeploymentSteps {
     addMarkets();
     addServices();
     addTelemetry();
+    add("AnswerRouter", Constructors::answerRouter);
   }
 
   /** The steps of this plan when this account carries it out. */
@@ -103,7 +104,10 @@ public final class DeploymentSteps {
   }
 
   Address token() {
-    return plan.token().map(DeploymentPlan.Token::address).orElseGet(() -> at("TestDollar"));
+    return upgraded
+        .map(Deployment::token)
+        .or(() -> plan.token().map(DeploymentPlan.Token::address))
+        .orElseGet(() -> at("TestDollar"));
   }
 
   /** The address book; {@code block} is one before which none of the contracts existed. */

@@ -10,6 +10,7 @@ import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
 import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.bindings.abi.TokenVaultAbi;
+import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CatalogCalls;
 import network.assay.contracts.client.assay.ContractReader;
@@ -25,9 +26,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Adds today's inference market to a released deployment. If that predates the liability window, it
- * also replaces the job markets, the settlement and the court. All progress is read from the chain,
- * so any run continues where the last one ended.
+ * Adds today's inference market and the AnswerRouter to a released deployment. If that predates the
+ * liability window, it also replaces the job markets, the settlement and the court. All progress is
+ * read from the chain, so any run continues where the last one ended.
  */
 public final class Upgrade {
   /** The fixed contracts, those that are immutably wired to them, and all newer ones. */
@@ -49,7 +50,8 @@ public final class Upgrade {
           "NetworkReports",
           "ReportFeed",
           "SponsorPool",
-          "SponsorDistributor");
+          "SponsorDistributor",
+          AnswerCalls.CONTRACT);
 
   /** The timelock's timestamp of an operation that was executed. */
   private static final long EXECUTED_MARK = 1;
@@ -126,7 +128,9 @@ public final class Upgrade {
 
   /** The contracts that an upgrade of this deployment creates. */
   static Set<String> created(Deployment old) {
-    return hasInference(old) ? Set.of(InferenceCalls.CONTRACT, "InferenceClearing") : CREATED;
+    return hasInference(old)
+        ? Set.of(InferenceCalls.CONTRACT, "InferenceClearing", AnswerCalls.CONTRACT)
+        : CREATED;
   }
 
   private static boolean hasInference(Deployment book) {

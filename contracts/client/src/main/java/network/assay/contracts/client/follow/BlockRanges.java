@@ -63,12 +63,21 @@ final class BlockRanges {
   private List<BlockLogs> readRange(RpcNode node, long from, long to, @Nullable BlockRef tip) {
     BlockHeader end = require(node, to);
     List<ChainLog> logs = node.logs(from, to, addresses);
+    List<BlockLogs> blocks = blocks(node, logs, end);
+    checkUnchanged(node, from, tip, end);
+    return blocks;
+  }
+
+  /** The blocks that have these logs, and the block {@code end} in any case. */
+  List<BlockLogs> blocks(RpcNode node, List<ChainLog> logs, BlockHeader end) {
     TreeMap<Long, List<ChainLog>> byBlock = new TreeMap<>();
     for (ChainLog log : logs) {
       byBlock.computeIfAbsent(log.blockNumber(), n -> new ArrayList<>()).add(log);
     }
-    byBlock.computeIfAbsent(to, n -> new ArrayList<>());
-    Map<Long, BlockHeader> headers = headers(node, List.copyOf(byBlock.keySet()));
+    byBlock.computeIfAbsent(end.number(), n -> new ArrayList<>());
+    Map<Long, BlockHeader> headers =
+        headers(node, List.copyOf(byBlock.headMap(end.number()).keySet()));
+    headers.put(end.number(), end);
     List<BlockLogs> blocks = new ArrayList<>();
     byBlock.forEach((number, own) -> {
       BlockHeader header = headers.get(number);
@@ -77,7 +86,6 @@ final class BlockRanges {
       }
       blocks.add(new BlockLogs(header, LogChecks.ofBlock(node, header, addresses, own)));
     });
-    checkUnchanged(node, from, tip, end);
     return blocks;
   }
 

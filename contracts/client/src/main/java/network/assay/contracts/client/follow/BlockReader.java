@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockReader {
   private final FollowerConfig config;
+  private final RecentLogs logs;
   private final NearBlocks near;
   private final BlockRanges ranges;
 
   BlockReader(FollowerConfig config, RecentLogs logs) {
     this.config = config;
+    this.logs = logs;
     this.near = new NearBlocks(config, logs);
     this.ranges = new BlockRanges(config);
   }
@@ -51,6 +53,12 @@ final class BlockReader {
    */
   LookAhead child(RpcNode node, BlockHeader head) {
     return new LookAhead.Next(head.number(), List.of(near.read(node, head)));
+  }
+
+  /** The usual case on a fast chain. It delivers the head, and only those blocks that have logs. */
+  Optional<LookAhead> step(RpcNode node, BlockRef tip, BlockHeader head) {
+    return logs.ofStep(node, tip, head, config.addressTexts())
+        .map(found -> new LookAhead.Next(head.number(), ranges.blocks(node, found, head)));
   }
 
   private LookAhead next(RpcNode node, long head, @Nullable BlockRef tip) {

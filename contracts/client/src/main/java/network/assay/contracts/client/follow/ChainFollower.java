@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.client.HealthReading;
@@ -32,8 +33,13 @@ public final class ChainFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChainFollower.class);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
 
-  /** Blocks behind the head from which health says DEGRADED: we are catching up. */
+  /** Health is DEGRADED once the follower is behind by this time, and by this many blocks. */
+  private static final Duration LAG_UP_MAX = Duration.ofSeconds(16);
+
   private static final long LAG_BLOCKS_UP_MAX = 8;
+
+  /** A fast chain's window covers this time, even if that is more than the configured blocks. */
+  private static final Duration WINDOW_MIN = Duration.ofSeconds(256);
 
   private final RpcEndpoints rpc;
   private final CheckpointStore store;
@@ -151,11 +157,19 @@ public final class ChainFollower implements AutoCloseable {
             node ->
                 head.parentHash().equals(tip) && head.number() == height() + 1
                     ? child(node, head)
-                    : reader.look(node, window));
+                    : descendant(node, head));
     boolean isQuiet = found instanceof LookAhead.Idle || found instanceof LookAhead.Behind;
     examined =
         isQuiet && found.head() >= head.number() ? new Examined(head.hash(), tip, found) : null;
     return found;
+  }
+
+  private LookAhead descendant(RpcNode node, BlockHeader head) {
+    Optional<LookAhead> step =
+        rpc.heads().isFast() && !window.isEmpty()
+            ? reader.step(node, window.getLast(), head)
+            : Optional.empty();
+    return step.orElseGet(() -> reader.look(node, window));
   }
 
   /** If the node lacks the block, it lags or the shared head was reorganised away. */
@@ -169,7 +183,8 @@ public final class ChainFollower implements AutoCloseable {
 
   private void deliver(List<BlockLogs> blocks) {
     List<BlockRef> refs = blocks.stream().map(b -> b.header().ref()).toList();
-    long keepFrom = refs.getLast().number() - config.windowBlocks();
+    long keepFrom =
+        refs.getLast().number() - rpc.heads().blocksIn(WINDOW_MIN, config.windowBlocks());
     for (BlockLogs block : blocks) {
       pace = pace.observe(block.header().number(), block.header().timestampS());
     }
@@ -250,7 +265,8 @@ public final class ChainFollower implements AutoCloseable {
     if (disagreement != null) {
       return HealthReading.degraded(disagreement);
     }
-    if (p.head - p.height > LAG_BLOCKS_UP_MAX || p.head < p.height) {
+    if (p.head - p.height > rpc.heads().blocksIn(LAG_UP_MAX, LAG_BLOCKS_UP_MAX)
+        || p.head < p.height) {
       return HealthReading.degraded(
           config.name() + ": at block " + p.height + ", the endpoint at " + p.head);
     }

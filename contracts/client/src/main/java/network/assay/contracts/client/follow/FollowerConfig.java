@@ -11,7 +11,8 @@ import network.assay.contracts.protocol.Address;
  * @param name for logs and health
  * @param addresses 1 to 64 contracts whose logs are wanted
  * @param startBlock the first block that matters: the deployment's
- * @param windowBlocks how deep a reorganisation is survived, at least 64
+ * @param windowBlocks how deep a reorganisation is survived, at least 64; on a fast chain at least
+ *     256 s
  * @param rangeBlocksMax blocks a log query spans at most while catching up, 1 to 2,000
  * @param pollInterval pause when there is nothing new; a chain with regular blocks is polled less
  *     often

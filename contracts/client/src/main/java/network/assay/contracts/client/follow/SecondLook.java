@@ -26,6 +26,8 @@ final class SecondLook {
   /** Below it endpoints differ by no reorganisation in passing. */
   static final int DEPTH_BLOCKS = 16;
 
+  private static final Duration DEPTH = Duration.ofSeconds(32);
+
   private static final Duration PAUSE = Duration.ofSeconds(15);
   private static final int PAUSE_BLOCKS = 50;
 
@@ -110,13 +112,14 @@ final class SecondLook {
 
   /** Looks at one range; true where the next one waits already. */
   boolean look() {
+    long depth = rpc.heads().blocksIn(DEPTH, DEPTH_BLOCKS);
     long first;
     long last;
     int before;
     Events ours;
     synchronized (this) {
       first = from;
-      last = Math.min(tip - DEPTH_BLOCKS, from + config.rangeBlocksMax() - 1);
+      last = Math.min(tip - depth, from + config.rangeBlocksMax() - 1);
       before = rollbacks;
       if (last < first) {
         return false;
@@ -149,7 +152,7 @@ final class SecondLook {
         delivered.headMap(last, true).clear();
         from = last + 1;
       }
-      return from <= tip - DEPTH_BLOCKS;
+      return from <= tip - depth;
     }
   }
 

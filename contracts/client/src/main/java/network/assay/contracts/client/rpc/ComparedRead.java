@@ -14,6 +14,9 @@ record ComparedRead<T>(Failover failover, String what, Function<Question, T> req
   private static final Logger LOG = LoggerFactory.getLogger(ComparedRead.class);
 
   /** Endpoints of one chain are seldom further apart. At the common height, hashes must agree. */
+  static final long HEAD_SKEW_MAX_S = 32;
+
+  /** On a slow chain this is the wider limit. */
   private static final int HEAD_SKEW_MAX = 16;
 
   private record Head(Endpoint endpoint, BlockHeader header) {
@@ -73,10 +76,17 @@ record ComparedRead<T>(Failover failover, String what, Function<Question, T> req
 
   private T compare(Head a, Head b) {
     long height = Math.min(a.header.number(), b.header.number());
-    if (Math.max(a.header.number(), b.header.number()) - height > HEAD_SKEW_MAX) {
+    if (Math.abs(a.header.number() - b.header.number()) > HEAD_SKEW_MAX
+        && Math.abs(a.header.timestampS() - b.header.timestampS()) > HEAD_SKEW_MAX_S) {
       throw new RpcException.Unavailable(
-          "%s is at block %s and %s at %s, expected at most %s apart"
-              .formatted(a.name(), a.header.number(), b.name(), b.header.number(), HEAD_SKEW_MAX),
+          "%s is at block %s and %s at %s, expected at most %s blocks or %s s apart"
+              .formatted(
+                  a.name(),
+                  a.header.number(),
+                  b.name(),
+                  b.header.number(),
+                  HEAD_SKEW_MAX,
+                  HEAD_SKEW_MAX_S),
           null);
     }
     String hash = agreed("the hash of block " + height, a, b, head -> head.hashAt(height));

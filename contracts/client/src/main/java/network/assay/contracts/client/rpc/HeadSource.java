@@ -33,10 +33,12 @@ public final class HeadSource {
 
   private final RpcEndpoints rpc;
   private final PollSchedule schedule = new PollSchedule();
+  private final FastPace fast = new FastPace();
   private final HeadSubscription subscription;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final ReentrantLock polling = new ReentrantLock();
   private @Nullable BlockHeader head;
+  private @Nullable BlockHeader previous;
   private long requestedNs;
   private boolean wasPushed;
   private boolean historyRead;
@@ -70,9 +72,29 @@ public final class HeadSource {
     }
   }
 
-  /** The interval that polling follows. Zero while blocks are irregular or under 1 s apart. */
+  /**
+   * The interval that polling follows: that of the blocks, or a second on a fast chain. Zero while
+   * blocks are irregular.
+   */
   public synchronized Duration interval() {
-    return Duration.ofNanos(listeners.isEmpty() ? 0 : schedule.intervalNs());
+    return isFast()
+        ? FastPace.STEP
+        : Duration.ofNanos(listeners.isEmpty() ? 0 : schedule.intervalNs());
+  }
+
+  /** Whether the chain has steadily made several blocks a second. It is then read in steps. */
+  public synchronized boolean isFast() {
+    return !listeners.isEmpty() && fast.rate() > 0;
+  }
+
+  /** The blocks that a fast chain makes in this time, and at least {@code minimum}. */
+  public synchronized long blocksIn(Duration time, long minimum) {
+    return Math.max(minimum, Math.round(fast.rate() * (double) time.toSeconds()));
+  }
+
+  /** The shared head that came before this one, unless a newer one has replaced it. */
+  synchronized Optional<BlockHeader> before(BlockHeader newest) {
+    return Optional.ofNullable(previous).filter(_ -> newest.equals(head));
   }
 
   /**
@@ -88,6 +110,9 @@ public final class HeadSource {
       return null;
     }
     subscription.maintain();
+    if (isFast()) {
+      return System.nanoTime() - requestedNs < FastPace.STEP.toNanos() ? head : null;
+    }
     boolean subscribed = wasPushed && subscription.isActive();
     long dueNs =
         schedule.intervalNs() > 0
@@ -105,7 +130,13 @@ public final class HeadSource {
   }
 
   private void pushed(BlockHeader header) {
-    update(header, System.nanoTime(), true);
+    if (isPushDue()) {
+      update(header, System.nanoTime(), true);
+    }
+  }
+
+  private synchronized boolean isPushDue() {
+    return !isFast() || System.nanoTime() - requestedNs >= FastPace.STEP.toNanos() * 9 / 10;
   }
 
   private void update(BlockHeader header, long startedNs, boolean isPush) {
@@ -117,7 +148,9 @@ public final class HeadSource {
           && (startedNs - requestedNs < 0 || (isPush && header.number() < before.number()))) {
         return;
       }
+      previous = isNew ? before : previous;
       head = header;
+      fast.observe(header.number(), System.nanoTime());
       requestedNs = startedNs;
       schedule.observe(header.number(), header.timestampS(), System.nanoTime(), isPush);
       if (!isNew) {

@@ -3,6 +3,7 @@ package network.assay.contracts.client.rpc;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +24,16 @@ public final class RecentLogs {
 
   private static final int BLOCKS_MIN = 4;
 
-  private record Block(BlockHeader header, Set<String> addresses, List<ChainLog> logs) {}
+  /** Longer steps are read as ranges of old blocks. */
+  private static final int STEP_BLOCKS_MAX = 128;
+
+  /** The logs after the block {@code base}, up to the header's: one block, or a step of several. */
+  private record Block(
+      BlockHeader header, String base, Set<String> addresses, List<ChainLog> logs) {
+    List<ChainLog> logsOf(Set<String> wanted) {
+      return logs.stream().filter(log -> wanted.contains(log.address())).toList();
+    }
+  }
 
   private final Set<String> followed = ConcurrentHashMap.newKeySet();
   private final LinkedHashMap<String, Block> byHash = new LinkedHashMap<>();
@@ -39,15 +49,52 @@ public final class RecentLogs {
     reading.lock();
     try {
       Block block = find(header.hash(), addresses);
-      if (block == null) {
+      if (block == null || !block.base().equals(header.parentHash())) {
         Set<String> all = new TreeSet<>(followed);
-        block = new Block(header, all, node.logs().ofBlock(header, all));
-        keep(block);
+        block = new Block(header, header.parentHash(), all, node.logs().ofBlock(header, all));
+        var _ = keep(block);
       }
-      return block.logs().stream().filter(log -> addresses.contains(log.address())).toList();
+      return block.logsOf(addresses);
     } finally {
       reading.unlock();
     }
+  }
+
+  /**
+   * The logs after {@code base} and up to {@code head}, in three calls however many blocks lie
+   * between them. Empty if they are too far apart, or not both on the node's chain.
+   */
+  public Optional<List<ChainLog>> ofStep(
+      RpcNode node, BlockRef base, BlockHeader head, Set<String> addresses) {
+    long blocks = head.number() - base.number();
+    if (blocks < 1 || blocks > STEP_BLOCKS_MAX) {
+      return Optional.empty();
+    }
+    follow(addresses);
+    reading.lock();
+    try {
+      Block known = find(head.hash(), addresses);
+      return Optional.ofNullable(known)
+          .filter(step -> step.base().equals(base.hash()))
+          .or(() -> readStep(node, base, head).map(step -> known == null ? keep(step) : step))
+          .map(step -> step.logsOf(addresses));
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  /** The head was read before the logs and is confirmed after them, so they are of its branch. */
+  private Optional<Block> readStep(RpcNode node, BlockRef base, BlockHeader head) {
+    Set<String> all = new TreeSet<>(followed);
+    node.requireBlock(head.number());
+    List<ChainLog> logs = node.logs(base.number() + 1, head.number(), all);
+    List<BlockRef> ends =
+        node.headers(List.of(base.number(), head.number())).stream()
+            .flatMap(Optional::stream)
+            .map(BlockHeader::ref)
+            .toList();
+    return Optional.of(new Block(head, base.hash(), all, logs))
+        .filter(_ -> ends.equals(List.of(base, head.ref())));
   }
 
   void follow(Collection<String> addresses) {
@@ -59,10 +106,10 @@ public final class RecentLogs {
     String hash = newest;
     for (int i = 0; i < BLOCKS_MAX && !hash.equals(base); i++) {
       Block block = find(hash, addresses);
-      if (block == null || block.logs().stream().anyMatch(l -> addresses.contains(l.address()))) {
+      if (block == null || !block.logsOf(addresses).isEmpty()) {
         return false;
       }
-      hash = block.header().parentHash();
+      hash = block.base();
     }
     return hash.equals(base);
   }
@@ -72,11 +119,12 @@ public final class RecentLogs {
     return block != null && block.addresses().containsAll(addresses) ? block : null;
   }
 
-  private synchronized void keep(Block block) {
+  private synchronized Block keep(Block block) {
     byHash.putLast(block.header().hash(), block);
     while (byHash.size() > BLOCKS_MAX || (byHash.size() > BLOCKS_MIN && logCount() > LOGS_MAX)) {
       var _ = byHash.pollFirstEntry();
     }
+    return block;
   }
 
   private int logCount() {

@@ -160,7 +160,8 @@ public final class RpcEndpoints implements AutoCloseable {
 
   /**
    * Caches a reading of contract state, so that a loop may ask for it at any rate. It is read again
-   * after one of the contracts has logged an event, and at the latest after 50 blocks.
+   * after one of the contracts has logged an event, and at the latest after 50 blocks, or 50 s on a
+   * fast chain.
    *
    * @param contracts those whose events change the reading; never a busy one such as the token
    */

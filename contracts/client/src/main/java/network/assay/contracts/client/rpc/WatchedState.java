@@ -1,6 +1,8 @@
 package network.assay.contracts.client.rpc;
 
+import java.time.Duration;
 import java.util.Collection;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -10,7 +12,12 @@ import org.jspecify.annotations.Nullable;
 /** See {@link RpcEndpoints#watch}. Thread-safe. */
 final class WatchedState<T> implements Supplier<T> {
   /** State can also change with time alone. */
+  private static final Duration AGE_MAX = Duration.ofSeconds(50);
+
   private static final int AGE_MAX_BLOCKS = 50;
+
+  /** A compared read sees an event only once the slower endpoint has it. */
+  private static final Duration LAG_MAX = Duration.ofSeconds(ComparedRead.HEAD_SKEW_MAX_S);
 
   /**
    * @param validAt the newest block at which the value is known to hold
@@ -22,6 +29,7 @@ final class WatchedState<T> implements Supplier<T> {
   private final Set<String> addresses;
   private final Supplier<T> reading;
   private @Nullable Cached<T> cached;
+  private long unsettledUntil;
 
   WatchedState(RpcEndpoints rpc, Collection<Address> contracts, Supplier<T> reading) {
     this.rpc = rpc;
@@ -40,8 +48,15 @@ final class WatchedState<T> implements Supplier<T> {
     if (known != null && !isSilent(head, known)) {
       // A load balancer may answer from a node that lacks the event, so the next block reads too.
       known = new Cached<>(reading.get(), head.hash(), head.number() + 1);
-    } else if (known == null || head.number() >= known.expiresAt()) {
-      known = new Cached<>(reading.get(), head.hash(), head.number() + AGE_MAX_BLOCKS);
+      unsettledUntil = rpc.size() > 1 ? head.number() + rpc.heads().blocksIn(LAG_MAX, 0) : 0;
+    } else if (known == null
+        || head.number() < unsettledUntil
+        || head.number() >= known.expiresAt()) {
+      known =
+          new Cached<>(
+              reading.get(),
+              head.hash(),
+              head.number() + rpc.heads().blocksIn(AGE_MAX, AGE_MAX_BLOCKS));
     } else {
       known = new Cached<>(known.value(), head.hash(), known.expiresAt());
     }
@@ -49,12 +64,20 @@ final class WatchedState<T> implements Supplier<T> {
     return known.value();
   }
 
-  /** On a fast chain, reading the value costs less than reading the logs of every block. */
+  /** Without regular blocks, reading the value costs less than reading the logs of every block. */
   private boolean isSilent(BlockHeader head, Cached<T> known) {
     if (rpc.heads().interval().isZero()) {
       return false;
     }
-    var _ = rpc.readWithLogs("new events", node -> rpc.recentLogs().of(node, head, addresses));
+    Optional<BlockRef> base =
+        rpc.heads().before(head).filter(_ -> rpc.heads().isFast()).map(BlockHeader::ref);
+    var _ =
+        rpc.readWithLogs(
+            "new events",
+            node ->
+                base.isPresent()
+                    ? rpc.recentLogs().ofStep(node, base.get(), head, addresses)
+                    : rpc.recentLogs().of(node, head, addresses));
     return rpc.recentLogs().areSilent(head.hash(), known.validAt(), addresses);
   }
 }

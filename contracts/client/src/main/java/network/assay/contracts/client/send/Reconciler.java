@@ -1,6 +1,7 @@
 package network.assay.contracts.client.send;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ final class Reconciler {
 
   /** Every endpoint keeps the state of this many blocks. */
   private static final int STATE_BLOCKS = 8;
+
+  /** On a fast chain, a transaction is watched for at least this time. */
+  private static final Duration FINALITY_MIN = Duration.ofSeconds(24);
 
   private final RpcEndpoints rpc;
   private final TxJournal journal;
@@ -81,7 +85,7 @@ final class Reconciler {
     boolean isChild = head.parentHash().equals(checkedHead);
     List<InBlock> mined =
         journal.mined().stream()
-            .filter(at -> !isChild || head.number() - at.number() >= config.finalityBlocks())
+            .filter(at -> !isChild || head.number() - at.number() >= finalityBlocks())
             .toList();
     Map<Long, String> hashes = hashes(node, mined, head);
     for (InBlock at : mined) {
@@ -90,11 +94,15 @@ final class Reconciler {
         // sending it again is harmless.
         LOG.warn("{}: block {} with its transaction was reorganised away", at.id(), at.number());
         journal.unmined(at.id());
-      } else if (head.number() - at.number() >= config.finalityBlocks()) {
+      } else if (head.number() - at.number() >= finalityBlocks()) {
         journal.close(at.id(), State.FINAL);
       }
     }
     checkedHead = head.hash();
+  }
+
+  private long finalityBlocks() {
+    return rpc.heads().blocksIn(FINALITY_MIN, config.finalityBlocks());
   }
 
   private static Map<Long, String> hashes(RpcNode node, List<InBlock> mined, BlockHeader head) {
@@ -123,7 +131,7 @@ final class Reconciler {
       }
     }
     long since = takenSince.computeIfAbsent(entry.requireNonce(), _ -> head);
-    if (head - since >= config.finalityBlocks()) {
+    if (head - since >= finalityBlocks()) {
       closeIfDisplaced(entry);
     }
   }

@@ -199,12 +199,15 @@ public final class TransactionSender implements AutoCloseable {
     }
   }
 
-  /** Runs a round for each block and intent. A busy sender on a fast chain runs one each time. */
+  /**
+   * Runs a round for each block and intent. Without regular blocks, a busy sender runs one each
+   * time.
+   */
   private boolean tickIfDue(boolean busy) {
     boolean wasWoken = woken;
     woken = false;
-    boolean isFast = rpc.heads().interval().isZero();
-    if ((isFast && (busy || wasWoken)) || !home.holds().getAsBoolean()) {
+    boolean isIrregular = rpc.heads().interval().isZero();
+    if ((isIrregular && (busy || wasWoken)) || !home.holds().getAsBoolean()) {
       return tick();
     }
     BlockHeader head = rpc.heads().recent(idlePause().dividedBy(2));

@@ -8,6 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import network.assay.contracts.client.HealthReading;
@@ -21,6 +24,7 @@ import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.FaultProxy.Fate;
 import network.assay.contracts.client.testing.HostedPlan;
 import network.assay.contracts.protocol.Address;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -386,5 +390,31 @@ class ChainFollowerTest {
         .hasMessageContaining("deeper than the window of 64 blocks")
         .hasMessageContaining("nothing else of the store");
     assertThat(handler.values()).containsExactly(1L);
+  }
+
+  @Test
+  void aFastChainIsReadInStepsAndItsReorganisationsAreStillSeen() {
+    anvil.ask("evm_setAutomine", false);
+    try (ScheduledExecutorService miner = Executors.newSingleThreadScheduledExecutor();
+        ChainFollower follower = follower()) {
+      var _ = miner.scheduleAtFixedRate(() -> anvil.mine(1), 0, 100, TimeUnit.MILLISECONDS);
+      follower.start();
+      Awaitility.await().atMost(Duration.ofMinutes(2)).until(rpc.heads()::isFast);
+      long calls = proxy.totalCalls();
+      long height = follower.deliveredHeight();
+      LongStream.rangeClosed(1, 3).forEach(i -> anvil.ask("eth_sendTransaction", emission(i)));
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> follower.deliveredHeight() > height + 40);
+
+      assertThat(handler.values()).containsExactly(1L, 2L, 3L);
+      assertThat(proxy.totalCalls() - calls)
+          .as("fewer calls than blocks")
+          .isLessThan(follower.deliveredHeight() - height);
+
+      miner.shutdown();
+      anvil.ask("anvil_reorg", anvil.rpc().heads().poll().number() - height + 1, List.of());
+      Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> handler.values().isEmpty());
+    }
   }
 }

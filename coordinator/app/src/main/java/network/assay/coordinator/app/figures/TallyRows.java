@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The tallies in the database, and how they were before the newest blocks. */
 final class TallyRows {
-  /** Followers survive reorganisations of 128 blocks. */
-  private static final int UNDO_BLOCKS = 1_000;
+  /** Followers survive reorganisations of 128 blocks, and of up to 5,120 on a fast chain. */
+  private static final int UNDO_BLOCKS = 6_000;
 
   private static final String PUT =
       "INSERT INTO network_jobs(job_id, consumer, provider, device, price, begun_s, begun_tx,"

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.inference;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FailureEvents {
   /** Read again each time, because a reorganisation may have moved an event into them. */
+  private static final Duration RECENT = Duration.ofSeconds(16);
+
   private static final long RECENT_BLOCKS = 8;
 
   private static final long LOOKBACK_S = 900;
@@ -46,7 +49,9 @@ final class FailureEvents {
       coveredFromS = head.timestampS() - LOOKBACK_S;
       read(BlockSearch.lastUpTo(rpc, coveredFromS), head);
     } else if (!head.hash().equals(last.hash())) {
-      read(Math.min(last.number(), head.number()) - RECENT_BLOCKS, head);
+      read(
+          Math.min(last.number(), head.number()) - rpc.heads().blocksIn(RECENT, RECENT_BLOCKS),
+          head);
     }
     return sinceS <= coveredFromS || failed.contains(request);
   }

@@ -29,6 +29,7 @@ public final class InferenceModule implements AutoCloseable {
   private final SessionKeeper keeper;
   private final Sessions sessions;
   private final Probes probes;
+  private final AnswerBuyer answers;
   private final SaleDiagnosis diagnosis;
   private final AuditRecords auditRecords;
   private final Receipts receipts;
@@ -79,7 +80,9 @@ public final class InferenceModule implements AutoCloseable {
     keeper = new SessionKeeper(chain, sessionStore, offers, quotes, executor);
     sessions = new Sessions(chain, offers, sessionStore, keeper);
     diagnosis = new SaleDiagnosis(this, oracles, with.clockMs());
-    probes = new Probes(this, with.key(), with.clockMs());
+    OwnRequests own = new OwnRequests(this, with.key(), with.clockMs());
+    probes = new Probes(this, own, with.clockMs());
+    answers = new AnswerBuyer(this, own, oracles, probes, executor);
     receipts = new Receipts(chain, receiptStore, oracles, with.clockMs(), probes::onFailure);
     interrupted = new InterruptedRequests(chain, with.jdbc(), receiptStore, oracles);
     relay =
@@ -157,6 +160,10 @@ public final class InferenceModule implements AutoCloseable {
 
   public RequestRelay relay() {
     return relay;
+  }
+
+  public AnswerBuyer answers() {
+    return answers;
   }
 
   public Purchases purchases() {

@@ -18,6 +18,8 @@ import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.AnswerProposal;
+import network.assay.contracts.wire.AnswerVerdict;
 import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditQuery;
 import network.assay.contracts.wire.AuditState;
@@ -97,6 +99,11 @@ final class OracleAuditClient {
     Map<Bytes32, Channel> chosen = new HashMap<>(channels.get());
     chosen.keySet().retainAll(pins);
     return ask(chosen, TIMEOUT, stub -> stub.audit(opening));
+  }
+
+  /** What each oracle that answered makes of an answer to a contract's question, by its pin. */
+  Map<Bytes32, AnswerVerdict> propose(AnswerProposal proposal) {
+    return ask(channels.get(), TIMEOUT, stub -> stub.propose(proposal));
   }
 
   void pass(AuditPasses passes) {

@@ -10,22 +10,11 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import network.assay.contracts.client.HealthReading;
-import network.assay.contracts.client.assay.InferenceParams;
-import network.assay.contracts.client.assay.MarketCalls;
-import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.Eip712Domain;
-import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
-import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
-import network.assay.contracts.protocol.inference.Payload;
-import network.assay.contracts.protocol.inference.SessionClose;
-import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.TokenPrices;
-import network.assay.contracts.protocol.payment.PaymentAuthorization;
-import network.assay.contracts.protocol.payment.PaymentMethods;
 import network.assay.oracle.inference.routing.Router;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +33,13 @@ final class Probes {
   private static final BigInteger COST_MAX = BigInteger.valueOf(10_000);
 
   private static final long FUNDS_AGE_MAX_MS = 60_000;
-  private static final long PAYMENT_VALID_S = 600;
+
   private static final int RESULT_POLLS = 300;
   private static final int UNANSWERED_MAX = 2;
 
   private final InferenceModule module;
   private final InferenceChain chain;
-  private final Secp256k1.PrivateKey key;
+  private final OwnRequests own;
   private final LongSupplier clockMs;
   private final SecureRandom random = new SecureRandom();
 
@@ -62,23 +51,19 @@ final class Probes {
   private volatile boolean funded = true;
   private long fundsDueMs;
 
-  Probes(InferenceModule module, Secp256k1.PrivateKey key, LongSupplier clockMs) {
+  Probes(InferenceModule module, OwnRequests own, LongSupplier clockMs) {
     this.module = module;
     this.chain = module.chain();
-    this.key = key;
+    this.own = own;
     this.clockMs = clockMs;
   }
 
   /** Reads what {@link #health} reports, once a minute. */
   void readFunds() {
     if (chain.terms().params().clears() && clockMs.getAsLong() >= fundsDueMs) {
-      funded = hasCredit(COST_MAX) || chain.tokenBalance(key.address()).compareTo(COST_MAX) >= 0;
+      funded = own.canPay(COST_MAX);
       fundsDueMs = clockMs.getAsLong() + FUNDS_AGE_MAX_MS;
     }
-  }
-
-  private boolean hasCredit(BigInteger amount) {
-    return chain.credit(key.address()).compareTo(amount) >= 0;
   }
 
   /** A lack of funds degrades the coordinator only while an offer needs a probe. */
@@ -89,15 +74,21 @@ final class Probes {
     if (funded) {
       return HealthReading.up("on");
     }
-    String off = "off, because " + key.address() + " has less than $0.01 of vault credit or tokens";
+    String off = "off, because " + own.payer() + " has less than $0.01 of vault credit or tokens";
     return suspected.isEmpty()
         ? HealthReading.up(off)
         : HealthReading.degraded(off + "; offers that failed an audit stay listed");
   }
 
   void onFailure(InferenceSession session) {
-    if (chain.terms().params().clears() && !session.consumer().equals(key.address())) {
-      suspected.putIfAbsent(new Router.Target(session.device(), session.model()), 0);
+    if (!session.consumer().equals(own.payer())) {
+      suspect(new Router.Target(session.device(), session.model()));
+    }
+  }
+
+  void suspect(Router.Target offer) {
+    if (chain.terms().params().clears()) {
+      suspected.putIfAbsent(offer, 0);
     }
   }
 
@@ -154,70 +145,15 @@ final class Probes {
     TokenPrices prices = terms.terms().prices();
     BigInteger budget =
         chain.terms().cost(prices, model.codec().usageMax(body.get()), true).min(COST_MAX);
-    InferenceParams params = chain.terms().params();
-    var session =
-        new InferenceSession(
-            key.address(),
-            key.address(),
-            offer.device(),
-            offer.model(),
-            prices.input(),
-            prices.output(),
-            budget,
-            hasCredit(budget) ? PaymentMethods.PRIOR_BALANCE : PaymentMethods.EIP3009,
-            chain.nowS() + params.sessionMaxS() / 2,
-            random.nextLong(Long.MAX_VALUE));
-    return Optional.of(request(session, body.get(), terms.rules()));
-  }
-
-  private InferenceReceipt request(InferenceSession session, byte[] body, InferenceRules rules) {
-    Eip712Domain domain = chain.terms().domain();
-    Bytes32 id = module.sessions().openOwn(session, payment(session)).id();
-    var offer = new Router.Target(session.device(), session.model());
-    if (suspected.merge(offer, 1, Integer::sum) > UNANSWERED_MAX) {
-      module.offers().setPaused(offer, true);
+    try (OwnRequests.Session session = own.open(terms.terms(), budget)) {
+      if (suspected.merge(offer, 1, Integer::sum) > UNANSWERED_MAX) {
+        module.offers().setPaused(offer, true);
+      }
+      return Optional.of(
+          session
+              .request(body.get(), InferenceRequest.AUDIT | terms.rules().flags(), () -> false)
+              .receipt());
     }
-    try {
-      byte[] salt = new byte[Bytes32.SIZE];
-      random.nextBytes(salt);
-      var payload = new Payload(Bytes32.of(salt), body);
-      var request =
-          new InferenceRequest(
-              id,
-              payload.hash(),
-              session.budget(),
-              InferenceRequest.AUDIT | rules.flags(),
-              clockMs.getAsLong() / 1_000);
-      return module
-          .relay()
-          .relay(
-              new RequestRelay.Submission(
-                  session,
-                  new SignedMessage<>(request, request.sign(domain, key)),
-                  payload.toBytes()),
-              _ -> {},
-              () -> false)
-          .receipt();
-    } finally {
-      var _ = module.sessions().end(id, new SessionClose(id).sign(domain, key));
-    }
-  }
-
-  private MarketCalls.Payment payment(InferenceSession session) {
-    MarketTerms market = chain.terms();
-    if (session.lane() == PaymentMethods.PRIOR_BALANCE) {
-      return new MarketCalls.Payment(0, 0, session.sign(market.domain(), key));
-    }
-    long validBefore = chain.nowS() + PAYMENT_VALID_S;
-    var transfer =
-        new PaymentAuthorization(
-            key.address(),
-            market.vault(),
-            session.budget(),
-            BigInteger.ZERO,
-            BigInteger.valueOf(validBefore),
-            session.digest(market.domain()));
-    return new MarketCalls.Payment(0, validBefore, key.sign(transfer.digest(market.token())));
   }
 
   /** Waits until f+1 oracles agree that the response passed or failed. */

@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
       ProxyCommand.class,
       McpCommand.class,
       UsageCommand.class,
+      AskCommand.class,
       FinetuneCommand.class,
       ProgramCommands.class
     })

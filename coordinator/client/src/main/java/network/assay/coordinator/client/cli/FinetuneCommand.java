@@ -8,6 +8,7 @@ import java.util.Optional;
 import network.assay.coordinator.client.finetune.FineTuning;
 import network.assay.coordinator.client.finetune.TunedModels;
 import network.assay.coordinator.client.finetune.internal.TrainingData;
+import network.assay.coordinator.client.finetune.internal.plan.TuningPlans;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.verify.replica.Agreement;
@@ -93,7 +94,7 @@ final class FinetuneCommand extends ProgramBuyer {
     Optional<TrainingData> heldOut =
         validation.map(file -> TrainingData.read(file, file.toString()));
     FineTuning tuning =
-        FineTuning.plan(FineTuning.program(market, model), train, heldOut, settings, this::say);
+        TuningPlans.plan(FineTuning.program(market, model), train, heldOut, settings, this::say);
     say(
         "%d examples make %d units of %d steps."
             .formatted(tuning.train().size(), tuning.units(), tuning.stepsPerUnit()));
@@ -102,8 +103,7 @@ final class FinetuneCommand extends ProgramBuyer {
     if (publishes) {
       deposit = models.deposit(tuning, this::say);
     }
-    Agreement agreed =
-        agree(market, tuning.program(), tuning.units(), tuning.unitsPerJobMax(), into);
+    Agreement agreed = agree(market, tuning.program(), tuning.units(), tuning.unitsPerJob(), into);
     tuning.run(market, agreed.unitsPerJob(), agreed.limit(), into, this);
     Map<String, Object> result =
         new HashMap<>(
@@ -118,7 +118,7 @@ final class FinetuneCommand extends ProgramBuyer {
   private void list(TunedModels models, FineTuning tuning, Map<String, Object> result)
       throws IOException {
     try {
-      TunedModels.Listing listing = models.list(tuning, into, "", this::say);
+      TunedModels.Listing listing = models.publish(tuning, into, "", this::say);
       result.put("model", listing.name());
       result.put("auditsTellItFromItsBase", listing.isDistinct());
     } catch (ModelException e) {

@@ -7,21 +7,15 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
-import network.assay.coordinator.client.finetune.internal.ExampleTokenizer;
-import network.assay.coordinator.client.finetune.internal.TokenPreview;
-import network.assay.coordinator.client.finetune.internal.TrainingData;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
 import network.assay.oracle.inference.catalog.ProgramCatalog;
-import network.assay.oracle.inference.manifest.ModelException;
 
 /**
  * One fine-tuning, divided into units and jobs.
@@ -52,6 +46,19 @@ public record FineTuning(
     }
   }
 
+  /** Estimates three bytes a token, in which the JSON syntax stands for the chat template. */
+  public FineTuning(
+      ProgramManifest program, List<String> train, List<String> validation, Settings settings) {
+    this(
+        program,
+        train,
+        validation,
+        settings,
+        train.stream()
+            .mapToLong(line -> Math.min(settings.maxTokens, line.getBytes(UTF_8).length / 3))
+            .sum());
+  }
+
   /** The program that tunes a model. */
   public static ProgramManifest program(ProgramMarket market, String model) {
     List<ProgramManifest> listed = ProgramCatalog.listed(market.contracts());
@@ -70,58 +77,6 @@ public record FineTuning(
                             .map(name -> name.substring(PREFIX.length()))
                             .limit(20)
                             .toList())));
-  }
-
-  /**
-   * Checks that the model can learn the data, and tells the consumer what it will learn. Nothing is
-   * paid yet.
-   */
-  public static FineTuning plan(
-      ProgramManifest program,
-      TrainingData train,
-      Optional<TrainingData> validation,
-      Settings settings,
-      Consumer<String> say) {
-    train.notices().forEach(say);
-    TokenPreview preview = preview(program, train, settings, say);
-    preview.notices(settings.maxTokens).forEach(say);
-    validation.ifPresent(data -> {
-      data.notices().forEach(say);
-      var _ = preview(program, data, settings, _ -> {});
-    });
-    return new FineTuning(
-        program,
-        train.lines(),
-        validation.map(TrainingData::lines).orElse(List.of()),
-        settings,
-        preview.tokens());
-  }
-
-  private static TokenPreview preview(
-      ProgramManifest program, TrainingData data, Settings settings, Consumer<String> say) {
-    if (program.model().isEmpty()) {
-      for (TrainingData.Feature feature : TrainingData.Feature.values()) {
-        data.requireWithout(
-            feature,
-            "This network's program is from release 0.3.0, and learns neither plain text, tools nor reasoning.");
-      }
-      say.accept(
-          "The token counts are estimates, and a long example always loses its start: the program is from release 0.3.0.");
-      return TokenPreview.estimate(data.lines(), settings.maxTokens);
-    }
-    if ("no".equals(program.about().get("tools"))) {
-      data.requireWithout(
-          TrainingData.Feature.TOOLS,
-          "It has tools, but the model's chat template has no format for them.");
-    }
-    try {
-      return ExampleTokenizer.preview(program, data, settings.maxTokens, say);
-    } catch (IOException | ModelException e) {
-      say.accept(
-          "The token counts are estimates, and the template is not checked. That needs Python 3 with venv, and the model hub: "
-              + e.getMessage());
-      return TokenPreview.estimate(data.lines(), settings.maxTokens);
-    }
   }
 
   private static void within(String name, double value, String min, String max) {
@@ -172,11 +127,23 @@ public record FineTuning(
     return tokensPerStep() * stepsPerUnit() * units();
   }
 
-  public int unitsPerJobMax() {
+  /** The most units that the program allows in one job. */
+  public int unitsPerJob() {
     return Math.clamp(
         about("tokensPerJob") / tokensPerStep() / stepsPerUnit(),
         1,
         Math.min(units(), program.unitsMax()));
+  }
+
+  /** The fewest jobs that the training needs. */
+  public int jobs() {
+    return Math.ceilDiv(units(), unitsPerJob());
+  }
+
+  /** Trains in as few jobs as possible. */
+  public void run(ProgramMarket market, BigInteger priceMax, Path folder, ProgramRun.Owner owner)
+      throws IOException {
+    run(market, unitsPerJob(), priceMax, folder, owner);
   }
 
   /** Trains or continues, and writes the PEFT adapter into the folder. */

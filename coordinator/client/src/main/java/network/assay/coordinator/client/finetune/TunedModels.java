@@ -73,8 +73,14 @@ public record TunedModels(ProgramMarket market, OwnTransaction wallet) {
         .isPresent();
   }
 
+  /** Like {@link #publish}, and returns the model's name. */
+  public String list(FineTuning tuning, Path folder, String label, Consumer<String> progress)
+      throws IOException {
+    return publish(tuning, folder, label, progress).name();
+  }
+
   /** Throws {@link ModelException} with the reason if the model cannot be listed. */
-  public synchronized Listing list(
+  public synchronized Listing publish(
       FineTuning tuning, Path folder, String label, Consumer<String> progress) throws IOException {
     if (hasCheckpointBase(tuning)) {
       throw new ModelException(CHECKPOINT_BASE);

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.zip.GZIPOutputStream;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.program.internal.BlendFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -72,7 +72,7 @@ public final class BaseModels implements ModelMount.Store {
     }
   }
 
-  @Override
+  /** Downloads the file if that is needed, and checks its hash. */
   public Path file(ProgramManifest program, String name) throws IOException {
     ProgramManifest.MountedFile listed = Objects.requireNonNull(program.model().get(name));
     Path stored = folder.resolve(listed.sha256());
@@ -109,5 +109,10 @@ public final class BaseModels implements ModelMount.Store {
     } catch (ModelException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  @Override
+  public String pathOf(ProgramManifest program, String name) throws IOException {
+    return file(program, name).toString();
   }
 }

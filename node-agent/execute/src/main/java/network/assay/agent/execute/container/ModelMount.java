@@ -2,7 +2,6 @@ package network.assay.agent.execute.container;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,8 +14,11 @@ public record ModelMount(ProgramManifest program, Store store) {
   /** The base models on this machine. */
   @FunctionalInterface
   public interface Store {
-    /** One file of the program's model, with its hash checked. It may have to be downloaded. */
-    Path file(ProgramManifest program, String name) throws IOException;
+    /**
+     * The path of one file of the program's model, with its hash checked. It may have to be
+     * downloaded.
+     */
+    String pathOf(ProgramManifest program, String name) throws IOException;
   }
 
   /** In place of a content root, each has its SHA-256. */
@@ -44,9 +46,9 @@ public record ModelMount(ProgramManifest program, Store store) {
       }
 
       @Override
-      public Optional<Path> verified(InputFile input) throws IOException {
+      public Optional<String> verified(InputFile input) throws IOException {
         return own.contains(input)
-            ? Optional.of(store.file(program, input.path().substring(ProgramJob.MODEL.length())))
+            ? Optional.of(store.pathOf(program, input.path().substring(ProgramJob.MODEL.length())))
             : Optional.empty();
       }
     };

@@ -3,7 +3,6 @@ package network.assay.agent.execute.container;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -117,10 +116,10 @@ public interface Sandbox {
     InputStream open(InputFile input) throws IOException;
 
     /**
-     * A file on this machine that the source has verified itself, and that never changes. It is
-     * mounted without a copy, and without a check of its root.
+     * The path of a file on this machine that the source has verified itself, and that never
+     * changes. It is mounted without a copy, and without a check of its root.
      */
-    default Optional<Path> verified(InputFile input) throws IOException {
+    default Optional<String> verified(InputFile input) throws IOException {
       return Optional.empty();
     }
 

@@ -31,7 +31,7 @@ final class Inputs {
       if (parent != null) {
         Files.createDirectories(parent);
       }
-      Optional<Path> verified = source.verified(input);
+      Optional<Path> verified = source.verified(input).map(Path::of);
       if (verified.isPresent()) {
         link(verified.get(), file);
         continue;

@@ -3,7 +3,11 @@ package network.assay.oracle.audit.chat;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.answers.NextTokens;
+import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.request.ChatRequest;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -22,7 +26,7 @@ import network.assay.oracle.verify.Finding;
 import org.jspecify.annotations.Nullable;
 
 /** Audits chat responses with libllama. */
-public final class ChatAuditor implements Auditor {
+public final class ChatAuditor implements Auditor, NextTokens.Source {
   private static final String EIGHT_BIT = "Q8_0";
 
   private final Manifest manifest;
@@ -78,6 +82,20 @@ public final class ChatAuditor implements Auditor {
             rerun -> model.evaluate(rerun, call.serving().cacheKey()),
             rerun -> eightBit().evaluate(rerun))
         .measure(call, answer);
+  }
+
+  @Override
+  public NextTokens nextTokens(Call call) {
+    Prompt prompt = codec.prompt(call);
+    // A re-run reports on the tokens of an answer, so a placeholder asks about the next position.
+    Function<int[], Rerun> asking =
+        start -> new Rerun(prompt.tokens(), NextTokens.append(start, 0), prompt.grammar(), false);
+    return new NextTokens(
+        asking.andThen(
+            rerun -> model.evaluate(rerun, call.serving().cacheKey()).getLast().allowed()),
+        Bands.of(manifest, InferenceTier.FULL).margin(),
+        codec.vocabulary()::text,
+        codec::endsAnswer);
   }
 
   /** Makes the copy that a rejection needs, so that a full disk cannot leave cheats unjudged. */

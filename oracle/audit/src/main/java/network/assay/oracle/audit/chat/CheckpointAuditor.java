@@ -10,6 +10,7 @@ import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
@@ -30,12 +31,13 @@ import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.llama.Prediction;
 import network.assay.oracle.models.vllm.EnginePrompt;
+import network.assay.oracle.models.vllm.Renderer;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.oracle.verify.Finding;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /** Audits a checkpoint's responses with one prefill on the oracle's own vLLM. */
-public final class CheckpointAuditor implements Auditor {
+public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   /** An engine that returns the prompt's rows too sends 4 kB for each token. */
   private static final int CONTEXT_WITH_PROMPT_ROWS = 16_384;
 
@@ -171,6 +173,38 @@ public final class CheckpointAuditor implements Auditor {
         bands,
         new PartialDeviations(Sampling.of(prompt, call.nonce(), transcript.sampler()), transcript)
             .of(known));
+  }
+
+  @Override
+  public NextTokens nextTokens(Call call) {
+    Prompt prompt = codec.prompt(call);
+    EnginePrompt input = codec.enginePrompt(call);
+    return new NextTokens(
+        start -> allowedAfter(prompt, input, start, call.serving().cacheKey()),
+        bands.margin(),
+        codec.vocabulary()::text,
+        codec::endsAnswer);
+  }
+
+  /** vLLM reports the most likely tokens before any grammar, so the renderer masks them. */
+  private TopLogits allowedAfter(Prompt prompt, EnginePrompt input, int[] start, Bytes32 cacheKey) {
+    int[] answer = NextTokens.append(start, 0);
+    List<TokenEngine.Row> rows =
+        engine.prefill(input, answer, Prediction.TOKENS, skipsPromptRows, cacheKey);
+    if (prompt.grammar().isEmpty()) {
+      return rows.getLast().top();
+    }
+    List<Renderer.Mask> masks =
+        codec.masks(
+            prompt,
+            NextTokens.append(start, Renderer.ANY_TOKEN),
+            rows.stream().map(TokenEngine.Row::top).toList());
+    return KnownLogits.constrained(
+            List.of(rows.getLast()),
+            masks.stream().skip(start.length).toList(),
+            (_, tokens) -> engine.score(input, start, tokens, cacheKey))
+        .getFirst()
+        .withUnlisted();
   }
 
   /** Hashes the conversation and not its tokens, so that the tag needs no renderer. */

@@ -2,6 +2,8 @@ package network.assay.oracle.audit.chat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.vllm.Renderer;
@@ -60,6 +62,15 @@ record KnownLogits(TopLogits allowed, float delivered, float ceiling, boolean co
               isWhole || !asks));
     }
     return known;
+  }
+
+  /** The allowed tokens, and one entry for all that are not known. */
+  TopLogits withUnlisted() {
+    Map<Integer, Float> logits = allowed.select(_ -> true);
+    if (ceiling != Float.NEGATIVE_INFINITY) {
+      logits.put(NextTokens.UNLISTED, ceiling);
+    }
+    return TopLogits.sorted(logits);
   }
 
   private static float last(TokenEngine.Row row) {

@@ -27,6 +27,9 @@ import tools.jackson.databind.node.ObjectNode;
  * ModelException}.
  */
 public record Renderer(Supplier<String> url, Duration timeout) {
+  /** As the last token for {@link #masks}, it asks only what the grammar allows at its position. */
+  public static final int ANY_TOKEN = -1;
+
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final Pattern TOO_LONG =
       Pattern.compile("maximum context length is (\\d{1,9})|maximum model length of (\\d{1,9})");

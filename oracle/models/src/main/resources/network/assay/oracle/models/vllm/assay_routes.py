@@ -73,7 +73,10 @@ class Routes:
         return {"tag": tag}
 
     def masks(self, state: Any, body: Json) -> Json:
-        """Follows an answer through a grammar. The rows end before the first token that the grammar forbids."""
+        """Follows an answer through a grammar. The rows end before the first token that the grammar forbids.
+
+        A last token of -1 asks only what the grammar allows at its position.
+        """
         matcher = xgrammar.GrammarMatcher(self.compile(state, body["tag"]), override_stop_tokens=body["end_tokens"])
         size = state.vllm_config.model_config.get_vocab_size()
         bitmask = xgrammar.allocate_token_bitmask(1, size)
@@ -83,18 +86,18 @@ class Routes:
                 break
             matcher.fill_next_token_bitmask(bitmask)
             allowed = numpy.unpackbits(bitmask.numpy().view(numpy.uint8), count=size, bitorder="little")
-            row = mask_row(allowed, candidates, matcher)
-            if not (allowed[token] and matcher.accept_token(token)):
+            row = mask_row(allowed, candidates, matcher, token < 0)
+            if token >= 0 and not (allowed[token] and matcher.accept_token(token)):
                 break
             rows.append(row)
         return {"rows": rows}
 
 
-def mask_row(allowed: Any, candidates: list[int], matcher: xgrammar.GrammarMatcher) -> Json:
+def mask_row(allowed: Any, candidates: list[int], matcher: xgrammar.GrammarMatcher, is_asked: bool) -> Json:
     """Where no candidate is allowed and the grammar leaves a real choice, the row also names allowed tokens."""
     kept = [token for token in candidates if allowed[token]]
     count = int(numpy.count_nonzero(allowed))
-    is_open = not kept and count > 1 and not forces_text(matcher)
+    is_open = not kept and (is_asked or (count > 1 and not forces_text(matcher)))
     choices = numpy.flatnonzero(allowed)[:CHOICES_MAX].tolist() if is_open else []
     return {"allowed": kept, "count": count, "choices": choices}
 

@@ -2,14 +2,18 @@ package network.assay.oracle.node.app;
 
 import java.time.InstantSource;
 import java.util.Optional;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.client.answers.internal.OpenQuestions;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.service.dispute.Retries;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.inference.DeployedMarket;
 import network.assay.oracle.node.inference.InferenceAudits;
 import network.assay.oracle.node.inference.Market;
 import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.Questions;
 import network.assay.oracle.node.operate.AccountMonitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +44,11 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
                 .toList(),
             models,
             config.confirmationsBlocks(),
-            InstantSource.system());
+            InstantSource.system(),
+            AnswerCalls.of(contracts)
+                .map(router ->
+                    new Questions.Router(
+                        router, new OpenQuestions(contracts.rpc(), router), new Retries(sender))));
     return Optional.of(new InferenceResources(audits, models));
   }
 }

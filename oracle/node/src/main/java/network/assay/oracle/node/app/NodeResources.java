@@ -1,6 +1,7 @@
 package network.assay.oracle.node.app;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -105,7 +106,14 @@ public record NodeResources(
               config.gas().perDayMaxGwei().map(NodeResources::wei),
               sender::health);
       FollowedChain chain =
-          new FollowedChain(contracts, store, rpc, sender, config.confirmationsBlocks(), watch);
+          new FollowedChain(
+              contracts,
+              store,
+              rpc,
+              sender,
+              config.confirmationsBlocks(),
+              Duration.ofSeconds(config.confirmationsS()),
+              watch);
       ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor();
       Optional<HardwareRules> hardware = ConfiguredFiles.hardware(config, deployment);
       OnnxModelRunner models = new OnnxModelRunner();

@@ -1,6 +1,8 @@
 package network.assay.oracle.node.chain;
 
 import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.client.HealthReading;
@@ -95,6 +97,26 @@ public interface Chain extends ChainRecord, AutoCloseable {
 
   /** A quorum signed this report. If the chain takes another one for its height, that is proof. */
   default void signed(QuorumReport report) {}
+
+  /** The blocks that a fast chain makes in this time, and at least {@code minimum}. */
+  default long blocksIn(Duration time, long minimum) {
+    return minimum;
+  }
+
+  /**
+   * The blocks that confirm an event: these, or more if they take less than the configured time.
+   */
+  default long confirmationsAtLeast(long blocks) {
+    return blocks;
+  }
+
+  /**
+   * The blocks between two followed ones, which a fast chain's follower skips if they have no logs.
+   * Blocks for a round trip. Empty if they cannot be read.
+   */
+  default List<Head> skipped(Head after, Head before) {
+    return List.of();
+  }
 
   HealthReading health();
 

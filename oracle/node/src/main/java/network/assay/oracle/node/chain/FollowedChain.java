@@ -2,6 +2,7 @@ package network.assay.oracle.node.chain;
 
 import java.math.BigInteger;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -81,6 +83,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   private final RpcEndpoints rpc;
   private final TransactionSender sender;
   private final int confirmations;
+  private final Duration confirmationTime;
   private final GasAllowance purse;
   private final ReportGas gas;
   private final long overlapS;
@@ -101,6 +104,19 @@ public final class FollowedChain implements Chain, ChainHandler {
       TransactionSender sender,
       int confirmations,
       GasAllowance purse) {
+    this(contracts, store, rpc, sender, confirmations, Duration.ZERO, purse);
+  }
+
+  /** On a fast chain, a confirmation also takes {@code confirmationTime}. */
+  public FollowedChain(
+      AssayContracts contracts,
+      Store store,
+      RpcEndpoints rpc,
+      TransactionSender sender,
+      int confirmations,
+      Duration confirmationTime,
+      GasAllowance purse) {
+    this.confirmationTime = confirmationTime;
     this.contracts = contracts;
     this.table =
         new ChainTable(
@@ -301,7 +317,8 @@ public final class FollowedChain implements Chain, ChainHandler {
   }
 
   private void confirm(long headBlock) {
-    while (!unconfirmed.isEmpty() && unconfirmed.getFirst().block() + confirmations <= headBlock) {
+    while (!unconfirmed.isEmpty()
+        && unconfirmed.getFirst().block() + confirmationsAtLeast(confirmations) <= headBlock) {
       ChainTable.Accepted seen = unconfirmed.removeFirst();
       listener().onReportAccepted(seen.epoch(), seen.seq());
     }
@@ -367,6 +384,32 @@ public final class FollowedChain implements Chain, ChainHandler {
     } catch (RpcException e) {
       throw new ChainException("block " + block + " cannot be read", e);
     }
+  }
+
+  @Override
+  public long blocksIn(Duration time, long minimum) {
+    return rpc.heads().blocksIn(time, minimum);
+  }
+
+  @Override
+  public List<Head> skipped(Head after, Head before) {
+    if (!rpc.heads().isFast() || before.block() - after.block() > RpcNode.BATCH_MAX) {
+      return List.of();
+    }
+    List<Long> numbers = LongStream.range(after.block() + 1, before.block()).boxed().toList();
+    try {
+      return rpc.read("skipped blocks", node -> node.headers(numbers)).stream()
+          .flatMap(Optional::stream)
+          .map(each -> new Head(each.number(), each.timestampS(), Bytes32.fromHex(each.hash())))
+          .toList();
+    } catch (RpcException e) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public long confirmationsAtLeast(long blocks) {
+    return blocksIn(confirmationTime, blocks);
   }
 
   @Override
@@ -444,7 +487,7 @@ public final class FollowedChain implements Chain, ChainHandler {
   @Override
   public boolean reportStands(Connection tx, long epoch, long seq) {
     return ChainTable.placeOf(tx, epoch, seq)
-        .filter(place -> place.block() + confirmations <= head().block())
+        .filter(place -> place.block() + confirmationsAtLeast(confirmations) <= head().block())
         .isPresent();
   }
 

@@ -76,6 +76,13 @@ public final class ChallengeManager {
 
   /** A newer block: slots begin with blocks, and everybody who waits is told at once. */
   public synchronized void block(Chain.Head head) {
+    slots
+        .beforeSkippedStart(head, profiles)
+        .ifPresent(last -> chain.skipped(last, head).forEach(this::advance));
+    advance(head);
+  }
+
+  private synchronized void advance(Chain.Head head) {
     if (slots.block(head, profiles)) {
       begunMs = clockMs.getAsLong();
       notifyAll();

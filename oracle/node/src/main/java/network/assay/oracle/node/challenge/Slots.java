@@ -1,6 +1,7 @@
 package network.assay.oracle.node.challenge;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
@@ -16,7 +17,7 @@ final class Slots {
   record Slot(long number, Optional<Bytes32> beacon) {}
 
   private final Map<Bytes32, Slot> running = new HashMap<>();
-  private long lastBlock = -1;
+  private Chain.Head last = new Chain.Head(-1, 0);
 
   /**
    * A newer block.
@@ -24,8 +25,8 @@ final class Slots {
    * @return whether a slot began with it
    */
   boolean block(Chain.Head head, Iterable<ClassProfile> profiles) {
-    boolean follows = head.block() == lastBlock + 1;
-    lastBlock = head.block();
+    boolean follows = head.block() == last.block() + 1;
+    last = head;
     boolean began = false;
     for (ClassProfile profile : profiles) {
       long number = head.timestampS() / profile.slotS();
@@ -39,6 +40,14 @@ final class Slots {
       }
     }
     return began;
+  }
+
+  /** The last block, if a slot began in the blocks that were skipped since, or with this one. */
+  Optional<Chain.Head> beforeSkippedStart(Chain.Head head, List<ClassProfile> profiles) {
+    boolean crosses =
+        profiles.stream()
+            .anyMatch(each -> head.timestampS() / each.slotS() != last.timestampS() / each.slotS());
+    return Optional.of(last).filter(known -> crosses && head.block() > known.block() + 1);
   }
 
   Optional<Slot> of(ClassProfile profile) {

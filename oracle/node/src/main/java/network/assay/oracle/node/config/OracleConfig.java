@@ -73,6 +73,10 @@ public record OracleConfig(
         @DefaultValue("2")
         @Range(min = 0, max = 1_000)
         int confirmationsBlocks,
+    @Help("on a chain with several blocks a second, the least time until then")
+        @DefaultValue("4")
+        @Range(min = 0, max = 3_600)
+        long confirmationsS,
     @Help(value = "concurrent verifications", orElse = "half the cores")
         Optional<@Range(min = 1, max = 256) Integer> verifyThreads,
     @Help(
@@ -374,6 +378,7 @@ public record OracleConfig(
         roundTimeoutMs,
         staggerMs,
         confirmationsBlocks,
+        confirmationsS,
         verifyThreads,
         retentionS,
         attestation.map(rules -> rules.in(folder)),

@@ -14,6 +14,8 @@ import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
+import network.assay.contracts.wire.AnswerProposal;
+import network.assay.contracts.wire.AnswerVerdict;
 import network.assay.contracts.wire.AuditPasses;
 import network.assay.contracts.wire.AuditQuery;
 import network.assay.contracts.wire.AuditSeed;
@@ -43,8 +45,10 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   private final AuditContext context;
   private final List<MarketAudits> markets;
+  private final Optional<Questions> questions;
 
-  AuditService(List<MarketAudits> markets) {
+  AuditService(List<MarketAudits> markets, Optional<Questions> questions) {
+    this.questions = questions;
     this.context = markets.getFirst().context;
     this.markets = markets;
   }
@@ -140,6 +144,16 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
   @Override
   public void pass(AuditPasses passes, StreamObserver<Accepted> reply) {
     accept(reply, () -> marketOf(passes.getEntry()).passes.add(passes));
+  }
+
+  @Override
+  public void propose(AnswerProposal proposal, StreamObserver<AnswerVerdict> reply) {
+    respond(reply, () -> require(questions).propose(proposal));
+  }
+
+  static Questions require(Optional<Questions> questions) {
+    return questions.orElseThrow(() ->
+        Refusal.unavailable("NOT_SUPPORTED", "This oracle's address book has no AnswerRouter."));
   }
 
   /** An answer can hold a prompt, so only authenticated oracles may accuse. */

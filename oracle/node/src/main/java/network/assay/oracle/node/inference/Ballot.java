@@ -1,5 +1,6 @@
 package network.assay.oracle.node.inference;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Collects the committee's votes on one response. Thread-safe. */
 final class Ballot {
   private static final Logger LOG = LoggerFactory.getLogger(Ballot.class);
+  private static final Duration RECENT = Duration.ofSeconds(60);
   private static final long RECENT_BLOCKS = 30;
 
   /** Asks one member of the committee, which may be this oracle. Blocks, and may throw. */
@@ -60,7 +62,7 @@ final class Ballot {
   }
 
   boolean isRecent() {
-    return context.chain().head().block() - firstBlock < RECENT_BLOCKS;
+    return context.chain().head().block() - firstBlock < recentBlocks();
   }
 
   /** Asks every member that has not given a final answer and is not being asked. Does not wait. */
@@ -69,7 +71,7 @@ final class Ballot {
     // Repeated, because a member whose chain is behind does not endorse yet.
     long round =
         overdue && hasSupport()
-            ? 1 + (context.chain().head().block() - firstBlock) / RECENT_BLOCKS
+            ? 1 + (context.chain().head().block() - firstBlock) / recentBlocks()
             : 0;
     asked.removeIf(question -> question.round() != round);
     for (int member = 0; member < committee.n(); member++) {
@@ -158,5 +160,9 @@ final class Ballot {
       }
     }
     return Optional.empty();
+  }
+
+  private long recentBlocks() {
+    return context.chain().blocksIn(RECENT, RECENT_BLOCKS);
   }
 }

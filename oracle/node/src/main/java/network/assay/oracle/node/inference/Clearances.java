@@ -1,6 +1,7 @@
 package network.assay.oracle.node.inference;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,8 @@ final class Clearances {
   private static final Logger LOG = LoggerFactory.getLogger(Clearances.class);
 
   /** Long enough for the previous oracle's transaction to be seen on chain. */
+  private static final Duration TURN = Duration.ofSeconds(8);
+
   private static final long TURN_BLOCKS = 4;
 
   private static final BigInteger BPS = BigInteger.valueOf(10_000);
@@ -138,7 +141,10 @@ final class Clearances {
   }
 
   private boolean isTurn(Address provider, Committee committee, Chain.Head head) {
-    long turn = head.block() / TURN_BLOCKS + Byte.toUnsignedInt(provider.toArray()[0]);
+    // Oracles measure a fast chain's rate differently, but they agree on its time.
+    boolean isFast = context.chain().blocksIn(TURN, TURN_BLOCKS) > TURN_BLOCKS;
+    long number = isFast ? head.timestampS() / TURN.toSeconds() : head.block() / TURN_BLOCKS;
+    long turn = number + Byte.toUnsignedInt(provider.toArray()[0]);
     return turn % committee.n() == committee.indexOf(context.key().address());
   }
 

@@ -179,7 +179,8 @@ final class FollowedWindow {
   }
 
   private boolean isDeep(InferenceState.Window state) {
-    if (context.confirmations() == 0) {
+    long confirmations = context.chain().confirmationsAtLeast(context.confirmations());
+    if (confirmations == 0) {
       return true;
     }
     Chain.Head head = context.chain().head();
@@ -193,7 +194,7 @@ final class FollowedWindow {
       first = new Sighting(state.certificateHash(), state.committedAt(), head.block());
       sighting = first;
     }
-    return head.block() - first.block() >= context.confirmations();
+    return head.block() - first.block() >= confirmations;
   }
 
   /** Returns when the next step is due. */

@@ -32,13 +32,23 @@ public final class InferenceAudits implements AutoCloseable {
    * @param clock the age of hardware evidence and this node's uptime are measured with it
    */
   public record Parts(
-      List<Market> markets, Auditors auditors, int confirmations, InstantSource clock) {}
+      List<Market> markets,
+      Auditors auditors,
+      int confirmations,
+      InstantSource clock,
+      Optional<Questions.Router> router) {
+    /** For a network without an AnswerRouter. */
+    public Parts(List<Market> markets, Auditors auditors, int confirmations, InstantSource clock) {
+      this(markets, auditors, confirmations, clock, Optional.empty());
+    }
+  }
 
   /** What the audits share with the rest of the node. */
   public record Node(EcdsaSigner key, Store store, Chain chain, Optional<HardwareRules> hardware) {}
 
   private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
   private final List<MarketAudits> markets = new ArrayList<>();
+  private final Optional<Questions> questions;
 
   /** Migrates the store and resumes what it holds. Work starts with the first block. */
   public InferenceAudits(
@@ -60,6 +70,8 @@ public final class InferenceAudits implements AutoCloseable {
       markets.add(new MarketAudits(context, peers, node.hardware(), parts.clock()));
       markets.getLast().reruns.start();
     }
+    questions =
+        parts.router().map(router -> new Questions(markets.getFirst().context, router, peers));
   }
 
   /** The responses that wait for their re-run. */
@@ -69,11 +81,14 @@ public final class InferenceAudits implements AutoCloseable {
 
   public Servers.LargeServices services() {
     return new Servers.LargeServices(
-        new AuditService(markets), new PeerService(markets), MESSAGE_BYTES_MAX);
+        new AuditService(markets, questions),
+        new PeerService(markets, questions),
+        MESSAGE_BYTES_MAX);
   }
 
   /** Starts whatever is due. It does not wait, so the chain follower may call it. */
   public void onHead(Chain.Head head) {
+    questions.ifPresent(Questions::onBlock);
     for (MarketAudits market : markets) {
       market.windows.onBlock(head.timestampS());
       market.clearances.onHead(head);
@@ -84,6 +99,7 @@ public final class InferenceAudits implements AutoCloseable {
   @Override
   public void close() {
     markets.forEach(market -> market.reruns.close());
+    questions.ifPresent(Questions::close);
     executor.shutdownNow();
   }
 }

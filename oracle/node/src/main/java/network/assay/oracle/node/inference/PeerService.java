@@ -5,8 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.PeerPin;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
+import network.assay.contracts.wire.AnswerProposal;
+import network.assay.contracts.wire.AnswerVerdict;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.WindowReports;
@@ -14,8 +17,10 @@ import network.assay.contracts.wire.WindowReports;
 /** The OracleAudits service of the peer port. */
 final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
   private final List<MarketAudits> markets;
+  private final Optional<Questions> questions;
 
-  PeerService(List<MarketAudits> markets) {
+  PeerService(List<MarketAudits> markets, Optional<Questions> questions) {
+    this.questions = questions;
     this.markets = markets;
   }
 
@@ -33,6 +38,15 @@ final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
   @Override
   public void clear(WindowReports request, StreamObserver<SignedStruct> reply) {
     AuditService.respond(reply, () -> voterOf(request).sign(request));
+  }
+
+  @Override
+  public void endorse(AnswerProposal proposal, StreamObserver<AnswerVerdict> reply) {
+    AuditService.respond(
+        reply,
+        () ->
+            AuditService.require(questions)
+                .endorse(proposal, PeerPin.current().orElse(Bytes32.ZERO)));
   }
 
   /** After an upgrade, the replaced market may still have windows to clear. */

@@ -13,6 +13,8 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.inference.answers.NextTokens;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
@@ -27,6 +29,8 @@ import network.assay.oracle.verify.Finding;
  * one audit at a time.
  */
 final class RerunWorkers {
+  private static final String STOPPING = "The oracle is stopping.";
+
   private final List<RerunOptions> places;
 
   /** The worker that finished last is taken first, because its model is still loaded. */
@@ -76,7 +80,7 @@ final class RerunWorkers {
    */
   private record Copies(
       List<Auditor> all, BlockingDeque<Integer> idle, Map<Integer, Bytes32> cached)
-      implements Auditor {
+      implements Auditor, NextTokens.Source {
     private int take(Bytes32 cacheKey) throws InterruptedException {
       for (Integer worker : idle) {
         if (Objects.equals(cacheKey, cached.get(worker)) && idle.remove(worker)) {
@@ -90,16 +94,31 @@ final class RerunWorkers {
 
     @Override
     public Finding audit(Call call, Answer answer) {
+      return onWorker(call, copy -> copy.audit(call, answer))
+          .orElseGet(() -> Finding.inconclusive(STOPPING));
+    }
+
+    /** A worker is taken for each token, so that audits are not kept waiting. */
+    @Override
+    public NextTokens nextTokens(Call call) {
+      return NextTokens.of(all.getFirst(), call)
+          .evaluatedBy(start ->
+              onWorker(call, copy -> NextTokens.of(copy, call).after(start))
+                  .orElseThrow(() -> new ModelException(STOPPING)));
+    }
+
+    /** Empty if the thread is interrupted while it waits. */
+    private <T> Optional<T> onWorker(Call call, Function<Auditor, T> work) {
       try {
         int worker = take(call.serving().cacheKey());
         try {
-          return all.get(worker).audit(call, answer);
+          return Optional.of(work.apply(all.get(worker)));
         } finally {
           idle.addFirst(worker);
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        return Finding.inconclusive("The oracle is stopping.");
+        return Optional.empty();
       }
     }
 

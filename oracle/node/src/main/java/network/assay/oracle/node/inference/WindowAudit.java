@@ -1,6 +1,7 @@
 package network.assay.oracle.node.inference;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,6 +37,8 @@ final class WindowAudit {
   private static final int BALLOTS_MAX = 16;
 
   /** Long enough for the previous oracle's transaction to be seen on chain. */
+  private static final Duration TURN = Duration.ofSeconds(6);
+
   private static final long TURN_BLOCKS = 3;
 
   /** The services that an audit uses. */
@@ -281,7 +284,9 @@ final class WindowAudit {
         !context.market().params().clears()
             && state.holdUntil() - head.timestampS() <= context.view().deadlines().marginS() / 2;
     boolean rationed = isSmall(duty, quorum.failure()) || !context.view().isSolvent(provider);
-    if ((urgent || waitedBlocks >= (duty.turn() + extraTurns) * TURN_BLOCKS)
+    if ((urgent
+            || waitedBlocks
+                >= (duty.turn() + extraTurns) * context.chain().blocksIn(TURN, TURN_BLOCKS))
         && (!rationed || tools.rations().take(provider, quorum.failure()))) {
       context.market().fail(duty.proof(), quorum.failure(), quorum.signatures());
     }

@@ -1,17 +1,21 @@
 package network.assay.oracle.node.keeper;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
-import network.assay.contracts.client.assay.ClearingCalls;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.client.send.TxIntent;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Pays the oracles their share of inference, which needs no job and no report. */
+/** Pays the oracles their share of inference and of questions, which needs no job and no report. */
 final class InferenceFeeDuty implements Duty {
   /** A replaced committee is paid while it may still sign, and at most eight may. */
   private static final long EPOCHS_MAX = 8;
@@ -54,23 +58,35 @@ final class InferenceFeeDuty implements Duty {
     List<Duty.Call> calls = new ArrayList<>();
     for (Paying each : paying) {
       String name = each.equals(paying.getFirst()) ? "pay-epoch-" : "pay-previous-epoch-";
-      calls.addAll(payments(each.market().clearing(), name, current));
+      calls.addAll(
+          payments(
+              each.market().clearing()::oracleFees,
+              each.market().clearing()::payOracles,
+              name,
+              current));
     }
     // The network's fee arrives with the oracles', so an idle market needs no further read.
     Stream<Duty.Call> routing =
         calls.isEmpty() ? Stream.empty() : FeeDuty.routing(contracts).stream();
+    AnswerCalls.of(contracts)
+        .ifPresent(router ->
+            calls.addAll(
+                payments(router::oracleFees, router::payOracles, "pay-answers-", current)));
     return new Duty.Plan(
         Stream.concat(routing, calls.stream()).toList(), nowS + paying.getFirst().params().voteS());
   }
 
-  private static List<Duty.Call> payments(ClearingCalls market, String name, long current) {
+  private static List<Duty.Call> payments(
+      LongFunction<BigInteger> earned,
+      BiFunction<String, Long, TxIntent> pay,
+      String name,
+      long current) {
     return LongStream.rangeClosed(Math.max(1, current - EPOCHS_MAX), current)
         .boxed()
         .flatMap(epoch ->
-            Stream.of(market.oracleFees(epoch))
+            Stream.of(earned.apply(epoch))
                 .filter(fees -> fees.signum() > 0)
-                .map(fees ->
-                    Duty.Call.collecting(name + epoch, id -> market.payOracles(id, epoch), fees)))
+                .map(fees -> Duty.Call.collecting(name + epoch, id -> pay.apply(id, epoch), fees)))
         .toList();
   }
 }

@@ -38,6 +38,8 @@ public final class Keeper implements ChainObserver, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Keeper.class);
 
   /** Twice the deepest reorganisation that the follower survives. */
+  private static final Duration KEPT = Duration.ofSeconds(512);
+
   private static final long KEPT_BLOCKS = 256;
 
   private static final long COIN_PRICE_DOLLARS = 4_000;
@@ -176,7 +178,7 @@ public final class Keeper implements ChainObserver, AutoCloseable {
       parts
           .store()
           .inTransaction(tx -> {
-            KeeperStore.prune(tx, head.block() - KEPT_BLOCKS);
+            KeeperStore.prune(tx, head.block() - parts.chain().blocksIn(KEPT, KEPT_BLOCKS));
             return true;
           });
     }

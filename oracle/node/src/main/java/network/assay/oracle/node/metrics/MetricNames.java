@@ -34,6 +34,8 @@ final class MetricNames {
           "events that the loop dropped because of a defect",
           "heights_decided",
           "heights that the committee decided",
+          "answers_delivered",
+          "answers to contracts' questions that this oracle sent to the chain",
           "inference_audits_failed",
           "inference responses that failed this oracle's re-run",
           "inference_audits_inconclusive",

@@ -119,7 +119,7 @@ class ReleasedDataTest {
     unpack("3562fd2f");
     Map<String, Rows> stored = opensWhole();
     assertThat(doctor()).doesNotContain("de007ee").contains("inference self-refund");
-    anUpgradeReplacesOnlyTheInferenceMarket();
+    anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouter();
 
     modelAndReadingsDecode();
     reportsRecompute(3);
@@ -136,7 +136,7 @@ class ReleasedDataTest {
     assertThat(doctor())
         .doesNotContain("de007ee", "inference self-refund")
         .contains("inference debt");
-    anUpgradeReplacesOnlyTheInferenceMarket();
+    anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouter();
     modelAndReadingsDecode();
     reportsRecompute(2);
     for (Path receipt : list(data.file("proxy/receipts"))) {
@@ -151,7 +151,7 @@ class ReleasedDataTest {
     records.theWindowsAndTheDepositFinish();
   }
 
-  private void anUpgradeReplacesOnlyTheInferenceMarket() {
+  private void anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouter() {
     var plan =
         new DeploymentPlan(
             Optional.empty(),
@@ -167,7 +167,7 @@ class ReleasedDataTest {
                 .steps()
                 .list())
         .extracting(DeploymentStep::name)
-        .containsExactly("InferenceMarket", "InferenceClearing");
+        .containsExactly("InferenceMarket", "InferenceClearing", "AnswerRouter");
   }
 
   private void modelAndReadingsDecode() throws IOException {

@@ -6,11 +6,11 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HexFormat;
 import java.util.List;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.postgres.PostgresServer;
-import org.web3j.crypto.Hash;
+import network.assay.oracle.verify.attest.Hashes;
 
 /**
  * Fills a coordinator's database with 30 days of history, by copying its one real session, receipt,
@@ -91,7 +91,7 @@ final class CopiedHistory {
   }
 
   static String id(String kind, long number) {
-    return Bytes32.of(Hash.sha256((kind + number).getBytes(UTF_8))).hex();
+    return "0x" + HexFormat.of().formatHex(Hashes.sha256((kind + number).getBytes(UTF_8)));
   }
 
   static String address(String kind, long number) {

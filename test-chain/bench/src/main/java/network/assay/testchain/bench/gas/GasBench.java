@@ -17,12 +17,15 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.client.assay.MarketParams;
+import network.assay.contracts.client.rpc.LogFilter;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.TxIntent;
@@ -36,9 +39,13 @@ import network.assay.contracts.protocol.JobOutcome;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Order;
+import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.StakeDeposit;
 import network.assay.contracts.protocol.VerdictCode;
+import network.assay.contracts.protocol.answers.ModelAnswer;
+import network.assay.contracts.protocol.answers.ModelQuestion;
 import network.assay.contracts.protocol.payment.PaymentAuthorization;
 import network.assay.testchain.bench.gas.GasJobs.Rig;
 import network.assay.testchain.bench.gas.GasJobs.Running;
@@ -152,6 +159,49 @@ final class GasBench {
     batched(provider);
     slashAndRefund(provider, offer, consumer);
     registerWithStake();
+    question();
+  }
+
+  /** The second question counts: the first creates the router's balance and counters. */
+  private void question() {
+    AnswerCalls router = AnswerCalls.of(contracts).orElseThrow();
+    Address asker = key("asker").address();
+    ModelQuestion question =
+        ModelQuestion.choice(Keccak.hashUtf8("model"), "x".repeat(200), List.of("yes", "no"));
+    chain.send(asker, contracts.money().faucet(jobs.id(), asker, DOLLAR));
+    for (int round = 0; round < 2; round++) {
+      long approved =
+          chain.send(
+              asker,
+              contracts.money().approve(jobs.id(), router.address(), router.feeOf(question)));
+      long asked = chain.send(asker, router.ask(jobs.id(), question));
+      Bytes32 id =
+          contracts
+              .rpc()
+              .logs()
+              .newest(
+                  LogFilter.of(List.of(router.address())),
+                  contracts.rpc().heads().poll().number(),
+                  _ -> true)
+              .stream()
+              .flatMap(log -> AnswerCalls.Asked.of(log).stream())
+              .findFirst()
+              .orElseThrow()
+              .id();
+      var answer =
+          new ModelAnswer(id, ModelAnswer.Status.DECIDED, 1, "", key("buyer of answers").address());
+      Map<Integer, Signature> signatures =
+          IntStream.range(0, committee.quorum())
+              .boxed()
+              .collect(
+                  Collectors.toMap(i -> i, i -> answer.sign(router.domain(), key("oracle " + i))));
+      gas.put("question_approve_and_ask", approved + asked);
+      gas.put(
+          "question_deliver",
+          chain.send(
+              asker,
+              router.deliver(jobs.id(), answer, QuorumSignatures.pack(committee, signatures))));
+    }
   }
 
   /**

@@ -46,6 +46,11 @@ final class GasGoals {
             value(measured.slots(), "whole_job_with_payout"),
             2,
             "slots"));
+    goals.add(
+        goal(
+            "approve, ask and deliver a question of 200 bytes",
+            value(four, "question_approve_and_ask") + value(four, "question_deliver"),
+            350_000));
     Map<String, String> settings =
         Map.of(
             "hardfork",

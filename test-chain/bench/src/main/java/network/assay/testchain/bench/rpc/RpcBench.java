@@ -17,6 +17,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.FastBlocks;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.RoleEndpoints;
@@ -32,6 +33,8 @@ final class RpcBench {
   /** The roles start on a fast chain, and need ten blocks to learn its new interval. */
   private static final int WARM_UP_BLOCKS = 12;
 
+  private static final Duration FAST_WARM_UP = Duration.ofSeconds(15);
+  private static final Duration FAST_PERIOD = Duration.ofSeconds(50);
   private static final List<String> ROLES = List.of("oracle", "coordinator", "agent");
 
   /** A block, and when the benchmark first saw it. */
@@ -66,11 +69,39 @@ final class RpcBench {
                   .computeIfAbsent(name, _ -> new MeteredEndpoint(devnet.chain().rpc()))
                   .url());
       devnet.startRoles(true);
-      measure(devnet.rpc(), blocks);
+      measureFast(devnet.rpc());
+      if (blocks > 0) {
+        measure(devnet.rpc(), blocks);
+      }
       return report(devnet.chain().version());
     } finally {
       endpoints.values().forEach(MeteredEndpoint::close);
     }
+  }
+
+  /**
+   * A chain with five blocks a second is read in steps, so it should cost little more than one with
+   * one.
+   */
+  private void measureFast(RpcEndpoints chain) {
+    countCalls("1 block a second", "_calls_per_day_at_1_block_a_second");
+    try (FastBlocks _ = new FastBlocks(chain)) {
+      countCalls("5 blocks a second", "_calls_per_day_at_5_blocks_a_second");
+    }
+  }
+
+  private void countCalls(String pace, String figure) {
+    progress.say("Counting calls at " + pace + ".");
+    Waiting.pause(FAST_WARM_UP);
+    endpoints.values().forEach(MeteredEndpoint::startCounting);
+    Waiting.pause(FAST_PERIOD);
+    endpoints.forEach((name, endpoint) -> {
+      long calls = new Usage(endpoint.calls(), List.of()).total();
+      figures.merge(
+          name.replaceAll("\\d", "") + figure,
+          calls * Duration.ofDays(1).dividedBy(FAST_PERIOD),
+          Math::max);
+    });
   }
 
   private void measure(RpcEndpoints chain, int count) {

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     name = "rpc",
     description = {
       "Measure the RPC calls and the reaction time of idle roles.",
-      "A whole network runs on a chain with 12 s blocks, behind the limits of a free RPC plan. "
-          + "It takes about 14 minutes."
+      "A whole network runs on chains with 12 s, 1 s and 200 ms blocks, behind the limits of a free RPC plan. "
+          + "It takes about 16 minutes."
     })
 public final class RpcBenchCommand extends BenchmarkCommand {
 
@@ -22,14 +22,14 @@ public final class RpcBenchCommand extends BenchmarkCommand {
       names = "--blocks",
       defaultValue = "50",
       description =
-          "Number of blocks to measure. Some calls recur only every 50 blocks. Default: "
+          "Number of 12 s blocks to measure; 0 for only the faster chains. Some calls recur only every 50 blocks. Default: "
               + "${DEFAULT-VALUE}.")
   private int blocks;
 
   @Override
   protected BenchReport measure(Path folder) throws IOException {
-    if (blocks < 1 || blocks > 7_200) {
-      throw usage("--blocks must be from 1 to 7200, but it is " + blocks + ".");
+    if (blocks < 0 || blocks > 7_200) {
+      throw usage("--blocks must be from 0 to 7200, but it is " + blocks + ".");
     }
     DevnetLogging.to(folder.resolve("assay.log"));
     return new RpcBench(progress()).run(folder.resolve("network"), blocks);

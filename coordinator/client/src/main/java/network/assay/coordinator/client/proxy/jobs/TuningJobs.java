@@ -21,6 +21,7 @@ import network.assay.coordinator.client.finetune.FineTuning;
 import network.assay.coordinator.client.finetune.TunedModels;
 import network.assay.coordinator.client.finetune.internal.TokenPreview;
 import network.assay.coordinator.client.finetune.internal.TrainingData;
+import network.assay.coordinator.client.finetune.internal.plan.TuningPlans;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.coordinator.client.program.ProgramRun;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -67,7 +68,7 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
         .set("hyperparameters", job.path("hyperparameters"));
     List<String> notices = new ArrayList<>();
     FineTuning tuning =
-        FineTuning.plan(
+        TuningPlans.plan(
             program(job),
             examples(job, "training_file"),
             validation(job),
@@ -86,7 +87,7 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
         wallet
             .tunedModels()
             .market()
-            .cheapest(tuning.program(), tuning.units(), tuning.unitsPerJobMax());
+            .cheapest(tuning.program(), tuning.units(), tuning.unitsPerJob());
     wallet.spend(split.total());
     wallet.spend(split.total().negate());
     BigInteger deposit =
@@ -214,7 +215,7 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
   }
 
   private void train(ObjectNode job, FineTuning tuning, Events events) throws IOException {
-    int unitsPerJob = job.path("assay_units_per_job").asInt(tuning.unitsPerJobMax());
+    int unitsPerJob = job.path("assay_units_per_job").asInt(tuning.unitsPerJob());
     BigInteger quoted =
         new BigInteger(job.path("assay_price").asString())
             .subtract(new BigInteger(job.path("assay_deposit").asString("0")));
@@ -254,7 +255,7 @@ record TuningJobs(Records records, Uploads files, JobRoutes.Wallet wallet) {
       TunedModels.Listing listing =
           wallet
               .tunedModels()
-              .list(
+              .publish(
                   tuning,
                   records.path(events.id, ""),
                   job.path("suffix").stringValue(""),

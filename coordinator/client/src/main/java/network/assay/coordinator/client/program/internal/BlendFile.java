@@ -1,4 +1,4 @@
-package network.assay.coordinator.client.program;
+package network.assay.coordinator.client.program.internal;
 
 import com.github.luben.zstd.ZstdInputStream;
 import java.io.BufferedInputStream;

@@ -1,0 +1,179 @@
+package network.assay.contracts.client.answers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.bindings.abi.AnswerRouterAbi;
+import network.assay.contracts.bindings.abi.Structs;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ContractReader;
+import network.assay.contracts.client.rpc.ChainLog;
+import network.assay.contracts.client.rpc.LogFilter;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.send.TxIntent;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.answers.ModelAnswer;
+import network.assay.contracts.protocol.answers.ModelQuestion;
+
+/** Calls to the AnswerRouter. */
+public final class AnswerCalls {
+  /** The contract's name in the address book. */
+  public static final String CONTRACT = "AnswerRouter";
+
+  private final RpcEndpoints rpc;
+  private final ContractReader reader;
+  private final Address router;
+
+  /**
+   * A question as its event states it.
+   *
+   * @param deadlineS the last chain time at which it can be answered
+   */
+  public record Asked(
+      Bytes32 id,
+      Address asker,
+      ModelQuestion question,
+      long deadlineS,
+      BigInteger fee,
+      BigInteger providerFee,
+      long block) {
+    /** Empty for any other log. */
+    public static Optional<Asked> of(ChainLog log) {
+      return log.decode(AnswerRouterAbi.Asked.TYPE)
+          .map(event ->
+              new Asked(
+                  event.id(),
+                  event.asker(),
+                  read(event.question()),
+                  event.deadline(),
+                  event.fee(),
+                  event.providerFee(),
+                  log.blockNumber()));
+    }
+  }
+
+  /** An answer that is on chain. */
+  public record Delivered(ModelAnswer answer, String transaction) {}
+
+  private AnswerCalls(RpcEndpoints rpc, Address router) {
+    this.rpc = rpc;
+    this.reader = new ContractReader(rpc);
+    this.router = router;
+  }
+
+  /** Empty for a network that has not been upgraded to have the contract. */
+  public static Optional<AnswerCalls> of(AssayContracts contracts) {
+    return contracts
+        .deployment()
+        .find(CONTRACT)
+        .map(router -> new AnswerCalls(contracts.rpc(), router));
+  }
+
+  public Address address() {
+    return router;
+  }
+
+  public Eip712Domain domain() {
+    return Eip712Domain.assay(rpc.chainId(), router);
+  }
+
+  /** The questions that were ever asked. */
+  public BigInteger count() {
+    return reader.read(router, AnswerRouterAbi.count());
+  }
+
+  /** How long a new question can be answered. */
+  public long timeoutS() {
+    return reader.read(router, AnswerRouterAbi.terms()).timeoutS();
+  }
+
+  /** The fee of a question without a callback, in token base units. */
+  public BigInteger feeOf(ModelQuestion question) {
+    return reader.read(router, AnswerRouterAbi.feeOf(write(question)));
+  }
+
+  public ModelAnswer.Status statusOf(Bytes32 question) {
+    return ModelAnswer.Status.of(reader.read(router, AnswerRouterAbi.answerOf(question)).status());
+  }
+
+  /** The answer to a question that was asked in this block or later. */
+  public Optional<Delivered> delivered(Bytes32 question, long fromBlock) {
+    LogFilter filter =
+        LogFilter.of(List.of(router)).events(AnswerRouterAbi.Answered.TYPE).about(question.hex());
+    return rpc.logs().newest(filter, fromBlock, _ -> true).stream()
+        .findFirst()
+        .map(AnswerCalls::delivered);
+  }
+
+  private static Delivered delivered(ChainLog log) {
+    AnswerRouterAbi.Answered event = log.decode(AnswerRouterAbi.Answered.TYPE).orElseThrow();
+    return new Delivered(
+        new ModelAnswer(
+            event.id(),
+            ModelAnswer.Status.of(event.status()),
+            event.number().longValueExact(),
+            event.text(),
+            event.provider()),
+        log.transactionHash());
+  }
+
+  /** What the oracles of an epoch have earned and not been paid. */
+  public BigInteger oracleFees(long epoch) {
+    return reader.read(router, AnswerRouterAbi.oracleFeesOf(epoch));
+  }
+
+  /** Asks without a callback. The sender must have approved the fee. */
+  public TxIntent ask(String id, ModelQuestion question) {
+    return TxIntent.call(id, router, AnswerRouterAbi.ask(write(question)).data());
+  }
+
+  public TxIntent deliver(String id, ModelAnswer answer, QuorumSignatures quorum) {
+    var outcome =
+        new Structs.AnswerDeliveryOutcome(
+            answer.id(),
+            answer.status().code(),
+            BigInteger.valueOf(answer.number()),
+            answer.text().getBytes(UTF_8),
+            answer.provider());
+    return TxIntent.call(
+        id,
+        router,
+        AnswerRouterAbi.deliver(outcome, BigInteger.valueOf(quorum.bitmask()), quorum.signatures())
+            .data());
+  }
+
+  public TxIntent refund(String id, Bytes32 question) {
+    return TxIntent.call(id, router, AnswerRouterAbi.refund(question).data());
+  }
+
+  public TxIntent payOracles(String id, long epoch) {
+    return TxIntent.call(id, router, AnswerRouterAbi.payOracles(epoch).data());
+  }
+
+  private static Structs.Question write(ModelQuestion question) {
+    return new Structs.Question(
+        question.model(),
+        question.prompt(),
+        question.kind().code(),
+        question.choices(),
+        BigInteger.valueOf(question.min()),
+        BigInteger.valueOf(question.max()),
+        Address.ZERO,
+        0);
+  }
+
+  private static ModelQuestion read(Structs.Question question) {
+    return new ModelQuestion(
+        question.model(),
+        question.prompt(),
+        ModelQuestion.Kind.of(question.kind()),
+        question.choices(),
+        question.min().longValueExact(),
+        question.max().longValueExact());
+  }
+}

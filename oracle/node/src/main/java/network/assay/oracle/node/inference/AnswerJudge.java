@@ -1,0 +1,121 @@
+package network.assay.oracle.node.inference;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.answers.ModelAnswer;
+import network.assay.contracts.protocol.answers.ModelAnswer.Status;
+import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.oracle.inference.answers.GreedyText;
+import network.assay.oracle.inference.answers.NextTokens;
+import network.assay.oracle.inference.answers.QuestionFormat;
+import network.assay.oracle.inference.answers.ValueSearch;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.conversation.internal.SignedAnswer;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.verify.Finding;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Decides which answers to one question this oracle signs. Its own logits determine the value. A
+ * provider's answer only decides who is paid, and the near ties of a text. Used by one thread.
+ */
+final class AnswerJudge {
+  static final String WRONG_ANSWER = "WRONG_ANSWER";
+
+  private final Bytes32 id;
+  private final QuestionFormat format;
+  private final Auditor auditor;
+  private final Call call;
+  private final NextTokens model;
+  private final Supplier<ValueSearch.Result> decision;
+
+  /**
+   * What this oracle makes of a proposal.
+   *
+   * @param answers those that it signs, the better one first; empty after a refusal
+   */
+  record Verdict(List<ModelAnswer> answers, String refusal) {
+    static Verdict refused(String reason) {
+      return new Verdict(List.of(), reason);
+    }
+  }
+
+  /** Throws {@link RequestRefused} if the model cannot read the question. */
+  AnswerJudge(AnswerCalls.Asked asked, Auditor auditor) {
+    this.id = asked.id();
+    this.format = new QuestionFormat(asked.question());
+    this.auditor = auditor;
+    this.call = format.call(id);
+    this.model = NextTokens.of(auditor, call);
+    this.decision = SingletonSupplier.of(() -> ValueSearch.run(format, model))::obtain;
+  }
+
+  private boolean isText() {
+    return format.question().kind() == ModelQuestion.Kind.TEXT;
+  }
+
+  /** The tokens with which this oracle answers in the provider's place. A value needs none. */
+  int[] generate() {
+    return isText() ? new GreedyText(format, model).generate() : new int[0];
+  }
+
+  /** Judges what an oracle proposes in the provider's place. */
+  Verdict judge(int[] tokens) {
+    return isText() ? text(tokens, Address.ZERO) : value(Address.ZERO);
+  }
+
+  /** Judges a provider's answer. Its buyer is paid only if the answer also passes an audit. */
+  Verdict judge(Opening opening) {
+    SignedAnswer signed = opening.signed();
+    Call asked = signed.call();
+    Answer answer = signed.answer();
+    Finding finding =
+        auditor.audit(new Call(asked.body(), asked.nonce(), asked.rules(), call.serving()), answer);
+    return switch (finding) {
+      case Finding.Rejected rejected -> Verdict.refused(rejected.reason());
+      case Finding.Inconclusive why -> throw new ModelException(why.missing());
+      case Finding.Accepted _ ->
+          audited(
+              Transcript.decode(answer.transcript()).orElseThrow().answer(),
+              signed.session().consumer());
+    };
+  }
+
+  private Verdict audited(int[] tokens, Address buyer) {
+    if (isText()) {
+      return text(tokens, buyer);
+    }
+    ValueSearch.Result own = decision.get();
+    return own.mayBeUndecided() || format.valueOf(model.bytesOf(tokens)).equals(own.value())
+        ? value(buyer)
+        : Verdict.refused(WRONG_ANSWER);
+  }
+
+  private Verdict value(Address provider) {
+    ValueSearch.Result own = decision.get();
+    List<ModelAnswer> answers = new ArrayList<>();
+    if (own.mayBeDecided()) {
+      answers.add(new ModelAnswer(id, Status.DECIDED, own.value().orElseThrow(), "", provider));
+    }
+    if (own.mayBeUndecided()) {
+      answers.add(new ModelAnswer(id, Status.UNDECIDED, 0, "", provider));
+    }
+    return new Verdict(answers, "");
+  }
+
+  private Verdict text(int[] tokens, Address provider) {
+    return new GreedyText(format, model)
+        .check(tokens)
+        .map(text ->
+            new Verdict(List.of(new ModelAnswer(id, Status.STEERABLE, 0, text, provider)), ""))
+        .orElseGet(() -> Verdict.refused(WRONG_ANSWER));
+  }
+}
