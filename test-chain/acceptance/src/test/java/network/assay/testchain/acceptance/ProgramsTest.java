@@ -125,7 +125,9 @@ class ProgramsTest {
             List.of(
                 named(manifest, id.hex()), named(manifest, "hashes"), named(manifest, "flawed")));
     devnet = network.devnet();
-    Files.write(folder.resolve("my data"), new byte[300_000]);
+    // The first file is uploaded by itself, and the second travels within the order.
+    Files.write(folder.resolve("my data"), new byte[245_000]);
+    Files.write(folder.resolve("small data"), new byte[55_000]);
     for (int i = 0; i < devnet.oracleCount(); i++) {
       boolean corruptible = i > 0;
       Path config = devnet.layout().oracleConfig(i);
@@ -216,6 +218,7 @@ class ProgramsTest {
         "run",
         "hashes",
         folder.resolve("my data"),
+        folder.resolve("small data"),
         "--units=0-3",
         "--jobs=" + jobs,
         "--max-price=" + limit,
@@ -319,6 +322,7 @@ class ProgramsTest {
               "prepare",
               "hashes",
               folder.resolve("my data"),
+              folder.resolve("small data"),
               "--units=0-3",
               "--max-price=1",
               "--for=" + fund.address());

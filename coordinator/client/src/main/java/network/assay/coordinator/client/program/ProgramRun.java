@@ -36,6 +36,7 @@ import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.InputFiles;
 import network.assay.coordinator.client.JobStatus;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Buys a range of units as several jobs: a chain's one after the other, and shards side by side. A
@@ -276,7 +277,8 @@ public final class ProgramRun {
 
   /** Returns once the result is in the folder, or none is to be expected. */
   private JobStatus follow(ProgramJob job, Path signed) throws IOException, InterruptedException {
-    JsonNode stored = CoordinatorApi.JSON.readTree(signed);
+    // An order holds its small input files, so its strings may exceed the bound on answers.
+    JsonNode stored = JsonMapper.shared().readTree(signed);
     String order = stored.path("order").asString();
     owner.say("The order for " + name(job) + " is " + order + ".");
     Set<String> shown = new HashSet<>();
