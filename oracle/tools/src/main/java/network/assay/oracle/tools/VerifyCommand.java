@@ -30,6 +30,7 @@ import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.protocol.VerdictCode;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.text.SavedText;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
@@ -338,7 +339,7 @@ final class VerifyCommand implements Callable<Integer> {
               "job %s: %s, paid %s, attestation %s%n",
               JobIds.text(verdict.jobId()),
               verdict.code(),
-              verdict.cumulativePaid(),
+              Amounts.dollars(verdict.cumulativePaid()),
               attestation(receipt));
       if (verdict.code() == VerdictCode.OK) {
         notRerun(receipt).ifPresent(out()::println);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import network.assay.contracts.client.chains.internal.DrawDelay;
+import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.LaggingEndpoint;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -59,13 +60,18 @@ class FastChainTest {
       var wallet = new WalletQuestions(devnet, "asker");
       devnet.list(model.manifest());
       try (FastBlocks _ = new FastBlocks(devnet.rpc())) {
-        late.rule(new LaggingEndpoint(devnet.rpc(), 4 * FastBlocks.PER_SECOND));
+        int lag = 4 * FastBlocks.PER_SECOND;
+        late.rule(new LaggingEndpoint(devnet.rpc(), lag));
+        // The late endpoint must have the deployment's blocks too.
+        long deployed = head(devnet);
+        Awaitility.await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> head(devnet) > deployed + 2L * lag);
         RoleSettings.useUnreliable(devnet, List.of(devnet.chain().rpc(), late.url()));
         devnet.startRoles(true);
         devnet
             .providers()
             .forEach(each -> devnet.awaitTokenOffer(client, each.name(), HubModels.CHAT));
-        assertThat(DrawDelay.measureBlockTime(devnet.rpc())).isPresent();
 
         InferenceReceipt chat = auditedChat(devnet, client);
         String text = theCheatsAnswerIsReplaced(devnet, wallet);
@@ -80,9 +86,15 @@ class FastChainTest {
             .pollInterval(Duration.ofSeconds(1))
             .until(() ->
                 devnet.contracts().money().credit(devnet.providerAddress(HONEST)).signum() > 0);
+        assertThat(DrawDelay.measureBlockTime(devnet.rpc()).orElseThrow())
+            .isLessThan(Duration.ofSeconds(1));
         devnet.startCoordinator();
       }
     }
+  }
+
+  private static long head(Devnet devnet) {
+    return devnet.rpc().read("the head", RpcNode::headNumber);
   }
 
   private static List<ProviderSetup> providers() {
