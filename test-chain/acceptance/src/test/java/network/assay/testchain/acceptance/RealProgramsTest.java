@@ -300,9 +300,10 @@ class RealProgramsTest {
     String body =
         """
         {"model": "%s", "max_tokens": 24, "temperature": 0, "messages": [{"role": "user", "content": "Who keeps lighthouse 77?"}]}\
-        """;
+        """
+            .formatted(model);
     return client.complete(
-        ApiRequest.of("/v1/chat/completions", body.formatted(model))
+        ApiRequest.of("/v1/chat/completions", body)
             .audited()
             .pinnedTo(devnet.deviceAddress(provider)));
   }

@@ -196,6 +196,24 @@ public final class RpcEndpoints implements AutoCloseable {
         : new ComparedRead<>(failover, what, ask).run();
   }
 
+  /** Whether {@link #compareRead} would still ask about a block before this one. */
+  public boolean comparesBelow(long blockNumber) {
+    return size() > 1
+        && failover.byHealth().stream()
+            .filter(Endpoint::isUsable)
+            .limit(2)
+            .anyMatch(endpoint -> isBelow(endpoint, blockNumber));
+  }
+
+  private static boolean isBelow(Endpoint endpoint, long blockNumber) {
+    try {
+      return endpoint.request(RpcNode::headNumber) < blockNumber;
+    } catch (RpcException _) {
+      // An endpoint that does not answer takes no part in a comparison.
+      return false;
+    }
+  }
+
   /** eth_call at one block, compared where two endpoints are configured. */
   public String compareCall(String what, CallRequest message) {
     return endpoints.size() == 1

@@ -54,6 +54,7 @@ public final class TransactionSender implements AutoCloseable {
   private final TxJournal journal;
   private final ViewSource views;
   private final Dispatcher dispatcher;
+  private final LateEndpointWait lateEndpoints;
   private final Map<String, CompletableFuture<TxOutcome>> waiting = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
@@ -88,6 +89,7 @@ public final class TransactionSender implements AutoCloseable {
       SenderConfig config,
       RevertReasons reasons) {
     this.rpc = rpc;
+    this.lateEndpoints = new LateEndpointWait(rpc);
     this.home = home;
     this.signer = signer;
     this.config = config;
@@ -272,6 +274,7 @@ public final class TransactionSender implements AutoCloseable {
   }
 
   private void settleWaiting(View view) {
+    lateEndpoints.forgetAllBut(waiting.keySet());
     waiting.forEach((id, future) ->
         journal
             .find(id)
@@ -294,7 +297,8 @@ public final class TransactionSender implements AutoCloseable {
 
   private Optional<TxOutcome> minedOutcome(JournalEntry entry, View view) {
     Mined mined = entry.requireMined();
-    if (view.head() - mined.blockNumber() + 1 < config.confirmations()) {
+    if (view.head() - mined.blockNumber() + 1 < config.confirmations()
+        || !lateEndpoints.isOver(entry.intent().id(), mined.blockNumber())) {
       return Optional.empty();
     }
     Optional<TxReceipt> receipt =

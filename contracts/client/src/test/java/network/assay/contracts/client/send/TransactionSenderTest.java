@@ -29,6 +29,7 @@ import network.assay.contracts.client.testing.EmitterContract;
 import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.client.testing.FaultProxy.Fate;
 import network.assay.contracts.client.testing.HostedPlan;
+import network.assay.contracts.client.testing.LaggingEndpoint;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
 import org.junit.jupiter.api.AfterEach;
@@ -124,6 +125,28 @@ class TransactionSenderTest {
         .read("logs", n -> n.logs(0, head, List.of(emitter.hex())))
         .forEach(log -> values.add(Long.parseLong(log.data().substring(50), 16)));
     return values;
+  }
+
+  @Test
+  void anOutcomeWaitsUntilComparedReadsShowIt() throws Exception {
+    proxy.rule(new LaggingEndpoint(anvil.rpc(), 1));
+    sender.close();
+    rpc.close();
+    rpc = RpcEndpoints.open(RpcConfig.of(List.of(anvil.url(), proxy.url()), AnvilProcess.CHAIN_ID));
+    sender = sender();
+    CompletableFuture<TxOutcome> outcome = sender.submit(emission("one", 1));
+
+    while (done().isEmpty()) {
+      sender.tick();
+    }
+    sender.tick();
+    sender.tick();
+    assertThat(outcome).isNotDone();
+
+    proxy.rule(new LaggingEndpoint(anvil.rpc(), 0));
+    sender.tick();
+    assertThat(await(outcome).requireIncluded().blockNumber())
+        .isEqualTo(rpc.compareRead("the compared block", RpcEndpoints.Question::blockNumber));
   }
 
   @Test

@@ -51,8 +51,9 @@ public record AuditLine(InferenceReceipt receipt, long auditedS) {
   private static List<AuditLine> where(
       Transaction tx, int max, String condition, Object... values) {
     String sql =
-        "SELECT receipt, audited_ms FROM inference_receipts WHERE audited_ms IS NOT NULL AND %s ORDER BY audited_ms DESC LIMIT %d";
-    return tx.sql(sql.formatted(condition, max), values)
+        "SELECT receipt, audited_ms FROM inference_receipts WHERE audited_ms IS NOT NULL AND %s ORDER BY audited_ms DESC LIMIT %d"
+            .formatted(condition, max);
+    return tx.sql(sql, values)
         .query((row, _) ->
             new AuditLine(
                 InferenceReceipt.parse(row.getBytes("receipt")), row.getLong("audited_ms") / 1_000))

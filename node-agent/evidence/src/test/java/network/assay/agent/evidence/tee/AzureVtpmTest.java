@@ -89,7 +89,7 @@ class AzureVtpmTest {
         .putShort((short) 0x8002)
         .putInt(length)
         .putInt(code)
-        .put(body.array())
+        .put(body.clear())
         .array();
   }
 

@@ -26,7 +26,8 @@ public final class ValueSearch {
   private final NextTokens model;
   private final PriorityQueue<Branch> branches =
       new PriorityQueue<>(
-          Comparator.comparingDouble(Branch::regret).thenComparing(each -> -each.tokens().length));
+          Comparator.comparingDouble(Branch::regret)
+              .thenComparingInt(each -> -each.tokens().length));
 
   /**
    * What the model answers.
