@@ -8,6 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { chromium } from "playwright-core";
 import { decodeAbiParameters, encodeFunctionData, erc20Abi, parseAbi } from "viem";
+import { checkPage } from "./look.mjs";
 import { newSafe } from "./safe.mjs";
 import { putCredit, putWallet, withoutAuthorisations } from "./wallet.mjs";
 

@@ -378,7 +378,7 @@ class WrongResultTest {
     HttpRequest page =
         HttpRequest.newBuilder(URI.create(rig.url() + "/jobs/" + job.accept().orderHash())).build();
     assertThat(rig.send(page).get().body())
-        .contains("After the refund, the verifiers found that the node had cheated.");
+        .contains("After the refund, the oracles found that the provider had cheated.");
   }
 
   private static long faults() {

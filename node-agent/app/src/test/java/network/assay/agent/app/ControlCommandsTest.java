@@ -168,7 +168,7 @@ class ControlCommandsTest {
     assertThat(out.toString())
         .contains("no order has matched its offer")
         .contains("waits for")
-        .contains("credit 7, claimable 1, in challenge windows 2");
+        .contains("credit $0.000007, claimable $0.000001, in challenge windows $0.000002");
   }
 
   @Test

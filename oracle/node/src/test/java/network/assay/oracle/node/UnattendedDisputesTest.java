@@ -406,7 +406,7 @@ class UnattendedDisputesTest {
       new Challenger(contracts, store, new Retries(sender), bond, "").reserve(first, none);
       Challenger restarted = new Challenger(contracts, store, new Retries(sender), bond, "");
       assertThatThrownBy(() -> restarted.reserve(second, none))
-          .hasMessageContaining("the budget has 0 left");
+          .hasMessageContaining("the budget has $0.00 left");
       anvil.pass(CHALLENGE_WINDOW_S + 1);
       assertThat(restarted.advance(first, anvil.nowS())).isEqualTo(Challenger.State.TOO_LATE);
       assertThat(restarted.spent()).isZero();

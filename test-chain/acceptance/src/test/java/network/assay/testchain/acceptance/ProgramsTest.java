@@ -126,8 +126,9 @@ class ProgramsTest {
                 named(manifest, id.hex()), named(manifest, "hashes"), named(manifest, "flawed")));
     devnet = network.devnet();
     // The first file is uploaded by itself, and the second travels within the order.
-    Files.write(folder.resolve("my data"), new byte[245_000]);
-    Files.write(folder.resolve("small data"), new byte[55_000]);
+    Path data = Files.createDirectory(folder.resolve("my data"));
+    Files.write(data.resolve("large"), new byte[245_000]);
+    Files.write(data.resolve("small"), new byte[55_000]);
     for (int i = 0; i < devnet.oracleCount(); i++) {
       boolean corruptible = i > 0;
       Path config = devnet.layout().oracleConfig(i);
@@ -218,7 +219,6 @@ class ProgramsTest {
         "run",
         "hashes",
         folder.resolve("my data"),
-        folder.resolve("small data"),
         "--units=0-3",
         "--jobs=" + jobs,
         "--max-price=" + limit,
@@ -322,7 +322,6 @@ class ProgramsTest {
               "prepare",
               "hashes",
               folder.resolve("my data"),
-              folder.resolve("small data"),
               "--units=0-3",
               "--max-price=1",
               "--for=" + fund.address());

@@ -29,17 +29,6 @@ public record WindowLine(
 
   private static final int SHOWN = 20;
 
-  /** The limit applies before the sums, so that they are computed for few windows. */
-  private static final String NEWEST =
-      """
-      SELECT c.window_id, c.at_s, c.device, c.model, c.amount, later.*
-      FROM (SELECT * FROM network_events WHERE kind='WINDOW_COMMITTED' AND %s ORDER BY at_s DESC LIMIT %d) c,
-      LATERAL (SELECT count(DISTINCT request) AS failures, coalesce(sum(refund), 0) AS refunded,
-                      sum(amount) FILTER (WHERE kind IN ('WINDOW_RELEASED', 'CHARGE_REFUNDED')) AS released
-               FROM network_events WHERE window_id=c.window_id) later
-      ORDER BY c.at_s DESC, c.window_id
-      """;
-
   public static Optional<WindowLine> find(Transaction tx, Bytes32 id) {
     return where(tx, "window_id=?", id).stream().findFirst();
   }
@@ -60,8 +49,19 @@ public record WindowLine(
     return where(tx, "device IN (SELECT device FROM network_devices WHERE provider=?)", provider);
   }
 
+  /** The limit applies before the sums, so that they are computed for few windows. */
   private static List<WindowLine> where(Transaction tx, String condition, Object... values) {
-    return tx.sql(NEWEST.formatted(condition, SHOWN), values).query((row, _) -> read(row)).list();
+    String sql =
+        """
+        SELECT c.window_id, c.at_s, c.device, c.model, c.amount, later.*
+        FROM (SELECT * FROM network_events WHERE kind='WINDOW_COMMITTED' AND %s ORDER BY at_s DESC LIMIT %d) c,
+        LATERAL (SELECT count(DISTINCT request) AS failures, coalesce(sum(refund), 0) AS refunded,
+                        sum(amount) FILTER (WHERE kind IN ('WINDOW_RELEASED', 'CHARGE_REFUNDED')) AS released
+                 FROM network_events WHERE window_id=c.window_id) later
+        ORDER BY c.at_s DESC, c.window_id
+        """
+            .formatted(condition, SHOWN);
+    return tx.sql(sql, values).query((row, _) -> read(row)).list();
   }
 
   private static WindowLine read(ResultSet row) throws SQLException {

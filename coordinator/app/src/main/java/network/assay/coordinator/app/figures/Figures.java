@@ -99,15 +99,7 @@ public record Figures(
         tx.sql("SELECT" + Sums.COLUMNS + SETTLED, span.fromS(), span.toS())
             .query((row, _) -> Sums.read(row))
             .single();
-    Time time =
-        tx.sql(
-                "SELECT coalesce(sum(seen_s), 0)::bigint AS seen_s,"
-                    + " coalesce(sum(busy_s), 0)::bigint AS busy_s,"
-                    + " coalesce(sum(sold_seen_s), 0)::bigint AS sold_seen_s FROM network_time(?,?)",
-                span.fromS(),
-                span.toS())
-            .query((row, _) -> time(row))
-            .single();
+    DeviceUse use = DeviceUse.of(tx, span);
     Optional<Long> seenSince =
         tx.sql("SELECT min(from_s) FROM network_seen")
             .query((row, _) -> Optional.ofNullable(row.getObject(1, Long.class)))
@@ -118,9 +110,9 @@ public record Figures(
         beginS(tx).orElse(span.fromS()),
         seenSince,
         sums,
-        time,
-        revenue(tx, span),
-        classes(tx, span),
+        use.time(),
+        use.revenue(),
+        classes(tx, span, use),
         steps(tx, span),
         Work.of(tx, span, Optional.empty()),
         Telemetry.of(tx, span),
@@ -132,56 +124,32 @@ public record Figures(
     return new Time(row.getLong("seen_s"), row.getLong("busy_s"), row.getLong("sold_seen_s"));
   }
 
-  private static Optional<Revenue> revenue(Transaction tx, Span span) {
+  private static List<OfClass> classes(Transaction tx, Span span, DeviceUse use) {
     return tx.sql(
-            "SELECT count(*), percentile_disc(ARRAY[0.1, 0.5, 0.9]) WITHIN GROUP"
-                + " (ORDER BY coalesce(paid, 0)) FROM network_time(?,?) FULL JOIN"
-                + " (SELECT device, sum(paid) AS paid"
-                + SETTLED
-                + "AND is_accepted GROUP BY device) s USING (device) HAVING count(*)>0",
-            span.fromS(),
-            span.toS(),
-            span.fromS(),
-            span.toS())
-        .query((row, _) -> {
-          java.math.BigDecimal[] at = (java.math.BigDecimal[]) row.getArray(2).getArray();
-          return new Revenue(
-              row.getLong(1),
-              at[0].toBigIntegerExact(),
-              at[1].toBigIntegerExact(),
-              at[2].toBigIntegerExact());
-        })
-        .optional();
-  }
-
-  private static List<OfClass> classes(Transaction tx, Span span) {
-    return tx.sql(
-            "SELECT c.*, t.seen_s, t.busy_s, t.sold_seen_s, s.* FROM (SELECT d.device_class, count(*) AS nodes,"
+            "SELECT c.*, s.* FROM (SELECT d.device_class, count(*) AS nodes,"
                 + " ARRAY(SELECT DISTINCT n.model FROM network_seen n JOIN network_devices o"
                 + " USING (device) WHERE o.device_class=d.device_class AND n.model<>''"
                 + " ORDER BY 1 LIMIT 8) AS models"
                 + " FROM network_devices d GROUP BY d.device_class) c"
-                + " LEFT JOIN (SELECT device_class AS of_class, sum(seen_s)::bigint AS seen_s,"
-                + " sum(busy_s)::bigint AS busy_s, sum(sold_seen_s)::bigint AS sold_seen_s"
-                + " FROM network_time(?,?) JOIN network_devices"
-                + " USING (device) GROUP BY device_class) t ON t.of_class=c.device_class"
                 + " LEFT JOIN LATERAL (SELECT"
                 + Sums.COLUMNS
                 + SETTLED
                 + "AND device_class=c.device_class) s ON true"
                 + " ORDER BY s.sold_s DESC, s.paid DESC, c.device_class LIMIT 200",
             span.fromS(),
-            span.toS(),
-            span.fromS(),
             span.toS())
-        .query((row, _) ->
-            new OfClass(
-                Bytes32.of(row.getBytes("device_class")),
-                Arrays.asList((String[]) row.getArray("models").getArray()),
-                row.getLong("nodes"),
-                Sums.read(row),
-                time(row)))
+        .query((row, _) -> ofClass(row, use))
         .list();
+  }
+
+  private static OfClass ofClass(ResultSet row, DeviceUse use) throws SQLException {
+    Bytes32 deviceClass = Bytes32.of(row.getBytes("device_class"));
+    return new OfClass(
+        deviceClass,
+        Arrays.asList((String[]) row.getArray("models").getArray()),
+        row.getLong("nodes"),
+        Sums.read(row),
+        use.time(deviceClass));
   }
 
   private static List<Step> steps(Transaction tx, Span span) {

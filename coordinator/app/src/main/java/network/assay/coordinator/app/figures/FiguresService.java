@@ -54,6 +54,26 @@ public final class FiguresService {
     return keep(asked, (tx, span, through) -> Figures.of(tx, span, through));
   }
 
+  /**
+   * The span that a question is answered for.
+   *
+   * @param beginS when the first device was registered, or else the span's start
+   */
+  public record Period(Span span, Figures.Through through, long beginS) {
+    public Asked asked() {
+      return new Asked(Optional.of(span.fromS()), Optional.of(span.toS()));
+    }
+  }
+
+  private record PeriodOf(Asked span) {}
+
+  public Period period(Asked asked) {
+    return keep(
+        new PeriodOf(asked),
+        (tx, span, through) -> new Period(span, through, Figures.beginS(tx).orElse(span.fromS())),
+        asked);
+  }
+
   /** The devices, those who were paid most first. */
   public List<NodeLine> nodes(Asked asked, int max) {
     return keep(new Nodes(asked, max), (tx, span, through) -> NodeLine.of(tx, span, max), asked);
@@ -122,6 +142,8 @@ public final class FiguresService {
     T answer =
         database.transaction(tx -> {
           int _ = tx.sql("SET LOCAL statement_timeout='5s'").update();
+          // Compiling these queries takes PostgreSQL longer than running them.
+          int _ = tx.sql("SET LOCAL jit=off").update();
           Figures.Through through = Figures.through(tx).orElseThrow(FiguresService::nothingRead);
           return question.ask(tx, span(tx, asked, through.atS()), through);
         });

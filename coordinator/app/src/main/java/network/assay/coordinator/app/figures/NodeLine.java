@@ -43,7 +43,7 @@ public record NodeLine(
           + " LEFT JOIN LATERAL ("
           + InferenceRows.SUMS
           + " AND w.device=d.device) i ON true"
-          + " WHERE ?::bytea IS NULL OR d.device=?";
+          + " WHERE ";
 
   private static final String ORDER =
       " ORDER BY coalesce(paid, 0)+inference_paid DESC, paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
@@ -61,8 +61,10 @@ public record NodeLine(
   private static List<NodeLine> query(Transaction tx, Span span, @Nullable Address only, int max) {
     long fromS = span.fromS();
     long toS = span.toS();
-    String sql = "SELECT * FROM (" + PAGE + ORDER + " LIMIT ?) d" + DeviceTotals.JOIN + ORDER;
-    return tx.sql(sql, fromS, toS, fromS, toS, fromS, toS, only, only, max, fromS, toS)
+    // PostgreSQL applies a plain equality inside the subqueries too, but not one with an OR.
+    String page = PAGE + (only == null ? "?::bytea IS NULL" : "d.device=?");
+    String sql = "SELECT * FROM (" + page + ORDER + " LIMIT ?) d" + DeviceTotals.JOIN + ORDER;
+    return tx.sql(sql, fromS, toS, fromS, toS, fromS, toS, only, max, fromS, toS)
         .query((row, _) -> read(row))
         .list();
   }

@@ -16,6 +16,7 @@ import network.assay.coordinator.app.figures.DeviceTotals;
 import network.assay.coordinator.app.figures.Figures;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.figures.FiguresService.Asked;
+import network.assay.coordinator.app.figures.FiguresService.Period;
 import network.assay.coordinator.app.figures.JobLine;
 import network.assay.coordinator.app.figures.NodeLine;
 import network.assay.coordinator.app.problem.RefusedException;
@@ -59,30 +60,32 @@ public class FiguresPages {
   }
 
   /** The span that a link names; any other is the standard one. */
-  private Figures figures(Optional<String> days, Model model) {
-    Figures newest = desk.figures(Asked.NEWEST);
+  private Asked span(Optional<String> days, Model model) {
+    Period newest = desk.period(Asked.NEWEST);
     Optional<Long> chosen =
         SPANS.values().stream()
             .filter(each -> days.equals(Optional.of(each.toString())))
             .findFirst();
-    Figures out = chosen.map(each -> desk.figures(since(newest, each))).orElse(newest);
-    model.addAttribute("f", out);
+    Period out = chosen.map(each -> desk.period(since(newest, each))).orElse(newest);
+    model.addAttribute("period", out);
     model.addAttribute("spans", SPANS);
     model.addAttribute("days", chosen.orElse(30L));
     model.addAttribute("asked", "fromS=" + out.span().fromS() + "&toS=" + out.span().toS());
     model.addAttribute("behindS", Math.max(0, chain.nowS() - out.through().atS()));
-    return out;
+    return out.asked();
   }
 
   /** Not from before the first device: empty columns would say that nothing was sold then. */
-  private static Asked since(Figures newest, long days) {
+  private static Asked since(Period newest, long days) {
     long toS = newest.through().atS() + 1;
     return new Asked(Optional.of(Math.max(newest.beginS(), toS - days * 86_400)), Optional.of(toS));
   }
 
   @GetMapping("/network")
   String network(@RequestParam("days") Optional<String> days, Model model) {
-    Figures figures = figures(days, model);
+    Asked span = span(days, model);
+    Figures figures = desk.figures(span);
+    model.addAttribute("f", figures);
     List<Long> times = figures.steps().stream().map(Figures.Step::fromS).toList();
     long grainS = figures.span().stepS();
     List<Long> soldS = figures.steps().stream().map(Figures.Step::soldS).toList();
@@ -106,21 +109,16 @@ public class FiguresPages {
             CENT,
             time -> PageFormats.at(time, grainS),
             value -> PageFormats.money(java.math.BigInteger.valueOf(value))));
-    List<JobLine> jobs = desk.jobs(asked(figures), Optional.empty(), Optional.empty(), JOBS_SHOWN);
+    List<JobLine> jobs = desk.jobs(span, Optional.empty(), Optional.empty(), JOBS_SHOWN);
     model.addAttribute("jobs", jobs);
     model.addAttribute("plots", TelemetryPlots.of(figures));
-    model.addAttribute("reports", desk.reports(asked(figures), 1));
+    model.addAttribute("reports", desk.reports(span, 1));
     return "network";
-  }
-
-  private static Asked asked(Figures figures) {
-    return new Asked(Optional.of(figures.span().fromS()), Optional.of(figures.span().toS()));
   }
 
   @GetMapping("/nodes")
   String nodes(@RequestParam("days") Optional<String> days, Model model) {
-    Figures figures = figures(days, model);
-    List<NodeLine> nodes = desk.nodes(asked(figures), NODES_SHOWN);
+    List<NodeLine> nodes = desk.nodes(span(days, model), NODES_SHOWN);
     model.addAttribute("nodes", nodes);
     return "nodes";
   }
@@ -131,7 +129,7 @@ public class FiguresPages {
       @RequestParam("days") Optional<String> days,
       Model model) {
     Address address = address(text);
-    Asked span = asked(figures(days, model));
+    Asked span = span(days, model);
     FiguresService.Device device = desk.device(span, address);
     List<DeviceHour> hours = device.hours().stream().limit(HOURS_SHOWN).toList();
     model.addAttribute("device", device);

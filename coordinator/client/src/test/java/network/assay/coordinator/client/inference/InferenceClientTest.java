@@ -208,7 +208,7 @@ class InferenceClientTest {
       assertRefused(() -> client.complete(WHOLE), "NO_OFFER", "--max-price");
     }
     try (InferenceClient client = market.client(folder).budget(BigInteger.TEN).open()) {
-      assertRefused(() -> client.complete(WHOLE), "insufficient_quota", "below $0.000050");
+      assertRefused(() -> client.complete(WHOLE), "insufficient_quota", "below $0.00005.");
     }
     try (InferenceClient client = withChain(Keccak.hashUtf8("the real model")).open()) {
       assertRefused(() -> client.complete(WHOLE), "NO_OFFER", "another model");

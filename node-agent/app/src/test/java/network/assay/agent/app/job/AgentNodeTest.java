@@ -158,7 +158,7 @@ class AgentNodeTest {
         LoadedAgent config = config(market, net, servers);
         assertThatThrownBy(() -> AgentNode.start(config))
             .isInstanceOf(ServiceStartException.class)
-            .hasMessageContaining("has too few tokens to stake: it has 0 and needs " + STAKE);
+            .hasMessageContaining("has too few tokens to stake: it has $0.00 and needs $10.00");
         market.giveTokens(providerKey.address(), STAKE);
         market.giveTokens(consumerKey.address(), PRICE);
         runOneJob(market, net, config);

@@ -101,7 +101,7 @@ class InferenceOnlyAgentTest {
       try (AgentNode node = AgentNode.start(config)) {
         awaitStatus(
             node,
-            "inference member, not suspended; held pay 0, reserve 500",
+            "inference member, not suspended; served $0.00, held $0.00, reserve $0.0005",
             "No listed model matches \"a/b\"");
         assertThat(market.contracts.money().freeStake(provider)).isZero();
         URI metrics = URI.create("http://127.0.0.1:" + node.healthPort() + "/actuator/prometheus");

@@ -61,7 +61,23 @@ class HubTest {
     assertThat(home.resolve("hub/models--acme--tiny/refs/main")).hasContent(MockHub.COMMIT);
     assertThat(download()).hasBinaryContent(CONTENT);
     assertThat(mock.downloads).hasSize(1);
-    assertThat(progress).contains("Downloading acme/tiny/sub/model.bin: 0% of 1 MB");
+  }
+
+  @Test
+  void aLargeDownloadIsReportedAtOnce() {
+    mock.files.put("sub/model.bin", new byte[10_000_000]);
+    Hub hub = new Hub(environment);
+    Hub.Snapshot snapshot = hub.resolve(MockHub.REPOSITORY, "main", progress::add);
+
+    var _ =
+        hub.file(
+            MockHub.REPOSITORY,
+            snapshot.commit(),
+            snapshot.listing().getFirst(),
+            10_000_000,
+            progress::add);
+
+    assertThat(progress).contains("Downloading acme/tiny/sub/model.bin: 0% of 10 MB");
   }
 
   @Test

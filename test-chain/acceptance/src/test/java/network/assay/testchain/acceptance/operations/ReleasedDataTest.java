@@ -84,6 +84,8 @@ class ReleasedDataTest {
           "outbox.not_before",
           "schema_step.applied",
           "served.rebuild_to",
+          // A background task sets this marker once it has read the market's history.
+          "network_through.inference_market",
           "keeper_task.due_s",
           "keeper_task.retries",
           "keeper_task.revision",

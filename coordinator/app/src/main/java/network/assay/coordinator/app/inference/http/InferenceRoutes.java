@@ -3,6 +3,7 @@ package network.assay.coordinator.app.inference.http;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.coordinator.app.api.ModelsController;
 import network.assay.coordinator.app.api.model.ModelResponse;
@@ -14,6 +15,9 @@ import network.assay.oracle.inference.manifest.Manifest;
 
 /** Adds the inference market to the coordinator's HTTP interface. */
 public final class InferenceRoutes implements ModelsController.ManifestModels {
+  /** The kinds of model that write no tokens, so that an offer's output price never applies. */
+  private static final Set<String> WITHOUT_OUTPUT = Set.of("embeddings", "rerank");
+
   private final InferenceModule inference;
 
   InferenceRoutes(InferenceModule inference) {
@@ -75,7 +79,8 @@ public final class InferenceRoutes implements ModelsController.ManifestModels {
         cheapest.map(offer -> BigInteger.valueOf(offer.terms().inputPrice())).orElse(null),
         cheapest
             .map(offer ->
-                BigInteger.valueOf(manifest.writesText() ? offer.terms().outputPrice() : 0))
+                BigInteger.valueOf(
+                    WITHOUT_OUTPUT.contains(manifest.kind()) ? 0 : offer.terms().outputPrice()))
             .orElse(null),
         cheapest
             .flatMap(DeviceOffer::cache)
