@@ -189,7 +189,7 @@ class AppealSetupTest {
     var _ = deploy(network, "--yes").result();
     AssayContracts contracts = new AssayContracts(chain.rpc(), DeploymentFile.read(book));
     assertThat(seat("show").result().path("eligible").asInt()).isZero();
-    assertThat(seat("take").error()).contains("has only 0");
+    assertThat(seat("take").error()).contains("has only $0.00");
 
     sendAs(oracle(0), contracts.money().faucet("faucet", DEPLOYER, DEPOSIT));
     assertThat(seat("take").result().path("eligible").asInt()).isEqualTo(1);

@@ -306,7 +306,7 @@ class DoctorTest {
         "4, 4, , The protocol team must",
         "2, 2, NONE, does not reach the oracles",
         "4, 2, NONE, only 2 of the 3 required oracles",
-        "3, 3, NONE, A provider must",
+        "3, 3, NONE, a provider must run assay agent init",
         "4, 2, NONE, must attach their own vLLM",
         "4, 4, NONE, must start vLLM",
         "4, 4, NO_TOKENIZER, coordinator's operator must",
@@ -346,7 +346,7 @@ class DoctorTest {
               folder.resolve("sales.json"),
               NetworkDescription.of(at, List.of(chain.url()), List.of(), Optional.of(url))
                   .toJson());
-      assertThat(run("doctor", "--network=" + file, "--model=tiny"))
+      assertThat(run("doctor", "--verbose", "--network=" + file, "--model=tiny"))
           .contains(expected, "run release 0.3.0 or older")
           .contains(offer == null ? "not listed" : answering + " of 4 answer the coordinator")
           .endsWith(offer == SaleStatus.OfferState.ON_SALE ? "exit 0" : "exit 1");

@@ -174,7 +174,7 @@ class BondCommandTest {
     dollars(OPERATOR.address(), min.divide(DOLLAR).longValueExact() + 7);
     Ran staked = bond(config, "operator.key", "stake", minDollars);
     assertThat(staked.err())
-        .contains("let the vault take", "pay " + minDollars + " dollars into", "register the key");
+        .contains("let the vault take", "pay $" + minDollars + ".00 into", "register the key");
     assertThat(staked.json().get("active").asString()).isEqualTo(units(min));
     assertThat(staked.json().get("enough").asBoolean()).isTrue();
     assertThat(staked.json().get("wallet").asString()).isEqualTo("7000000");
