@@ -29,7 +29,7 @@ final class AnswerVotes {
   private static final Logger LOG = LoggerFactory.getLogger(AnswerVotes.class);
 
   /** How long a decided answer is awaited although "undecided" already has a quorum. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration VERDICT_TIMEOUT = Duration.ofSeconds(10);
 
   private final Committee committee;
   private final Eip712Domain domain;
@@ -74,7 +74,8 @@ final class AnswerVotes {
   /** The best answer that has a quorum. */
   Optional<Quorum> quorum(Set<Address> removed) {
     boolean isPatient =
-        verdicts.size() < committee.n() && System.nanoTime() - startedNs < PATIENCE.toNanos();
+        verdicts.size() < committee.n()
+            && System.nanoTime() - startedNs < VERDICT_TIMEOUT.toNanos();
     return accepted.answers().stream()
         .limit(isPatient ? 1 : Long.MAX_VALUE)
         .flatMap(answer -> quorumFor(answer, removed).stream())
