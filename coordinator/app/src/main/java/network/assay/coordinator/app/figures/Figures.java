@@ -95,10 +95,7 @@ public record Figures(
 
   /** Computes them. */
   public static Figures of(Transaction tx, Span span, Through through) {
-    Sums sums =
-        tx.sql("SELECT" + Sums.COLUMNS + SETTLED, span.fromS(), span.toS())
-            .query((row, _) -> Sums.read(row))
-            .single();
+    List<Step> steps = steps(tx, span);
     DeviceUse use = DeviceUse.of(tx, span);
     Optional<Long> seenSince =
         tx.sql("SELECT min(from_s) FROM network_seen")
@@ -109,14 +106,14 @@ public record Figures(
         through,
         beginS(tx).orElse(span.fromS()),
         seenSince,
-        sums,
+        steps.stream().map(Step::sums).reduce(Sums.NOTHING, Sums::plus),
         use.time(),
         use.revenue(),
         classes(tx, span, use),
-        steps(tx, span),
+        steps,
         Work.of(tx, span, Optional.empty()),
         Telemetry.of(tx, span),
-        InferenceRows.of(tx, span),
+        steps.stream().map(Step::inference).reduce(InferenceSales.NONE, InferenceSales::plus),
         InferenceRows.refunded(tx, span));
   }
 

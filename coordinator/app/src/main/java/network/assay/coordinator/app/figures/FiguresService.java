@@ -144,6 +144,8 @@ public final class FiguresService {
           int _ = tx.sql("SET LOCAL statement_timeout='5s'").update();
           // Compiling these queries takes PostgreSQL longer than running them.
           int _ = tx.sql("SET LOCAL jit=off").update();
+          // Sums by device then fit in memory. Only one question runs at a time.
+          int _ = tx.sql("SET LOCAL work_mem='64MB'").update();
           Figures.Through through = Figures.through(tx).orElseThrow(FiguresService::nothingRead);
           return question.ask(tx, span(tx, asked, through.atS()), through);
         });

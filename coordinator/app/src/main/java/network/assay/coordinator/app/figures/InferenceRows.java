@@ -28,7 +28,8 @@ public final class InferenceRows {
   private static final String IN_SPAN = "FROM network_windows w WHERE cleared_s>=? AND cleared_s<?";
 
   /** Takes the span's two ends as parameters. */
-  static final String SUMS = "SELECT" + COLUMNS + IN_SPAN;
+  static final String BY_DEVICE =
+      "SELECT device AS inference_device," + COLUMNS + IN_SPAN + " GROUP BY device";
 
   private InferenceRows() {}
 
@@ -82,10 +83,6 @@ public final class InferenceRows {
           database.run(
               tx -> tx.sql("UPDATE network_through SET inference_market=?", market).update());
         });
-  }
-
-  static InferenceSales of(Transaction tx, Span span) {
-    return tx.sql(SUMS, span.fromS(), span.toS()).query((row, _) -> read(row)).single();
   }
 
   public static InferenceSales read(ResultSet row) throws SQLException {

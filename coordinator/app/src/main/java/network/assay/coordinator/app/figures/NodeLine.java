@@ -40,13 +40,13 @@ public record NodeLine(
           + " ON s.of_device=d.device"
           + " LEFT JOIN LATERAL (SELECT n.to_s, n.model FROM network_seen n"
           + " WHERE n.device=d.device ORDER BY n.to_s DESC LIMIT 1) l ON true"
-          + " LEFT JOIN LATERAL ("
-          + InferenceRows.SUMS
-          + " AND w.device=d.device) i ON true"
+          + " LEFT JOIN ("
+          + InferenceRows.BY_DEVICE
+          + ") i ON i.inference_device=d.device"
           + " WHERE ";
 
   private static final String ORDER =
-      " ORDER BY coalesce(paid, 0)+inference_paid DESC, paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
+      " ORDER BY coalesce(paid, 0)+coalesce(inference_paid, 0) DESC, paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
 
   /** Highest revenue first. */
   public static List<NodeLine> of(Transaction tx, Span span, int max) {
@@ -82,6 +82,6 @@ public record NodeLine(
         Figures.time(row),
         row.getBytes("of_device") == null ? Sums.NOTHING : Sums.read(row),
         DeviceTotals.read(row),
-        InferenceRows.read(row));
+        row.getBytes("inference_device") == null ? InferenceSales.NONE : InferenceRows.read(row));
   }
 }

@@ -60,6 +60,20 @@ public record Sums(
         row.getLong("sold_s"));
   }
 
+  Sums plus(Sums other) {
+    return new Sums(
+        jobs + other.jobs,
+        accepted + other.accepted,
+        paidJobs + other.paidJobs,
+        judged + other.judged,
+        slashedJobs + other.slashedJobs,
+        refundedJobs + other.refundedJobs,
+        paid.add(other.paid),
+        refunded.add(other.refunded),
+        slashed.add(other.slashed),
+        soldS + other.soldS);
+  }
+
   /** The settled jobs that an account ordered in the span. */
   public static Sums orderedBy(Transaction tx, Span span, Address consumer) {
     return where(tx, "consumer=? AND ended_s>=?", consumer, span.fromS());

@@ -119,7 +119,9 @@ public class FiguresPages {
   @GetMapping("/nodes")
   String nodes(@RequestParam("days") Optional<String> days, Model model) {
     List<NodeLine> nodes = desk.nodes(span(days, model), NODES_SHOWN);
-    model.addAttribute("nodes", nodes);
+    long throughS = desk.period(Asked.NEWEST).through().atS();
+    model.addAttribute("nodes", nodes.stream().map(node -> DeviceRow.of(node, throughS)).toList());
+    model.addAttribute("shownMax", NODES_SHOWN);
     return "nodes";
   }
 
