@@ -12,11 +12,12 @@ import java.util.List;
  * chain through a Unix socket.
  */
 final class Hosts implements AutoCloseable {
-  static final String RPC = "http://10.77.0.1:8545";
+  private static final int FIRST_RPC_PORT = 8545;
 
   private final Path folder;
   private final Path launcher;
   private final List<Terminal> terminals = new ArrayList<>();
+  private final List<String> rpc = new ArrayList<>();
   private final Terminal outside;
   private final Terminal bridge;
 
@@ -27,12 +28,21 @@ final class Hosts implements AutoCloseable {
     bridge = terminal("bridge").inside("/proc/" + namespace() + "/ns/net");
   }
 
-  void connect(URI chain) throws IOException, InterruptedException {
+  void connect(List<URI> endpoints) throws IOException, InterruptedException {
     bridge.run(
         "ip link add br0 type bridge && ip address add 10.77.0.1/24 dev br0 && ip link set br0 up");
-    String socket = "unix:" + folder.resolve("rpc");
-    relay(outside, socket, chain.getAuthority());
-    relay(bridge, "10.77.0.1:8545", socket + ":");
+    for (URI endpoint : endpoints) {
+      String socket = "unix:" + folder.resolve("rpc" + rpc.size());
+      String address = "10.77.0.1:" + (FIRST_RPC_PORT + rpc.size());
+      relay(outside, socket, endpoint.getAuthority());
+      relay(bridge, address, socket + ":");
+      rpc.add("http://" + address);
+    }
+  }
+
+  /** The URLs under which the hosts reach the chain's endpoints. */
+  List<String> rpc() {
+    return rpc;
   }
 
   /** A shell on a new host, whose address is in {@code ADDRESS}. */

@@ -24,12 +24,15 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.MoneyCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.client.testing.FaultProxy;
+import network.assay.contracts.client.testing.LaggingEndpoint;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.network.DeploymentFile;
 import network.assay.testchain.acceptance.install.Dist;
+import network.assay.testchain.devnet.FastBlocks;
 import network.assay.testchain.devnet.TestChain;
 import network.assay.testchain.devnet.besu.BesuLocator;
 import org.junit.jupiter.api.Tag;
@@ -88,38 +91,55 @@ class TestnetTest {
   @Tag("deep")
   @Timeout(3_600)
   void thePageLeadsToAnAuditedAnswerAReportAndEveryRolesPay() throws Exception {
-    assumeTrue(
-        new ProcessBuilder(
-                    "sh", "-c", "unshare --net ip link add br0 type bridge && command -v nginx")
-                .start()
-                .waitFor()
-            == 0,
-        "Install nginx and iproute2, and run the test as root.");
     Path launcher = install();
     try (TestChain chain = TestChain.start(kind(), folder.resolve("chain"), deployer.address());
-        RpcEndpoints rpc =
-            RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
+        RpcEndpoints rpc = endpoints(chain);
         Hosts hosts = new Hosts(folder, launcher)) {
       System.out.println("The chain is " + chain.version());
-      hosts.connect(chain.rpc());
-      Terminal team = host(hosts, "team");
-      String join = startNetwork(hosts, team);
-      AssayContracts contracts =
-          new AssayContracts(rpc, DeploymentFile.read(team.file("deployments/31337.json")));
-
-      sell(team.set("JOIN", join), host(hosts, "provider").set("JOIN", join));
-      Terminal consumer = host(hosts, "consumer").set("JOIN", join);
-      Terminal device = host(hosts, "device").set("JOIN", join);
-      together(() -> assertThat(step(10, consumer)).contains("Paris"), () -> step(11, device));
-      eventually(consumer, "./assay verify .assay/proxy/receipts/*.json", "AUDITED: it passed");
-      eventually(device, "./assay device explain --hours 24", "1 batches");
-      assertThat(
-              team.set("HEALTH", URI.create(join).resolve("/v1/health"))
-                  .run("curl --silent --cacert ../coordinator/tls.crt $HEALTH"))
-          .contains("\"probes\":\"UP: on\"");
-      withdraw(contracts.money());
-      assertThat(page.notRun()).isEmpty();
+      hosts.connect(List.of(chain.rpc()));
+      followThePage(hosts, rpc);
     }
+  }
+
+  @Test
+  @Tag("deep")
+  @Timeout(3_600)
+  void thePageAlsoWorksWithFiveBlocksASecondAndAnEndpointFourSecondsBehind() throws Exception {
+    Path launcher = install();
+    try (TestChain chain =
+            TestChain.start(TestChain.Kind.ANVIL, folder.resolve("chain"), deployer.address());
+        RpcEndpoints rpc = endpoints(chain);
+        FastBlocks _ = new FastBlocks(rpc);
+        FaultProxy late = new FaultProxy(chain.rpc());
+        Hosts hosts = new Hosts(folder, launcher)) {
+      late.rule(new LaggingEndpoint(rpc, 4 * FastBlocks.PER_SECOND));
+      hosts.connect(List.of(chain.rpc(), late.url()));
+      followThePage(hosts, rpc);
+    }
+  }
+
+  private static RpcEndpoints endpoints(TestChain chain) {
+    return RpcEndpoints.open(RpcConfig.of(List.of(chain.rpc()), TestChain.CHAIN_ID));
+  }
+
+  private void followThePage(Hosts hosts, RpcEndpoints rpc) throws Exception {
+    Terminal team = host(hosts, "team");
+    String join = startNetwork(hosts, team);
+    AssayContracts contracts =
+        new AssayContracts(rpc, DeploymentFile.read(team.file("deployments/31337.json")));
+
+    sell(team.set("JOIN", join), host(hosts, "provider").set("JOIN", join));
+    Terminal consumer = host(hosts, "consumer").set("JOIN", join);
+    Terminal device = host(hosts, "device").set("JOIN", join);
+    together(() -> assertThat(step(10, consumer)).contains("Paris"), () -> step(11, device));
+    eventually(consumer, "./assay verify .assay/proxy/receipts/*.json", "AUDITED: it passed");
+    eventually(device, "./assay device explain --hours 24", "1 batches");
+    assertThat(
+            team.set("HEALTH", URI.create(join).resolve("/v1/health"))
+                .run("curl --silent --cacert ../coordinator/tls.crt $HEALTH"))
+        .contains("\"probes\":\"UP: on\"");
+    withdraw(contracts.money());
+    assertThat(page.notRun()).isEmpty();
   }
 
   private static TestChain.Kind kind() {
@@ -133,6 +153,14 @@ class TestnetTest {
 
   /** Unpacks the package. The hosts reach no hub, so this also fills the hub's cache. */
   private Path install() throws Exception {
+    assumeTrue(
+        new ProcessBuilder(
+                    "sh", "-c", "unshare --net ip link add br0 type bridge && command -v nginx")
+                .start()
+                .waitFor()
+            == 0,
+        "Install nginx and iproute2, and run the test as root.");
+
     Path launcher = folder.resolve("install/package/bin/assay");
     try (Terminal shell =
         new Terminal(folder.resolve("install"), launcher).set("ARCHIVE", Dist.archive())) {
@@ -170,7 +198,7 @@ class TestnetTest {
       accounts.add(find("address +" + ADDRESS, keys));
       accounts.add(payee(oracles.getLast(), "operator", keys));
     }
-    deploy(team, committee);
+    deploy(team, committee, hosts.rpc());
     String created = step(4, coordinator);
     accounts.add(payee(coordinator, "address", created));
     step(5, team.set("ACCOUNTS", String.join(",", accounts)));
@@ -192,13 +220,13 @@ class TestnetTest {
   }
 
   /** Beyond the page's edits, a report covers a minute instead of an hour. */
-  private void deploy(Terminal team, List<String> committee) throws Exception {
+  private void deploy(Terminal team, List<String> committee, List<String> rpc) throws Exception {
     step(2, team.set("ASSAY_DEPLOYER_KEY", Hex.encode(deployer.secretBytes())));
     Path file = team.file("network.jsonc");
     Files.writeString(
         file,
         Files.readString(file)
-            .replace("http://127.0.0.1:8545", Hosts.RPC)
+            .replace("http://127.0.0.1:8545", String.join("\", \"", rpc))
             .replace("\"committee\": [", "\"committee\": [" + String.join(",", committee))
             .replace(
                 "\"models\": []",
@@ -213,7 +241,7 @@ class TestnetTest {
   /** The price is high, so that no role's share of one answer rounds to zero. */
   private void sell(Terminal team, Terminal provider) throws Exception {
     String doctor = page.take(headings.get(8)).getFirst();
-    eventually(team, "! " + doctor, "no device offers it. A provider must");
+    eventually(team, "! " + doctor, "no device offers it yet");
     // As after a rotation, the agent's own list names no member of the committee.
     provider.set(
         "ASSAY_AGENT_ORACLES",
