@@ -122,7 +122,7 @@ class DoctorTest {
             "ok    administrators of the access manager: [" + at.place("TimelockController") + "]")
         .contains("ok    proposers: [" + FUNDED + "]")
         .contains("ok    committee: 4 of 4 keys can sign in epoch 1, a quorum is 3")
-        .contains("note  stake behind oracle " + oracle(0) + ": 0 token units, and needs 10000000")
+        .contains("note  stake behind oracle " + oracle(0) + ": $0.00, and needs $10.00")
         .contains("ok    last report: none, and no job was accepted yet")
         .contains("ok    vault's tokens: 0 units")
         .contains("ok    coins of oracle " + oracle(3))
@@ -226,9 +226,7 @@ class DoctorTest {
     assertThat(doctor())
         .endsWith("4 problems found.\nexit 1")
         .contains(
-            "BAD   stake behind oracle "
-                + oracle(1)
-                + ": got 0 token units, expected at least 10000000");
+            "BAD   stake behind oracle " + oracle(1) + ": got $0.00, expected at least $10.00");
   }
 
   @Test

@@ -36,8 +36,8 @@ final class ListedModels {
           model.modelHash(),
           ModelCalls.ppb(band.get().accepted()),
           (int) Band.MARGIN)) {
-        case CheckResult.Accepted good -> LOG.info("{}: {}", good.check(), good.got());
-        case CheckResult.Noted noted -> LOG.warn("{}: {}", noted.check(), noted.note());
+        case CheckResult.Accepted good -> LOG.debug("{}: {}", good.check(), good.got());
+        case CheckResult.Noted noted -> LOG.debug("{}: {}", noted.check(), noted.note());
         case CheckResult.Inconclusive open ->
             LOG.warn("{}: expected {}", open.check(), open.missing());
         case CheckResult.Rejected bad ->

@@ -116,7 +116,7 @@ class UpgradeStoryTest {
     assertThat(inFlight).allMatch(this::isRunning);
     assertThat(devnet.contracts().market().newJobsPaused()).isTrue();
     assertThat(network.doctorNotes(network.newBook()))
-        .anyMatch(note -> note.startsWith("old markets: They hold " + 2 * PRICE));
+        .anyMatch(note -> note.startsWith("old markets: They hold $0.10 "));
 
     holdsEvidence = false;
     awaitPaid(inFlight.getFirst());

@@ -17,6 +17,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.JobFacts;
 import network.assay.contracts.client.assay.OracleParams;
 import network.assay.contracts.client.assay.OracleStakeCalls;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.LogFilter;
@@ -128,7 +129,7 @@ final class CommitteeChecks {
 
   private CheckResult bond(String check, Address key, BigInteger want, long graceLeftS) {
     OracleStakeCalls.Bond bond = contracts.oracleStake().bond(key);
-    String got = bond.active() + " token units";
+    String got = Units.dollars(bond.active());
     if (bond.punished()) {
       return new CheckResult.Rejected(
           check, "punished: it contradicted itself", "another key in the committee");
@@ -139,8 +140,14 @@ final class CommitteeChecks {
     return graceLeftS > 0
         ? new CheckResult.Noted(
             check,
-            got + ", and needs " + want + " within " + graceLeftS + " s, or anyone may remove it")
-        : new CheckResult.Rejected(check, got, "at least " + want + ", or anyone may remove it");
+            got
+                + ", and needs "
+                + Units.dollars(want)
+                + " within "
+                + graceLeftS
+                + " s, or anyone may remove it")
+        : new CheckResult.Rejected(
+            check, got, "at least " + Units.dollars(want) + ", or anyone may remove it");
   }
 
   /** Reports, and jobs whose time ran out without one. */

@@ -16,6 +16,7 @@ import network.assay.contracts.client.assay.FundParams;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.deploy.UpgradeProposals;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 
 /**
@@ -160,7 +161,7 @@ final class KnownFaults {
     if (!contracts.money().isRetired(market)) {
       inferenceMarket(market, " Once its providers have moved, propose retire-inference.");
     } else if (held.signum() > 0) {
-      inferenceMarket(market, " It is retired, and still holds " + held + " token units.");
+      inferenceMarket(market, " It is retired, and still holds " + Units.dollars(held) + ".");
     }
   }
 
@@ -182,7 +183,8 @@ final class KnownFaults {
             ? new CheckResult.Accepted("old markets", "all jobs have ended and are paid out")
             : new CheckResult.Noted(
                 "old markets",
-                "They hold %s token units for jobs in flight or unclaimed funds.".formatted(held)));
+                "They hold %s for jobs in flight or unclaimed funds."
+                    .formatted(Units.dollars(held))));
   }
 
   private boolean lacks(Address contract, Call<?> view) {

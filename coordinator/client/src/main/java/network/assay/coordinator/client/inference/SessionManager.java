@@ -49,6 +49,11 @@ final class SessionManager {
     this.domain = domain;
     this.files = data.section("sessions");
     closing.addAll(files.ids());
+    if (!closing.isEmpty()) {
+      settings.warnings.accept(
+          "An earlier run left %d session(s) open. They are being closed, and their unspent escrow returns to the wallet."
+              .formatted(closing.size()));
+    }
   }
 
   /** A session with a fresh key, which is neither paid nor stored yet. */

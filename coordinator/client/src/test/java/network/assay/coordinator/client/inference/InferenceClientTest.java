@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -344,7 +345,9 @@ class InferenceClientTest {
     Signature signature = result.sign(FakeCoordinator.DOMAIN, FakeCoordinator.key("oracle"));
     var passed = new Audit(AuditState.PASSED, List.of(new SignedMessage<>(result, signature)));
     market.receipts.put(receipt.id(), receipt.withAudit(passed));
-    try (InferenceClient client = market.client(folder).open()) {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    try (InferenceClient client = market.client(folder).warnings(warnings::add).open()) {
+      assertThat(warnings).anyMatch(line -> line.startsWith("An earlier run left 1 session"));
       await("the session closes").until(() -> market.ended.size() == 1);
       await("the audit arrives").until(() -> stored(client, receipt.id()).audit().equals(passed));
       assertThat(stored(client, receipt.id()).content()).isPresent();

@@ -35,8 +35,9 @@ final class ListedModels {
             ModelCalls.ppb(band.accepted()),
             (int) Band.MARGIN);
     switch (found) {
-      case CheckResult.Accepted good -> LOG.info("{}: {}", good.check(), good.got());
-      case CheckResult.Noted noted -> LOG.info("{}: {}", noted.check(), noted.note());
+      // No operator chose these built-in models, so only a problem is worth a line.
+      case CheckResult.Accepted good -> LOG.debug("{}: {}", good.check(), good.got());
+      case CheckResult.Noted noted -> LOG.debug("{}: {}", noted.check(), noted.note());
       case CheckResult.Inconclusive open ->
           LOG.warn("{}: expected {}", open.check(), open.missing());
       case CheckResult.Rejected bad ->
