@@ -232,16 +232,14 @@ final class InferenceVerdict {
         "made at %s%s%n", requestedAt(), modelName().map(name -> ", for " + name).orElse(""));
     out.printf("model %s on device %s%n", receipt.session().model(), receipt.session().device());
     out.printf(
-        "%d input and %d output tokens for $%s%n",
-        response.inputTokens(),
-        response.outputTokens(),
-        Units.inDollars(receipt.cost()).toPlainString());
+        "%d input and %d output tokens for %s%n",
+        response.inputTokens(), response.outputTokens(), Units.dollars(receipt.cost()));
     if (receipt.discount().signum() > 0) {
       String tokens =
           receipt.cachedTokens().stream().mapToObj(Long::toString).findFirst().orElse("some");
       out.printf(
-          "%s input tokens were cached, which saved $%s%n",
-          tokens, Units.inDollars(receipt.discount()).toPlainString());
+          "%s input tokens were cached, which saved %s%n",
+          tokens, Units.dollars(receipt.discount()));
     }
     out.println(auditSentence());
     rulesOut.ifPresent(text ->

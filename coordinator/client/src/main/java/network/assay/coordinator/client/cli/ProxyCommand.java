@@ -307,14 +307,14 @@ final class ProxyCommand implements Callable<Integer> {
     started.put("models", models);
     String text =
         """
-        The proxy spends at most $%s from %s. Stop it with Ctrl-C.
+        The proxy spends at most %s from %s. Stop it with Ctrl-C.
           export OPENAI_BASE_URL=%s OPENAI_API_KEY=%s
         Models: %s
         Usage: %s
         Receipts: %s%s\
         """
             .formatted(
-                budget,
+                Amounts.dollars(BigInteger.valueOf(baseUnits("--budget", budget))),
                 started.get("wallet"),
                 server.baseUrl(),
                 needsKey ? "YOUR_KEY" : "unused",

@@ -63,8 +63,8 @@ public final class ModelRegistration {
   public void requireDeposit() {
     if (!hasDeposit()) {
       throw new ModelException(
-          "Registering a model takes a deposit of $%s, but the wallet %s has $%s."
-              .formatted(dollars(deposit()), sender.address(), dollars(funds())));
+          "Registering a model takes a deposit of %s, but the wallet %s has %s."
+              .formatted(Units.dollars(deposit()), sender.address(), Units.dollars(funds())));
     }
   }
 
@@ -82,10 +82,6 @@ public final class ModelRegistration {
   public boolean isRegistered(String name) {
     return catalog.published().stream().anyMatch(model -> model.manifest().name().equals(name))
         || !contracts.models().versions(sender.address(), Keccak.hashUtf8(name)).isEmpty();
-  }
-
-  private static String dollars(BigInteger baseUnits) {
-    return Units.inDollars(baseUnits).stripTrailingZeros().toPlainString();
   }
 
   /** Returns once the model is listed. Sends nothing if anyone has listed this manifest already. */
@@ -194,7 +190,7 @@ public final class ModelRegistration {
     if (contracts.money().allowance(wallet, vault).compareTo(missing) < 0) {
       return contracts.money().approve(intentId, vault, missing);
     }
-    progress.accept("Paying $" + dollars(missing) + " for the registry's deposit");
+    progress.accept("Paying " + Units.dollars(missing) + " for the registry's deposit");
     return contracts.money().deposit(intentId, missing);
   }
 

@@ -156,7 +156,7 @@ class ModelRegistrationTest {
       try (Wallet wallet = Wallet.open("crashing")) {
         if (step.equals("Paying")) {
           assertThatThrownBy(() -> wallet.register(manifest, _ -> {}))
-              .hasMessageContaining("deposit of $10, but");
+              .hasMessageContaining("deposit of $10.00, but");
           wallet.receiveDeposits(2);
         }
         assertThatThrownBy(() ->
