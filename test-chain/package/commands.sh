@@ -32,7 +32,8 @@ Assay: verified GPU compute, paid straight from a wallet
   $1 oracle        run an oracle node
   $1 coordinator   run a coordinator
   $1 agent         sell this machine's compute
-  $1 device        register a sensor or GPU, send its signed readings and explain its scores
+  $1 device        register a sensor, a connection or a disk, and explain its scores
+  $1 storage       pay devices to keep a file, see which pass, and fetch it back
   $1 stats         show the network's figures, or recompute them from the chain
 TEXT
 }
@@ -63,9 +64,9 @@ select_command() {
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
     job | run | ask | rent | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
-    verify | attest | device | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
-    # Recomputing checks millions of signatures, which needs the optimising compiler.
-    stats) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
+    verify | attest | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
+    # Recomputing checks millions of signatures, and measured devices hash and encrypt at the speed of their link.
+    stats | device | storage) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;
     *) return 1 ;;
   esac
   if [ "$1" = bench ] && grep -qs '\[madvise\]' /sys/kernel/mm/transparent_hugepage/enabled; then

@@ -46,6 +46,8 @@ fi
 if [[ $1 == deep ]]; then
   # The testnet story has a network namespace for each role, and a TLS proxy.
   [[ -x /usr/sbin/nginx ]] || packages+=(nginx)
+  # The peer of `bench telemetry`.
+  has iperf3 || packages+=(iperf3)
   # Ordinary containers and rentals run on a Debian image.
   [[ -x /usr/sbin/debootstrap ]] || packages+=(debootstrap)
   # A container job trains a model with real PyTorch.

@@ -16,7 +16,11 @@ public final class ContentRoot {
       leaves.add(
           Merkle.leaf(Arrays.copyOfRange(content, at, Math.min(content.length, at + CHUNK_BYTES))));
     }
-    return Keccak.hash(
-        new byte[] {2}, Bytes.start().u64(content.length).toArray(), Merkle.root(leaves).toArray());
+    return of(content.length, Merkle.root(leaves));
+  }
+
+  /** From the Merkle root of the content's chunks. */
+  public static Bytes32 of(long length, Bytes32 treeRoot) {
+    return Keccak.hash(new byte[] {2}, Bytes.start().u64(length).toArray(), treeRoot.toArray());
   }
 }

@@ -19,6 +19,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param confirmed whether oracles must have confirmed the device's class lately
  * @param avoided devices that are not wanted, whatever they have
  * @param owners whose node it may be
+ * @param link the least that the oracles must have measured of its connection
  */
 public record HardwareWish(
     List<String> gpuModels,
@@ -30,7 +31,8 @@ public record HardwareWish(
     int reputationMin,
     boolean confirmed,
     List<Address> avoided,
-    OwnerWish owners) {
+    OwnerWish owners,
+    LinkWish link) {
   public static final HardwareWish ANY =
       new HardwareWish(List.of(), 0, 0, Long.MAX_VALUE, "", "none", 0, false);
 
@@ -47,6 +49,32 @@ public record HardwareWish(
           "Cannot request %d GPUs with %d to %d bytes of VRAM. Use non-negative values and an ascending range."
               .formatted(cards, vramMinBytes, vramMaxBytes));
     }
+  }
+
+  /** With any connection. */
+  public HardwareWish(
+      List<String> gpuModels,
+      int cards,
+      long vramMinBytes,
+      long vramMaxBytes,
+      String computeCapabilityMin,
+      String tee,
+      int reputationMin,
+      boolean confirmed,
+      List<Address> avoided,
+      OwnerWish owners) {
+    this(
+        gpuModels,
+        cards,
+        vramMinBytes,
+        vramMaxBytes,
+        computeCapabilityMin,
+        tee,
+        reputationMin,
+        confirmed,
+        avoided,
+        owners,
+        LinkWish.ANY);
   }
 
   /** Any such node, whosever it is. */
@@ -84,7 +112,24 @@ public record HardwareWish(
         reputationMin,
         confirmed,
         devices,
-        owners);
+        owners,
+        link);
+  }
+
+  /** The same with a minimum uptime and bandwidth. */
+  public HardwareWish withLink(LinkWish least) {
+    return new HardwareWish(
+        gpuModels,
+        cards,
+        vramMinBytes,
+        vramMaxBytes,
+        computeCapabilityMin,
+        tee,
+        reputationMin,
+        confirmed,
+        avoided,
+        owners,
+        least);
   }
 
   /** The same of these owners. */
@@ -99,7 +144,8 @@ public record HardwareWish(
         reputationMin,
         confirmed,
         avoided,
-        wanted);
+        wanted,
+        link);
   }
 
   /** The same behind a shield from the node's owner, at least around its processor. */
@@ -115,7 +161,8 @@ public record HardwareWish(
             reputationMin,
             confirmed,
             avoided,
-            owners)
+            owners,
+            link)
         : this;
   }
 
@@ -131,7 +178,8 @@ public record HardwareWish(
         reputationMin,
         true,
         avoided,
-        owners);
+        owners,
+        link);
   }
 
   /** The same of a node with at least this reputation. */
@@ -146,7 +194,8 @@ public record HardwareWish(
         Math.max(min, reputationMin),
         confirmed,
         avoided,
-        owners);
+        owners,
+        link);
   }
 
   /** Adds the member {@code hardware}; nothing where nothing is wished. */
@@ -179,5 +228,6 @@ public record HardwareWish(
       avoided.forEach(device -> avoid.add(device.hex()));
     }
     owners.putInto(out);
+    link.putInto(out);
   }
 }

@@ -357,6 +357,29 @@ public enum Filter {
       return "at most " + tally.most();
     }
   },
+  LINK {
+    @Override
+    boolean admits(Slot slot, Request request, long nowS) {
+      return slot.view.link().meets(request.hardware().link());
+    }
+
+    @Override
+    String got(Request request, long nowS) {
+      return "a measured " + String.join(", ", request.hardware().link().parts());
+    }
+
+    @Override
+    void note(Tally tally, Slot slot, Request request) {
+      tally.link = tally.link.max(slot.view.link());
+    }
+
+    @Override
+    String want(Tally tally) {
+      return tally.link.equals(LinkQuality.NONE)
+          ? "only devices that the oracles have not measured"
+          : "at best " + String.join(", ", tally.link.parts());
+    }
+  },
   PRICE {
     @Override
     boolean admits(Slot slot, Request request, long nowS) {

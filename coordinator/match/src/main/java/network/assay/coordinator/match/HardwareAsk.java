@@ -17,6 +17,7 @@ import network.assay.contracts.protocol.Address;
  * @param confirmed whether oracles must have confirmed the device's class lately
  * @param avoided devices that the consumer does not want, whatever they have
  * @param owners whose node it may be
+ * @param link the least that the oracles must have measured of its connection
  */
 public record HardwareAsk(
     Set<String> gpuModels,
@@ -28,7 +29,8 @@ public record HardwareAsk(
     int reputationMin,
     boolean confirmed,
     Set<Address> avoided,
-    OwnerAsk owners) {
+    OwnerAsk owners,
+    LinkQuality link) {
   public static final HardwareAsk ANY =
       new HardwareAsk(Set.of(), 0, 0, Long.MAX_VALUE, 0, Tee.NONE);
 
@@ -66,7 +68,8 @@ public record HardwareAsk(
         reputationMin,
         confirmed,
         Set.of(),
-        OwnerAsk.ANY);
+        OwnerAsk.ANY,
+        LinkQuality.NONE);
   }
 
   /** Of any node with such hardware. */
@@ -92,7 +95,8 @@ public record HardwareAsk(
         reputationMin,
         true,
         avoided,
-        owners);
+        owners,
+        link);
   }
 
   /** The same, but of none of these devices. */
@@ -107,7 +111,24 @@ public record HardwareAsk(
         reputationMin,
         confirmed,
         devices,
-        owners);
+        owners,
+        link);
+  }
+
+  /** The same with a minimum uptime and bandwidth. */
+  public HardwareAsk withLink(LinkQuality least) {
+    return new HardwareAsk(
+        gpuModels,
+        cards,
+        vramMinBytes,
+        vramMaxBytes,
+        computeCapabilityMin,
+        teeMin,
+        reputationMin,
+        confirmed,
+        avoided,
+        owners,
+        least);
   }
 
   /** The same of these owners. */
@@ -122,7 +143,8 @@ public record HardwareAsk(
         reputationMin,
         confirmed,
         avoided,
-        wanted);
+        wanted,
+        link);
   }
 
   /** Whole cards, of any of these models. */

@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.Offer;
  * @param volumeLeft token base units that may still join this offer
  * @param concurrentLeft jobs that the node may still take
  * @param cardsLeft cards that no job has; of no meaning where the cards are shared
+ * @param link as the oracles measured it
  */
 public record OfferView(
     Bytes32 offerHash,
@@ -28,7 +29,8 @@ public record OfferView(
     int reputation,
     BigInteger volumeLeft,
     int concurrentLeft,
-    int cardsLeft) {
+    int cardsLeft,
+    LinkQuality link) {
   public static final int REPUTATION_MAX = 1_000;
 
   /** Cheapest first; between equal prices the lower hash, so that every replica lists alike. */
@@ -50,10 +52,34 @@ public record OfferView(
     }
   }
 
+  /** Of a device that is not measured. */
+  public OfferView(
+      Bytes32 offerHash,
+      Offer offer,
+      Address operator,
+      Set<Bytes32> models,
+      Hardware hardware,
+      int reputation,
+      BigInteger volumeLeft,
+      int concurrentLeft,
+      int cardsLeft) {
+    this(
+        offerHash,
+        offer,
+        operator,
+        models,
+        hardware,
+        reputation,
+        volumeLeft,
+        concurrentLeft,
+        cardsLeft,
+        LinkQuality.NONE);
+  }
+
   /** The same offer with other room. */
   public OfferView withRoom(BigInteger volume, int concurrent, int cards) {
     return new OfferView(
-        offerHash, offer, operator, models, hardware, reputation, volume, concurrent, cards);
+        offerHash, offer, operator, models, hardware, reputation, volume, concurrent, cards, link);
   }
 
   /** Places that a job takes here: one where cards are shared, else as many cards as it asks. */

@@ -31,6 +31,7 @@ final class Query {
         !request.excludedDevices().isEmpty()
             || !request.excludedOperators().isEmpty()
             || !request.owners().equals(OwnerAsk.ANY)
+            || !request.hardware().link().equals(LinkQuality.NONE)
             || !request.only().isZero();
   }
 
@@ -38,7 +39,7 @@ final class Query {
     return new Key(
         request.unit(),
         request.deviceClass(),
-        request.hardware(),
+        request.hardware().withLink(LinkQuality.NONE),
         request.grade(),
         request.model(),
         request.needs());
@@ -86,6 +87,7 @@ final class Query {
     }
     return !excludes
         || (!request.excludedDevices().contains(slot.view.offer().device())
+            && Filter.LINK.admits(slot, request, 0)
             && Filter.OPERATOR.admits(slot, request, 0)
             && Filter.INPUT_KEY.admits(slot, request, 0));
   }
@@ -109,6 +111,7 @@ final class Query {
       bits |= Filter.PRICE.bit();
     }
     if (excludes) {
+      bits |= Filter.LINK.admits(slot, request, nowS) ? 0 : Filter.LINK.bit();
       bits |= Filter.EXCLUDED.admits(slot, request, nowS) ? 0 : Filter.EXCLUDED.bit();
       bits |= Filter.OPERATOR.admits(slot, request, nowS) ? 0 : Filter.OPERATOR.bit();
       bits |= Filter.INPUT_KEY.admits(slot, request, nowS) ? 0 : Filter.INPUT_KEY.bit();

@@ -25,6 +25,9 @@ final class Tally {
 
   Resources limits = Resources.NONE;
 
+  /** The best of each measured value. */
+  LinkQuality link = LinkQuality.NONE;
+
   private long least = Long.MAX_VALUE;
   private long most = Long.MIN_VALUE;
   private @Nullable BigInteger price;

@@ -129,6 +129,9 @@ final class NaiveMatcher {
         && view.offer().durationMaxS() >= r.runWindowS()
         && (r.model().isZero() || view.models().contains(r.model()))
         && view.reputation() >= r.reputationMin()
+        && view.link().uptime() >= r.hardware().link().uptime()
+        && view.link().downloadKbit() >= r.hardware().link().downloadKbit()
+        && view.link().uploadKbit() >= r.hardware().link().uploadKbit()
         && view.offer().price().signum() > 0
         && view.offer().price().compareTo(r.priceMax()) <= 0
         && !r.excludedDevices().contains(view.offer().device())

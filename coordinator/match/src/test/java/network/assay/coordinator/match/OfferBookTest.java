@@ -54,6 +54,7 @@ class OfferBookTest {
             Filter.DEVICE_CLASS,
             new Request(0, CLASS_B, 1, r.grade(), r.priceMax(), 60, r.model(), Set.of())),
         Arguments.of(Filter.GPU_MODEL, r.with(HardwareAsk.cards(1, "a100"), 0)),
+        Arguments.of(Filter.LINK, r.with(HardwareAsk.ANY.withLink(new LinkQuality(1, 0, 0)), 0)),
         Arguments.of(Filter.GPU_COUNT, r.with(HardwareAsk.cards(3), 0)),
         Arguments.of(Filter.VRAM, r.with(ask(Set.of(), 1, 1L << 40, all, 0, Tee.NONE), 0)),
         Arguments.of(Filter.VRAM, r.with(ask(Set.of(), 1, 0, 1L << 30, 0, Tee.NONE), 0)),
@@ -309,5 +310,33 @@ class OfferBookTest {
     assertThat(book.all()).hasSize(1);
     book.remove(book.all().getFirst().offerHash());
     assertThat(book.match(FITTING, NOW)).isInstanceOf(NoMatch.class);
+  }
+
+  @Test
+  void aCheaperDeviceIsPassedOverIfOneMeasuredValueIsTooLow() {
+    OfferView fitting = measured(4, new LinkQuality(990, 500_000, 20_000));
+    OfferBook book =
+        Offers.book(
+            measured(1, new LinkQuality(989, 900_000, 90_000)),
+            measured(2, new LinkQuality(1_000, 499_999, 90_000)),
+            measured(3, new LinkQuality(1_000, 900_000, 19_999)),
+            fitting);
+    Request wanted = FITTING.with(HardwareAsk.ANY.withLink(fitting.link()), 0);
+    assertThat(((Match) book.match(wanted, Offers.NOW)).offer()).isEqualTo(fitting);
+  }
+
+  private static OfferView measured(int price, LinkQuality link) {
+    OfferView plain = Offers.view(price, price);
+    return new OfferView(
+        plain.offerHash(),
+        plain.offer(),
+        plain.operator(),
+        plain.models(),
+        plain.hardware(),
+        0,
+        plain.volumeLeft(),
+        1,
+        1,
+        link);
   }
 }

@@ -142,7 +142,12 @@ final class Offers {
         random.nextInt(1_001),
         offer.volumeMax(),
         offer.concurrentMax(),
-        hardware.cards());
+        hardware.cards(),
+        randomLink(random));
+  }
+
+  private static LinkQuality randomLink(Random random) {
+    return new LinkQuality(random.nextInt(2) * 990, random.nextInt(2), random.nextInt(2));
   }
 
   private static OwnerAsk randomOwners(Random random) {
@@ -163,7 +168,8 @@ final class Offers {
             0,
             random.nextInt(4) == 0,
             Set.of(),
-            randomOwners(random));
+            randomOwners(random),
+            random.nextInt(4) == 0 ? randomLink(random) : LinkQuality.NONE);
     return new Request(
             0,
             random.nextInt(3) > 0 ? Bytes32.ZERO : CLASS_A,

@@ -51,6 +51,7 @@ public record AgentSettings(
     BigInteger stake,
     TelemetryPlan telemetry,
     @DefaultValue("true") boolean publishReadings,
+    @DefaultValue("false") boolean measureConnection,
     TimingSettings timing,
     int healthPort,
     Optional<String> managementListen,

@@ -1,6 +1,9 @@
 package network.assay.agent.app;
 
+import java.net.URI;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import network.assay.agent.app.challenge.ChallengeLoop;
 import network.assay.agent.app.fault.GpuFaults;
@@ -10,7 +13,11 @@ import network.assay.agent.app.readings.HourProver;
 import network.assay.agent.app.readings.ReadingsPublisher;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.client.sign.KeySigner;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.telemetry.Schedule;
+import network.assay.contracts.service.measure.OracleConnections;
+import network.assay.contracts.service.measure.Responder;
 import network.assay.contracts.service.telemetry.BatchSender;
 import network.assay.contracts.service.telemetry.BatchTransport;
 import network.assay.contracts.service.telemetry.ChainClock;
@@ -21,7 +28,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Wires GPU fault detection and the continuous readings. */
+/** Wires GPU fault detection, the continuous readings and the oracles' measurements. */
 @Configuration(proxyBeanMethods = false)
 class TelemetryConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(TelemetryConfiguration.class);
@@ -68,11 +75,33 @@ class TelemetryConfiguration {
   }
 
   private static BatchTransport transport(GrpcOracles oracles) {
-    return BatchTransport.overHttp(
-        new TelemetryClient(
-            oracles.endpoints().values().stream()
-                .map(ingress -> TelemetryClient.urlOf(ingress.host(), ingress.port()))
-                .toList()));
+    return BatchTransport.overHttp(new TelemetryClient(List.copyOf(urls(oracles).values())));
+  }
+
+  private static Map<Address, URI> urls(GrpcOracles oracles) {
+    Map<Address, URI> urls = new LinkedHashMap<>();
+    oracles
+        .endpoints()
+        .forEach((oracle, ingress) ->
+            urls.put(oracle, TelemetryClient.urlOf(ingress.host(), ingress.port())));
+    return urls;
+  }
+
+  @Bean
+  @Nullable OracleConnections measuredConnections(
+      LoadedAgent config, AssayContracts contracts, GrpcOracles oracles) {
+    ReportCalls reports = ReportCalls.of(contracts).orElse(null);
+    if (!config.settings().measureConnection() || reports == null) {
+      return null;
+    }
+    Responder responder =
+        Responder.ofDevice(
+            reports.schedule(), reports.domain(), KeySigner.of(config.deviceKey()), Map.of());
+    return new OracleConnections(
+        reports.schedule(),
+        () -> urls(oracles),
+        responder,
+        status -> LOG.info("Measurements: {}", status.describe()));
   }
 
   @Bean

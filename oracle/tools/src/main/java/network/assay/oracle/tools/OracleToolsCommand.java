@@ -10,6 +10,7 @@ import network.assay.oracle.tools.attest.AttestVerifyCommand;
 import network.assay.oracle.tools.device.DeviceCommand;
 import network.assay.oracle.tools.rewards.RewardsCommand;
 import network.assay.oracle.tools.stats.StatsCommand;
+import network.assay.oracle.tools.storage.StorageCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -25,6 +26,7 @@ import picocli.CommandLine.Command;
       AttestCommand.class,
       DeviceCommand.class,
       RewardsCommand.class,
+      StorageCommand.class,
       StatsCommand.class
     })
 public final class OracleToolsCommand {

@@ -14,7 +14,7 @@ import network.assay.contracts.protocol.telemetry.DeviceClasses;
 public record TelemetryParams(long slotS, long hourS, List<DeviceClass> classes) {
   private static final long DAY_S = 86_400;
   private static final List<DeviceClass> SHIPPED =
-      Stream.of("gpu", "weather", "solar", "vehicle")
+      Stream.of("gpu", "weather", "solar", "vehicle", "measured-bandwidth", "measured-storage")
           .map(name -> DeviceClasses.builtIn(name).orElseThrow())
           .toList();
 
@@ -27,7 +27,7 @@ public record TelemetryParams(long slotS, long hourS, List<DeviceClass> classes)
     }
   }
 
-  /** With the GPU, weather, solar and vehicle classes. */
+  /** With the shipped classes that are not self-reported. */
   public TelemetryParams(long slotS, long hourS) {
     this(slotS, hourS, SHIPPED);
   }

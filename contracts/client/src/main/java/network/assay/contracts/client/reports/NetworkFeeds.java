@@ -34,8 +34,7 @@ public final class NetworkFeeds {
         deviceClass.feeds().stream()
             .map(feed ->
                 new Structs.NetworkReportsFeedSpec(
-                    name(deviceClass, feed),
-                    deviceClass.fields().get(deviceClass.indexOf(feed.field())).decimals()))
+                    name(deviceClass, feed), deviceClass.fieldOf(feed).decimals()))
             .toList();
     return new Structs.NetworkReportsClassSpec(deviceClass.name(), deviceClass.file(), feeds);
   }

@@ -118,7 +118,12 @@ public final class RewardCalls {
 
   /** All sponsorships, oldest first. */
   public List<Sponsorship> sponsorships() {
-    return LongStream.range(0, reader.read(pool, SponsorPoolAbi.count()))
+    return sponsorshipsFrom(0);
+  }
+
+  /** The sponsorships from this id on, oldest first. */
+  public List<Sponsorship> sponsorshipsFrom(long firstId) {
+    return LongStream.range(firstId, reader.read(pool, SponsorPoolAbi.count()))
         .mapToObj(this::sponsorship)
         .toList();
   }

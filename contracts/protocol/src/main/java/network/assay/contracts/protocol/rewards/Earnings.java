@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.rewards.RewardLedger.Account;
+import network.assay.contracts.protocol.telemetry.score.MeasuredScore;
 
 /** Adds weeks to a distributor's ledger. Every reward is rounded down. */
 public final class Earnings {
@@ -41,9 +42,12 @@ public final class Earnings {
 
   /** Shares a week's allowance among the admitted providers, by their devices' quality. */
   public void addSponsored(Sponsorship sponsorship, long week, WeekQuality quality) {
-    Map<Address, Long> points = new HashMap<>(quality.pointsByProvider(sponsorship.className()));
+    Map<Address, Long> points = new HashMap<>(quality.pointsByProvider(sponsorship));
     points.keySet().removeIf(provider -> !sponsorship.admits(provider));
-    long sum = Math.max(1, points.values().stream().mapToLong(Long::longValue).sum());
+    // A file's only holder must not get a whole week's reward for one hour.
+    long sumMin =
+        sponsorship.file().isPresent() ? quality.pointsMax() * MeasuredScore.SUBNET_WEIGHT : 1;
+    long sum = Math.max(sumMin, points.values().stream().mapToLong(Long::longValue).sum());
     BigInteger allowance = allowance(sponsorship, week);
     points.forEach((provider, own) -> {
       BigInteger share =

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.ProtocolException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
@@ -22,6 +23,8 @@ final class ClassParser {
           .build();
   private static final List<String> KINDS =
       List.of("range", "step", "flat", "counter", "linear", "speed", "copy");
+  private static final List<String> QUANTITIES =
+      List.of("uptime", "latency", "download", "upload", "files");
   private static final String NAME = "[a-z][a-z0-9-]{0,31}";
   private static final String NAME_IN_WORDS = "up to 32 lower-case letters, digits and hyphens";
   private static final int FIELDS_MAX = 16;
@@ -29,6 +32,7 @@ final class ClassParser {
   private static final Field DOLLARS = new Field("stake", "", 6, true, List.of());
 
   private final List<Field> fields = new ArrayList<>();
+  private final List<MeasuredField> measured = new ArrayList<>();
 
   private ClassParser() {}
 
@@ -52,8 +56,8 @@ final class ClassParser {
 
   private DeviceClass deviceClass(byte[] file, Members root) {
     var _ = root.integer("version", 1, 1);
-    root.objects("fields", FIELDS_MAX).forEach(in -> fields.add(whole(in, this::field)));
-    if (fields.isEmpty()) {
+    root.objects("fields", FIELDS_MAX).forEach(this::addField);
+    if (allNames().isEmpty()) {
       throw root.refuse("fields", "a list of at least one field");
     }
     List<Rule> rules = each(root.objects("rules", RULES_MAX), this::rule);
@@ -65,7 +69,7 @@ final class ClassParser {
         root.has("anomaly")
             ? Optional.of(whole(root.object("anomaly"), this::anomaly))
             : Optional.empty();
-    return new DeviceClass(file, whole(root, this::terms), fields, rules, feeds, anomaly);
+    return new DeviceClass(file, whole(root, this::terms), fields, measured, rules, feeds, anomaly);
   }
 
   private static <T> T whole(Members in, Function<Members, T> reader) {
@@ -88,6 +92,9 @@ final class ClassParser {
     if (power.isPresent() && !power.get().unit().equals("W")) {
       throw in.refuse("powerField", "a field with the unit W");
     }
+    if (in.flag("compute") && !measured.isEmpty()) {
+      throw in.refuse("compute", "false in a class with measured fields");
+    }
     String grade = in.oneOf("minimumGrade", List.of("signed", "confirmed", "attested"));
     return new DeviceClass.Terms(
         in.text("name", NAME, NAME_IN_WORDS),
@@ -98,14 +105,37 @@ final class ClassParser {
         in.flag("selfReported"),
         in.flag("compute"),
         in.integerOr("partsMax", 1, 16, 1),
-        power.map(Field::name));
+        power.map(Field::name),
+        rewardField(in));
   }
 
-  private Field field(Members in) {
+  private Optional<MeasuredField> rewardField(Members in) {
+    if (!in.has("rewardField")) {
+      return Optional.empty();
+    }
+    String name = in.oneOf("rewardField", allNames());
+    return Optional.of(
+        measured.stream()
+            .filter(field -> field.name().equals(name) && field.quantity().isRate())
+            .findFirst()
+            .orElseThrow(() -> in.refuse("rewardField", "a measured download or upload")));
+  }
+
+  private void addField(Members in) {
     String name = in.text("name", "[A-Za-z][\\w.-]{0,63}", "up to 64 letters, digits, _ . and -");
-    if (names().contains(name)) {
+    if (allNames().contains(name)) {
       throw in.refuse("name", "a name that no other field has");
     }
+    if (in.has("measured")) {
+      String quantity = in.oneOf("measured", QUANTITIES).toUpperCase(Locale.ROOT);
+      measured.add(new MeasuredField(name, MeasuredField.Quantity.valueOf(quantity)));
+    } else {
+      fields.add(reportedField(name, in));
+    }
+    in.end();
+  }
+
+  private static Field reportedField(String name, Members in) {
     return new Field(
         name,
         in.has("unit") ? in.text("unit", "[\\w%/.-]{1,16}", "a SenML unit, such as Cel") : "",
@@ -185,7 +215,7 @@ final class ClassParser {
     String aggregate = in.oneOf("aggregate", List.of("sum", "median"));
     return new Feed(
         in.text("name", NAME, NAME_IN_WORDS),
-        in.oneOf("field", names()),
+        in.oneOf("field", allNames()),
         Feed.Aggregate.valueOf(aggregate.toUpperCase(Locale.ROOT)));
   }
 
@@ -200,6 +230,11 @@ final class ClassParser {
     return new Anomaly.Band(index, positive(in, "width", fields.get(index)));
   }
 
+  private List<String> allNames() {
+    return Stream.concat(names().stream(), measured.stream().map(MeasuredField::name)).toList();
+  }
+
+  /** Rules apply only to the fields that a device reports. */
   private List<String> names() {
     return fields.stream().map(Field::name).toList();
   }

@@ -2,6 +2,7 @@ package network.assay.contracts.protocol.telemetry;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 
@@ -13,6 +14,7 @@ public final class DeviceClass {
   private final Bytes32 fileHash;
   private final Terms terms;
   private final List<Field> fields;
+  private final List<MeasuredField> measuredFields;
   private final List<Rule> rules;
   private final List<Feed> feeds;
   private final Optional<Anomaly> anomaly;
@@ -27,12 +29,14 @@ public final class DeviceClass {
       boolean selfReported,
       boolean compute,
       int partsMax,
-      Optional<String> powerField) {}
+      Optional<String> powerField,
+      Optional<MeasuredField> rewardField) {}
 
   DeviceClass(
       byte[] file,
       Terms terms,
       List<Field> fields,
+      List<MeasuredField> measuredFields,
       List<Rule> rules,
       List<Feed> feeds,
       Optional<Anomaly> anomaly) {
@@ -40,6 +44,7 @@ public final class DeviceClass {
     this.fileHash = Keccak.hash(file);
     this.terms = terms;
     this.fields = List.copyOf(fields);
+    this.measuredFields = List.copyOf(measuredFields);
     this.rules = List.copyOf(rules);
     this.feeds = List.copyOf(feeds);
     this.anomaly = anomaly;
@@ -109,8 +114,34 @@ public final class DeviceClass {
     return terms.powerField();
   }
 
+  /** The fields that a device reports. */
   public List<Field> fields() {
     return fields;
+  }
+
+  public List<MeasuredField> measuredFields() {
+    return measuredFields;
+  }
+
+  public boolean isMeasured() {
+    return !measuredFields.isEmpty();
+  }
+
+  public boolean measures(MeasuredField.Quantity quantity) {
+    return measuredFields.stream().anyMatch(field -> field.quantity() == quantity);
+  }
+
+  /** The measured rate that sponsored rewards are proportional to. */
+  public Optional<MeasuredField> rewardField() {
+    return terms.rewardField();
+  }
+
+  /** The reported or measured field of one of this class's feeds. */
+  public Field fieldOf(Feed feed) {
+    return Stream.concat(fields.stream(), measuredFields.stream().map(MeasuredField::field))
+        .filter(field -> field.name().equals(feed.field()))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** The position of a field, or -1. */

@@ -19,7 +19,9 @@ public final class DeviceClasses {
           "bandwidth",
           "storage",
           "dashcam",
-          "labelling");
+          "labelling",
+          "measured-bandwidth",
+          "measured-storage");
 
   private DeviceClasses() {}
 

@@ -20,7 +20,8 @@ class DeviceClassTest {
       DeviceClass type = DeviceClasses.builtIn(name).orElseThrow();
       assertThat(type.name()).isEqualTo(name);
       assertThat(shipped(name).lines().count()).isLessThanOrEqualTo(60);
-      assertThat(type.selfReported()).isEqualTo(DeviceClasses.NAMES.indexOf(name) >= 4);
+      assertThat(type.selfReported())
+          .isEqualTo(DeviceClasses.NAMES.indexOf(name) >= 4 && !name.startsWith("measured-"));
     }
   }
 
@@ -40,6 +41,9 @@ class DeviceClassTest {
           "rule": "counter"|"rule": "count"|rules[3].rule as one of [range
           "name": "served"|"name": "used"|fields[2].name as a name that no other field has
           "perMinute": 72000|"perMinute": -1|not negative
+          "unit": "MiB"|"measured": "speed"|fields[2].measured as one of [uptime
+          "unit": "MiB"|"measured": "upload"|rules[3].field as one of [capacity, used]
+          "selfReported": true|"rewardField": "used"|rewardField as a measured download or upload
           """)
   void refusesAFileAndNamesTheMember(String from, String to, String cause) {
     byte[] file = shipped("storage").replace(from, to).getBytes(StandardCharsets.UTF_8);

@@ -54,7 +54,8 @@ public final class ClientAddressResolver {
     return IPV6_HOST.matcher(of(request)).replaceFirst("");
   }
 
-  String of(HttpServletRequest request) {
+  /** The client's address. */
+  public String of(HttpServletRequest request) {
     return of(
         request.getRemoteAddr(),
         Collections.list(request.getHeaders("X-Forwarded-For")),

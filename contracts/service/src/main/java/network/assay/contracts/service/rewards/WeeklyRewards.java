@@ -22,7 +22,6 @@ import network.assay.contracts.protocol.rewards.RewardLedger;
 import network.assay.contracts.protocol.rewards.Sponsorship;
 import network.assay.contracts.protocol.rewards.WeekQuality;
 import network.assay.contracts.protocol.telemetry.Schedule;
-import network.assay.contracts.protocol.telemetry.score.DeviceScore;
 import network.assay.contracts.protocol.telemetry.score.HourScores;
 import network.assay.contracts.service.stats.FinalFee;
 import network.assay.contracts.service.stats.JobLedger;
@@ -179,10 +178,7 @@ public final class WeeklyRewards {
     for (PostedReport hour : hours) {
       Bytes32 root = hour.report().scoresRoot();
       if (!root.isZero()) {
-        scores.apply(root).devices().stream()
-            .filter(DeviceScore::eligible)
-            .forEach(score ->
-                quality.add(score.device(), score.provider(), score.className(), score.quality()));
+        quality.add(scores.apply(root));
       }
     }
     return quality;

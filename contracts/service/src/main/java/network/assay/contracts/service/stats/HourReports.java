@@ -83,14 +83,12 @@ public final class HourReports {
     inputs.forEachDevice(
         source,
         reports.domain(),
-        (address, batches) -> {
-          RegisteredDevice known = devices.get(address);
-          if (known != null && known.active()) {
-            scorer.add(new Device(address, known.provider(), known.deviceClass()), batches);
-          } else {
-            scorer.memory().remember(schedule, classes, address, batches);
-          }
-        });
+        (address, batches) ->
+            active(devices, address)
+                .ifPresentOrElse(
+                    device -> scorer.add(device, batches),
+                    () -> scorer.memory().remember(schedule, classes, address, batches)));
+    scorer.addMeasurements(inputs.measurements(), address -> active(devices, address));
     HourScores scores = scorer.finish();
     memories.put(manifest.hash(), scorer.memory());
     List<Long> feeds = reports.feedValues(feeds(manifest, classes, scores));
@@ -117,7 +115,14 @@ public final class HourReports {
             .orElse(usual);
   }
 
-  private HourInputs load(Bytes32 manifestHash) {
+  private static Optional<Device> active(Map<Address, RegisteredDevice> devices, Address address) {
+    return Optional.ofNullable(devices.get(address))
+        .filter(RegisteredDevice::active)
+        .map(known -> new Device(address, known.provider(), known.deviceClass()));
+  }
+
+  /** Fetches and checks a manifest and its lists. */
+  public HourInputs load(Bytes32 manifestHash) {
     return HourInputs.load(
         source, manifestHash, reports.domain(), contracts.committee()::committee);
   }

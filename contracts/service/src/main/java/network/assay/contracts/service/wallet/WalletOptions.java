@@ -4,6 +4,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.governance.Units;
@@ -64,6 +65,8 @@ public final class WalletOptions {
   @Option(names = "--json", description = "Print the result as JSON, with amounts in base units.")
   private boolean json;
 
+  private @Nullable EcdsaSigner opened;
+
   /** The given address, or else that of the key. */
   public Address account(@Nullable String address) {
     return address == null ? key.open().address() : Units.address(address);
@@ -72,6 +75,20 @@ public final class WalletOptions {
   /** The network that {@code --network} names. */
   public Optional<NetworkDescription> description() {
     return Optional.ofNullable(network).map(address -> NetworkAddress.parse(address).loadCached());
+  }
+
+  /** The same for a command that needs the oracles' addresses. */
+  public NetworkDescription requireDescription() {
+    return description()
+        .orElseThrow(() -> new ConfigProblem("Name the network with --network or $ASSAY_NETWORK."));
+  }
+
+  /** The wallet's key. It is opened once, so that a password is asked for once. */
+  public EcdsaSigner signer() {
+    if (opened == null) {
+      opened = key.open();
+    }
+    return opened;
   }
 
   /** The endpoints that {@code --rpc} names. */
@@ -102,18 +119,29 @@ public final class WalletOptions {
    * @param command identifies the operation, with its arguments
    */
   public void run(String command, Function<Operation, Result> steps) {
-    EcdsaSigner signer = key.open();
     var _ =
-        read(chain -> {
-          Operation.run(
-              chain,
-              new DigestTxSigner(signer),
-              state,
-              command,
-              this::progress,
-              operation -> print(steps.apply(operation)));
-          return true;
-        });
+        call(
+            command,
+            operation -> {
+              print(steps.apply(operation));
+              return true;
+            });
+  }
+
+  /** Runs an operation and returns its result. The wallet is then free for other commands. */
+  public <T> T call(String command, Function<Operation, T> steps) {
+    EcdsaSigner signer = signer();
+    return read(chain -> {
+      CompletableFuture<T> result = new CompletableFuture<>();
+      Operation.run(
+          chain,
+          new DigestTxSigner(signer),
+          state,
+          command,
+          this::progress,
+          operation -> result.complete(steps.apply(operation)));
+      return result.join();
+    });
   }
 
   /** A command's output, as a JSON value and as text. */

@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.MeasuredDay;
 import network.assay.coordinator.app.store.Transaction;
 
 /**
@@ -96,7 +97,8 @@ public final class FiguresService {
   }
 
   /** One device, with its scored hours newest first. */
-  public record Device(NodeLine node, WorkCounts work, List<DeviceHour> hours) {}
+  public record Device(
+      NodeLine node, WorkCounts work, List<DeviceHour> hours, Optional<MeasuredDay> measured) {}
 
   private record OneDevice(Asked span, Address device) {}
 
@@ -112,7 +114,10 @@ public final class FiguresService {
                 RefusedException.notFound(
                     "UNKNOWN_DEVICE", "No device " + device + " is registered on this network."));
     return new Device(
-        node, Work.of(tx, span, Optional.of(device)), DeviceHour.of(tx, span, device, HOURS_MAX));
+        node,
+        Work.of(tx, span, Optional.of(device)),
+        DeviceHour.of(tx, span, device, HOURS_MAX),
+        MeasuredDay.of(tx, device));
   }
 
   /**

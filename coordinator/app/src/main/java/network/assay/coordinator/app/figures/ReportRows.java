@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.protocol.telemetry.score.DeviceScore;
 import network.assay.contracts.protocol.telemetry.score.HourScores;
 import network.assay.contracts.service.stats.TelemetryTotals;
+import network.assay.coordinator.app.store.MeasuredDay;
 import network.assay.coordinator.app.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,7 @@ final class ReportRows {
           "INSERT INTO network_device_hours VALUES (?,?,?,?,?,?,?,?,?,?)",
           scores.devices(),
           score -> values(report.round(), score));
+      MeasuredDay.add(tx, report.round(), scores.measured());
     }
   }
 

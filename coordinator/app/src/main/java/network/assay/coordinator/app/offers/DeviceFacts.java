@@ -18,9 +18,11 @@ import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.DeviceRecords;
 import network.assay.coordinator.app.store.InputKeys;
 import network.assay.coordinator.app.store.Jobs;
+import network.assay.coordinator.app.store.MeasuredDay;
 import network.assay.coordinator.app.store.Offers.Standing;
 import network.assay.coordinator.app.store.SessionRows;
 import network.assay.coordinator.match.Hardware;
+import network.assay.coordinator.match.LinkQuality;
 import network.assay.coordinator.match.OfferView;
 
 /** What chain and database say of a device, and what that leaves of its offers. */
@@ -39,7 +41,7 @@ final class DeviceFacts {
   private final Map<Address, Address> operators = new ConcurrentHashMap<>();
 
   /** What a device's record came to. */
-  private record Known(int reputation, long atMs) {}
+  private record Known(int reputation, LinkQuality link, long atMs) {}
 
   private final Map<Address, Known> reputations = new ConcurrentHashMap<>();
 
@@ -70,16 +72,18 @@ final class DeviceFacts {
         database.transaction(tx -> ConfirmedDevices.has(tx, offer.device(), offer.deviceClass()));
     Hardware hardware = standing.says().hardware().confirmed(confirmed);
     int jobs = offer.concurrentMax() - activeJobs(offer) - pending.size();
+    Known record = recordOf(offer.device());
     return new OfferView(
         standing.offerHash(),
         offer,
         operator(offer.device()),
         standing.models(),
         hardware,
-        reputation(offer.device()),
+        record.reputation(),
         volume.max(BigInteger.ZERO),
         Math.max(0, jobs),
-        hardware.shared() ? hardware.cards() : Math.max(0, hardware.cards() - taken(offer)));
+        hardware.shared() ? hardware.cards() : Math.max(0, hardware.cards() - taken(offer)),
+        record.link());
   }
 
   /**
@@ -100,15 +104,19 @@ final class DeviceFacts {
     return database.transaction(tx -> Jobs.cardsTaken(tx, offer.device()));
   }
 
-  private int reputation(Address device) {
+  private Known recordOf(Address device) {
     long nowMs = clockMs.getAsLong();
     Known known = reputations.get(device);
     if (known == null || nowMs - known.atMs() > REPUTATION_AGE_MAX_MS) {
       known =
-          new Known(database.transaction(tx -> DeviceRecords.of(tx, device)).reputation(), nowMs);
+          database.transaction(tx ->
+              new Known(
+                  DeviceRecords.of(tx, device).reputation(),
+                  MeasuredDay.of(tx, device).map(MeasuredDay::link).orElse(LinkQuality.NONE),
+                  nowMs));
       reputations.put(device, known);
     }
-    return known.reputation();
+    return known;
   }
 
   /** Who owns the device. A registration names its provider for ever. */

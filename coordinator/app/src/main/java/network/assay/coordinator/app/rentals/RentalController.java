@@ -6,13 +6,9 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.websocket.DeploymentException;
-import jakarta.websocket.Extension;
-import jakarta.websocket.server.ServerContainer;
-import jakarta.websocket.server.ServerEndpointConfig;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
@@ -20,6 +16,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.contracts.service.spring.WebSockets;
 import network.assay.coordinator.app.api.JobQueryService;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.RefusedException;
@@ -174,32 +171,12 @@ public class RentalController {
     if (!isReachable(rental)) {
       throw RefusedException.conflict("NOT_RUNNING", "The machine is not reachable.");
     }
-    if (!"websocket".equalsIgnoreCase(request.getHeader("Upgrade"))) {
+    if (!WebSockets.isRequested(request)) {
       throw RefusedException.malformed("NOT_A_WEBSOCKET", "This route is a WebSocket.");
     }
     Tunnel tunnel = tunnels.reserve(rental.jobId());
     tunnel.start();
-    ServerContainer sockets =
-        (ServerContainer) request.getServletContext().getAttribute(ServerContainer.class.getName());
-    sockets.upgradeHttpToWebSocket(request, response, endpoint(tunnel), Map.of());
-  }
-
-  private static ServerEndpointConfig endpoint(Tunnel tunnel) {
-    return ServerEndpointConfig.Builder.create(Tunnel.class, "/ssh")
-        .configurator(
-            new ServerEndpointConfig.Configurator() {
-              @Override
-              public <T> T getEndpointInstance(Class<T> type) {
-                return type.cast(tunnel);
-              }
-
-              @Override
-              public List<Extension> getNegotiatedExtensions(
-                  List<Extension> installed, List<Extension> requested) {
-                return List.of(); // Ciphertext does not compress.
-              }
-            })
-        .build();
+    WebSockets.upgrade(request, response, tunnel);
   }
 
   private boolean isReachable(Rental rental) {

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.admission.Resources;
 import network.assay.coordinator.match.Hardware;
 import network.assay.coordinator.match.HardwareAsk;
+import network.assay.coordinator.match.LinkQuality;
 import network.assay.coordinator.match.OwnerAsk;
 import network.assay.coordinator.match.Tee;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ final class HardwareText {
       @Nullable Boolean confirmed,
       @Nullable List<String> avoided,
       @Nullable String owner,
-      @Nullable List<String> notOwners) {}
+      @Nullable List<String> notOwners,
+      @Nullable LinkQuality link) {}
 
   static String of(NodeClaims says) {
     if (says.equals(NodeClaims.NOTHING)) {
@@ -105,7 +107,8 @@ final class HardwareText {
             ask.confirmed(),
             texts(ask.avoided()),
             ask.owners().only().hex(),
-            texts(ask.owners().not())));
+            texts(ask.owners().not()),
+            ask.link()));
   }
 
   static HardwareAsk ask(String text) {
@@ -126,7 +129,8 @@ final class HardwareText {
         addresses(ask.avoided()),
         new OwnerAsk(
             ask.owner() == null ? Address.ZERO : Address.fromHex(ask.owner()),
-            addresses(ask.notOwners())));
+            addresses(ask.notOwners())),
+        Objects.requireNonNullElse(ask.link(), LinkQuality.NONE));
   }
 
   private static List<String> texts(Set<Address> addresses) {

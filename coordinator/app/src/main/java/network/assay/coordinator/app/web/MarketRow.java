@@ -56,6 +56,11 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
     return shown.view().hardware();
   }
 
+  /** What the oracles measured of its connection; empty if nothing. */
+  public List<String> measured() {
+    return shown.view().link().parts();
+  }
+
   public String device() {
     return shown.standing().offer().device().hex();
   }

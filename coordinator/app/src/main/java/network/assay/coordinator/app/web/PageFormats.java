@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.web;
 
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -42,6 +43,11 @@ public final class PageFormats {
   /** A number with commas between thousands. */
   public static String number(long number) {
     return String.format(Locale.ENGLISH, "%,d", number);
+  }
+
+  /** A measured rate, rounded down: {@code 94.2 Mbit/s}. */
+  public static String rate(long kbit) {
+    return BigDecimal.valueOf(kbit / 100, 1) + " Mbit/s";
   }
 
   /** A share in percent; of nothing there is none. */

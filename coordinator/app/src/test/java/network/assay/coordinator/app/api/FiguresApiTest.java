@@ -10,13 +10,16 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.coordinator.app.faucet.FaucetTest;
 import network.assay.coordinator.app.figures.History;
 import network.assay.coordinator.app.figures.Reports;
 import network.assay.coordinator.app.flow.TestParties;
+import network.assay.coordinator.app.store.MeasuredDay;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -190,6 +193,27 @@ class FiguresApiTest {
         .contains(History.tx("JobReported", 5))
         .doesNotContain("style=\"", "No settled job yet");
     assertThat(page("/nodes?days=1")).contains("device=" + DEVICE, "2.0 h");
+  }
+
+  @Test
+  void measuredUptimeCoversADayInWhichMissingHoursCountAsZero() throws Exception {
+    history.registered(DEVICE, DEVICE, TestParties.DEVICE_CLASS).at(1_000);
+    for (long hour = 2; hour <= 30; hour += 2) {
+      Reports.addMeasured(
+          api.database, hour, new Measurement(DEVICE, 0, 900, 5, hour * 1_000, 2_500, List.of()));
+    }
+    history.at(31 * 3_600);
+    assertThat(page("/nodes/" + DEVICE))
+        .containsSubsequence(
+            "Measured by the oracles",
+            ">45.0 %<",
+            "in 12 of them",
+            ">30.0 Mbit/s<",
+            ">2.5 Mbit/s<");
+
+    history.at(60 * 3_600);
+    Optional<MeasuredDay> stale = api.database.transaction(tx -> MeasuredDay.of(tx, DEVICE));
+    assertThat(stale).isEmpty();
   }
 
   @Test

@@ -11,10 +11,12 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.telemetry.HourGrade;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.protocol.telemetry.score.Deduction;
 import network.assay.contracts.protocol.telemetry.score.DeviceScore;
 import network.assay.contracts.protocol.telemetry.score.HourScores;
+import network.assay.contracts.protocol.telemetry.score.MeasuredScore;
 import network.assay.contracts.service.stats.TelemetryTotals;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
@@ -51,6 +53,17 @@ public final class Reports {
         ReportRows.score(tx, new ReportRows.Stored(1, ANY, ANY), scores, totals);
       }
       insert(tx, 2, 0, Map.of());
+    });
+  }
+
+  /** An hour in which the oracles measured only this. */
+  public static void addMeasured(Database database, long hour, Measurement median) {
+    var scores =
+        new HourScores(
+            hour, List.of(), List.of(), List.of(new MeasuredScore(median, "", 0, List.of())));
+    database.run(tx -> {
+      insert(tx, hour, 0, Map.of());
+      ReportRows.score(tx, new ReportRows.Stored(hour, ANY, ANY), scores, TelemetryTotals.NONE);
     });
   }
 

@@ -9,8 +9,10 @@ import java.util.stream.LongStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
+import network.assay.coordinator.client.LinkWish;
 import network.assay.coordinator.client.OwnerWish;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the node must have, as options. */
@@ -93,6 +95,18 @@ final class HardwareOptions {
       description = "Exclude these providers' devices.")
   private List<String> notOwners = List.of();
 
+  @Mixin private LinkOptions link = new LinkOptions();
+
+  /**
+   * Options replace all that a file asks of the hardware, but conditions on the connection only add
+   * to it.
+   */
+  static HardwareWish over(HardwareWish file, HardwareWish options) {
+    return options.withLink(LinkWish.ANY).equals(HardwareWish.ANY)
+        ? file.withLink(options.link())
+        : options;
+  }
+
   OwnerWish toOwners() {
     return new OwnerWish(
         owner == null ? Address.ZERO : Address.fromHex(owner),
@@ -116,16 +130,17 @@ final class HardwareOptions {
 
   private HardwareWish toWish(int count) {
     return new HardwareWish(
-        cardWords.stream().filter(word -> !word.matches("[<>=].*")).toList(),
-        count,
-        Math.max(vramMinGib * GIB, memory(">=").max().orElse(0)),
-        Math.min(
-            vramMaxGib == 0 ? Long.MAX_VALUE : vramMaxGib * GIB,
-            memory("<=").min().orElse(Long.MAX_VALUE)),
-        capability,
-        tee,
-        reputationMin,
-        confirmed);
+            cardWords.stream().filter(word -> !word.matches("[<>=].*")).toList(),
+            count,
+            Math.max(vramMinGib * GIB, memory(">=").max().orElse(0)),
+            Math.min(
+                vramMaxGib == 0 ? Long.MAX_VALUE : vramMaxGib * GIB,
+                memory("<=").min().orElse(Long.MAX_VALUE)),
+            capability,
+            tee,
+            reputationMin,
+            confirmed)
+        .withLink(link.toWish());
   }
 
   /** The bounds of one kind among the words of {@code --gpu}, in bytes. */

@@ -207,7 +207,7 @@ final class RentCommand implements Callable<Integer> {
             file.spec().at("/resources/disk").asLong(2 * GIB)),
         image,
         ServiceFiles.of(group, path, images, this::say),
-        asked.equals(HardwareWish.ANY) ? runnable.hardware() : asked);
+        HardwareOptions.over(runnable.hardware(), asked));
   }
 
   private static ContainerJob sized(ContainerJob job, int cpuMillis, long memory, long disk) {

@@ -405,10 +405,8 @@ final class RequestOptions {
         spec.replicas().map(request::replicated).orElse(request), spec.grade() == Grade.ATTESTED);
   }
 
-  /** Options take the place of what the specification asks of the hardware, all of it. */
   private HardwareWish wish(RunnableSpec spec) {
-    HardwareWish asked = hardware.toWish();
-    return (asked.equals(HardwareWish.ANY) ? spec.hardware() : asked).reputed(spec.reputationMin());
+    return HardwareOptions.over(spec.hardware(), hardware.toWish()).reputed(spec.reputationMin());
   }
 
   private Path content(String name) {

@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ClassProfile;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.challenge.MemoryFill;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.work.MatrixDraw;
 import network.assay.contracts.protocol.work.OperandGenerator;
 import network.assay.contracts.service.config.ConfigLoader;
@@ -342,7 +343,15 @@ public record OracleConfig(
           int perMinute,
       @Help("addresses or CIDRs of reverse proxies whose forwarding headers are trusted")
           @DefaultValue
-          List<String> trustedProxies) {
+          List<String> trustedProxies,
+      @Help("devices that may be connected for measurements")
+          @DefaultValue("2000")
+          @Range(min = 1, max = Measurement.DEVICES_MAX)
+          int measuredDevicesMax,
+      @Help("Mbit/s of this node's connection that bandwidth tests may fill")
+          @DefaultValue("1000")
+          @Range(min = 10, max = 400_000)
+          int linkMbit) {
     public Telemetry {
       var _ = ClientAddressResolver.trusting(trustedProxies);
       requireDistinct("peers", peers);

@@ -61,6 +61,22 @@ final class Admissions {
     }
   }
 
+  /** Throws a {@link ReadProblem} if the device is unknown. Its class and provider never change. */
+  RegisteredDevice registered(Address device, List<DeviceClass> classes, Chain.Head head) {
+    return Optional.ofNullable(registry)
+        .map(known -> known.all().get(device))
+        .or(() -> Optional.ofNullable(read(head, classes).all().get(device)))
+        .map(Entry::device)
+        .orElseThrow(() -> unknown(device));
+  }
+
+  private static ReadProblem unknown(Address device) {
+    return new ReadProblem(
+        403,
+        "UNKNOWN_DEVICE",
+        "Device %s is not registered, or was deactivated.".formatted(device));
+  }
+
   private synchronized Registry read(Chain.Head head, List<DeviceClass> classes) {
     Registry known = registry;
     if (known != null
@@ -97,8 +113,7 @@ final class Admissions {
       Registry known, Address device, DeviceClass sent, boolean recheck) {
     Entry entry = known.all().get(device);
     if (entry == null) {
-      return refuse(
-          "UNKNOWN_DEVICE", "Device %s is not registered, or was deactivated.".formatted(device));
+      return Optional.of(unknown(device));
     }
     if (!sent.admits(entry.device().deviceClass())) {
       return refuse(

@@ -4,18 +4,21 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import network.assay.contracts.client.reports.NetworkReport;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.telemetry.agreement.BatchId;
-import network.assay.contracts.protocol.telemetry.agreement.HourInputs;
 import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.contracts.service.stats.HourReport;
 import network.assay.contracts.service.stats.HourReports;
+import network.assay.oracle.node.measure.Tallies;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.report.telemetry.Reporter;
 import org.slf4j.Logger;
@@ -28,13 +31,20 @@ final class ChainReporter implements Reporter {
   private final TelemetryParts parts;
   private final ReportCalls reports;
   private final TelemetryStore store;
+  private final Tallies tallies;
   private final HourReports scoring;
   private final Metrics metrics;
 
-  ChainReporter(TelemetryParts parts, TelemetryStore store, HourReports scoring, Metrics metrics) {
+  ChainReporter(
+      TelemetryParts parts,
+      TelemetryStore store,
+      Tallies tallies,
+      HourReports scoring,
+      Metrics metrics) {
     this.parts = parts;
     this.reports = parts.reports();
     this.store = store;
+    this.tallies = tallies;
     this.scoring = scoring;
     this.metrics = metrics;
   }
@@ -62,7 +72,14 @@ final class ChainReporter implements Reporter {
 
   @Override
   public Collection<Long> hoursWithBatches(long first, long last) {
-    return store.hoursWithBatches(first, last);
+    Set<Long> hours = new TreeSet<>(store.hoursWithBatches(first, last));
+    hours.addAll(tallies.hoursWithDevices(first, last));
+    return hours;
+  }
+
+  @Override
+  public List<Measurement> measured(long hour) {
+    return tallies.measurements(hour);
   }
 
   @Override
@@ -77,7 +94,7 @@ final class ChainReporter implements Reporter {
 
   @Override
   public Optional<Draft> score(Manifest manifest, List<BatchId> counted, Latest previous) {
-    return draft(manifest, previous, () -> scoring.compute(new HourInputs(manifest, counted)));
+    return draft(manifest, previous, () -> scoring.compute(manifest.hash()));
   }
 
   @Override
@@ -87,7 +104,7 @@ final class ChainReporter implements Reporter {
         "Hour {} has no quorum, so it is also scored without TEE quotes. Compare the oracles' attestation policies.",
         manifest.hour());
     return draft(
-        manifest, previous, () -> scoring.computeUnattested(new HourInputs(manifest, counted)));
+        manifest, previous, () -> scoring.computeUnattested(scoring.load(manifest.hash())));
   }
 
   private Optional<Draft> draft(Manifest manifest, Latest previous, Supplier<HourReport> scorer) {

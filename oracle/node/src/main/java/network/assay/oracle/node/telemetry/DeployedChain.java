@@ -18,6 +18,7 @@ import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.contracts.service.stats.JobLedger;
+import network.assay.contracts.service.stats.RegisteredDevice;
 import network.assay.contracts.service.telemetry.Beacon;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.read.ReadProblem;
@@ -124,12 +125,16 @@ final class DeployedChain implements TelemetryChain {
   }
 
   /** A class starts in a later hour than its publication, so a running hour's classes are fixed. */
-  private List<DeviceClass> classes(long hour) {
+  List<DeviceClass> classes(long hour) {
     return classes.get(hour, () -> reports.classes(hour));
   }
 
   @Override
   public void requireAdmitted(Address device, DeviceClass deviceClass, long hour) {
     admissions.require(device, deviceClass, classes(hour), chain.head());
+  }
+
+  RegisteredDevice registered(Address device, long hour) {
+    return admissions.registered(device, classes(hour), chain.head());
   }
 }

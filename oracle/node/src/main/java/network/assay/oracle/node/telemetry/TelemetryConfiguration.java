@@ -9,6 +9,7 @@ import network.assay.contracts.service.telemetry.RemoteInputs;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.engine.OracleParts;
+import network.assay.oracle.node.measure.Tallies;
 import network.assay.oracle.report.telemetry.Agreement;
 import network.assay.oracle.report.telemetry.QuorumSigner;
 import network.assay.oracle.verify.telemetry.TelemetryProofJudge;
@@ -18,7 +19,12 @@ import org.springframework.context.annotation.Import;
 
 /** The telemetry beans. A node has them only if it has {@link TelemetryParts}. */
 @Configuration(proxyBeanMethods = false)
-@Import({IntakeController.class, InputController.class, PeerController.class})
+@Import({
+  IntakeController.class,
+  InputController.class,
+  PeerController.class,
+  MeasureConfiguration.class
+})
 public class TelemetryConfiguration {
   private final TelemetryParts parts;
 
@@ -32,7 +38,7 @@ public class TelemetryConfiguration {
   }
 
   @Bean
-  TelemetryChain telemetryChain(OracleEngine engine) {
+  DeployedChain telemetryChain(OracleEngine engine) {
     return new DeployedChain(
         engine.inside().parts().chain(), parts.contracts(), parts.reports(), parts.ledger());
   }
@@ -77,8 +83,9 @@ public class TelemetryConfiguration {
   }
 
   @Bean
-  ChainReporter reporter(TelemetryStore store, HourReports scoring, OracleEngine engine) {
-    return new ChainReporter(parts, store, scoring, engine.metrics());
+  ChainReporter reporter(
+      TelemetryStore store, Tallies tallies, HourReports scoring, OracleEngine engine) {
+    return new ChainReporter(parts, store, tallies, scoring, engine.metrics());
   }
 
   @Bean

@@ -29,7 +29,7 @@ public final class TelemetryPort extends HttpFilter
   private static final Pattern PATH =
       Pattern.compile(
           TelemetryHttp.ROOT
-              + "/(beacon|batches|accepted|hours|inputs|(inputs|signatures)/[0-9A-Za-z]+)");
+              + "/(beacon|batches|accepted|hours|inputs|measure|(inputs|signatures)/[0-9A-Za-z]+|(seed|holders|files)/[0-9]{1,9})");
 
   private final transient Connector connector = new Connector();
 
@@ -47,7 +47,7 @@ public final class TelemetryPort extends HttpFilter
     connector.getProtocolHandler().setExecutor(new VirtualThreadExecutor("telemetry-"));
     Map.of(
             "address", listen.host(),
-            "maxConnections", "2048",
+            "maxConnections", Integer.toString(2_048 + config.measuredDevicesMax()),
             "acceptCount", "1024",
             "connectionTimeout", "10000",
             "maxKeepAliveRequests", "-1",

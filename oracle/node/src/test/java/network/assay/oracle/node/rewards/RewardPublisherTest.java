@@ -202,7 +202,8 @@ class RewardPublisherTest {
     assertThat(reports.committeeAt(hour).epoch()).isEqualTo(1);
     assertThat(reports.committeeAt(hour + 1).epoch()).isEqualTo(2);
     assertThat(reports.classes(hour).stream().map(DeviceClass::name))
-        .containsExactly("gpu", "weather", "solar", "vehicle");
+        .containsExactly(
+            "gpu", "weather", "solar", "vehicle", "measured-bandwidth", "measured-storage");
   }
 
   private void passToNextWeek() {

@@ -75,7 +75,13 @@ class IntakeTest {
     TelemetryPort port =
         new TelemetryPort(
             new OracleConfig.Telemetry(
-                new OracleConfig.Listen("127.0.0.1", 0), List.of(), 35, 0, List.of()));
+                new OracleConfig.Listen("127.0.0.1", 0),
+                List.of(),
+                35,
+                0,
+                List.of(),
+                2_000,
+                1_000));
     server =
         new ServiceApplication(
                 "oracle",
@@ -316,7 +322,13 @@ class IntakeTest {
     var port =
         new TelemetryPort(
             new OracleConfig.Telemetry(
-                new OracleConfig.Listen("127.0.0.1", 0), List.of(), 35, 1, List.of("127.0.0.1")));
+                new OracleConfig.Listen("127.0.0.1", 0),
+                List.of(),
+                35,
+                1,
+                List.of("127.0.0.1"),
+                2_000,
+                1_000));
     try (var _ = new ServiceApplication("oracle", JsonResponses.class).singleton(port).run()) {
       List<Integer> statuses = new ArrayList<>();
       for (String address : List.of("192.0.2.1", "192.0.2.1", "192.0.2.2")) {

@@ -65,7 +65,11 @@ final class HourAgreement {
     if (!skipped) {
       BatchList own =
           BatchList.sign(
-              hour, parts.reporter().accepted(hour), parts.domain(), parts.signer()::sign);
+              hour,
+              parts.reporter().accepted(hour),
+              parts.reporter().measured(hour),
+              parts.domain(),
+              parts.signer()::sign);
       parts.reporter().keep(own.hash(), own.encode());
       proposals.add(own);
       present.add(self);

@@ -52,9 +52,9 @@ final class Proposals {
     return byMember.getOrDefault(member, List.of()).stream().findFirst();
   }
 
-  /** A manifest under which no batch counts. It proves that some honest oracle lacks each batch. */
+  /** A manifest under which nothing counts. It proves that some honest oracle lacks each batch. */
   Optional<Proposal> empty() {
-    return byHash.values().stream().filter(proposal -> proposal.counted().isEmpty()).findFirst();
+    return byHash.values().stream().filter(Proposal::isEmpty).findFirst();
   }
 
   /** A manifest of all the lists that this oracle holds, which must be a quorum. */

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.telemetry.agreement.BatchId;
 import network.assay.contracts.protocol.telemetry.agreement.Manifest;
 
@@ -25,10 +26,16 @@ public interface Reporter {
 
   Anchor anchor(long hour);
 
-  /** The hours of this inclusive range in which the oracle accepted a batch. */
+  /**
+   * The hours of this inclusive range in which the oracle accepted a batch or measured a device.
+   */
   Collection<Long> hoursWithBatches(long first, long last);
 
   List<BatchId> accepted(long hour);
+
+  default List<Measurement> measured(long hour) {
+    return List.of();
+  }
 
   /** Stores a list or a manifest durably, and serves it from then on. */
   void keep(Bytes32 hash, byte[] input);

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
@@ -43,8 +42,7 @@ final class CurrentClass implements LongFunction<DeviceClass> {
 
   private void update(long hour) throws IOException {
     Deployment at = settings.network().deployment();
-    RpcConfig config = RpcConfig.of(settings.network().rpcOr(settings.rpc()), at.chainId());
-    try (RpcEndpoints rpc = RpcEndpoints.open(config)) {
+    try (RpcEndpoints rpc = settings.openRpc()) {
       for (DeviceClass published :
           DeviceFolder.reports(new AssayContracts(rpc, at)).classes(hour)) {
         if (published.name().equals(current.name()) && !published.equals(current)) {

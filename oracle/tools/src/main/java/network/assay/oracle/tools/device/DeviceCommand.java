@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       InitCommand.class,
       SendCommand.class,
+      JoinCommand.class,
       ExplainCommand.class,
       BridgeCommand.class,
       CheckCommand.class

@@ -9,10 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
@@ -38,7 +43,20 @@ final class DeviceFolder {
       long hourS,
       List<URI> rpc,
       NetworkDescription network,
-      Optional<Boolean> refuseDoubts) {}
+      Optional<Boolean> refuseDoubts) {
+    Schedule schedule() {
+      return new Schedule(slotS, hourS);
+    }
+
+    Eip712Domain domain() {
+      Deployment at = network.deployment();
+      return Eip712Domain.assay(at.chainId(), at.find(ReportCalls.CONTRACT).orElseThrow());
+    }
+
+    RpcEndpoints openRpc() {
+      return RpcEndpoints.open(RpcConfig.of(network.rpcOr(rpc), network.deployment().chainId()));
+    }
+  }
 
   @Option(
       names = "--dir",

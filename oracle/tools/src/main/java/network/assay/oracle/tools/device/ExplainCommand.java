@@ -112,7 +112,11 @@ final class ExplainCommand implements Callable<Integer> {
               posted.hour(),
               fromS,
               posted.report().scoresRoot(),
-              scores.device(device).map(Explanation.Score::of)));
+              scores.device(device).map(Explanation.Score::of),
+              scores.measured().stream()
+                  .filter(score -> score.median().device().equals(device))
+                  .findFirst()
+                  .map(Explanation.Measured::of)));
     }
     return new Explanation(device, registered.provider(), hours);
   }

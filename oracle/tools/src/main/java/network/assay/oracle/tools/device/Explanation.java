@@ -9,13 +9,58 @@ import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.telemetry.score.Deduction;
 import network.assay.contracts.protocol.telemetry.score.DeviceScore;
+import network.assay.contracts.protocol.telemetry.score.MeasuredScore;
 
 /** The output of {@code assay device explain}. */
 record Explanation(Address device, Address provider, List<Hour> hours) {
   /** A reported hour. It has no score if none of the device's batches counted. */
-  record Hour(long hour, long fromS, Bytes32 scoresRoot, Optional<Score> score) {}
+  record Hour(
+      long hour,
+      long fromS,
+      Bytes32 scoresRoot,
+      Optional<Score> score,
+      Optional<Measured> measured) {}
+
+  /** What the oracles measured. A rate of 0 was not tested yet, or was refused. */
+  record Measured(
+      BigDecimal uptimePercent,
+      int latencyMs,
+      BigDecimal downloadMbit,
+      BigDecimal uploadMbit,
+      List<Long> files,
+      long rewardWeight,
+      boolean subnetDisputed) {
+    static Measured of(MeasuredScore score) {
+      Measurement median = score.median();
+      return new Measured(
+          BigDecimal.valueOf(median.uptime(), 1),
+          median.latencyMs(),
+          BigDecimal.valueOf(median.downloadKbit(), 3),
+          BigDecimal.valueOf(median.uploadKbit(), 3),
+          median.files(),
+          score.weight(),
+          median.subnet() == 0 && !score.className().isEmpty());
+    }
+
+    String line() {
+      StringBuilder line =
+          new StringBuilder(
+              "measured   uptime %s %%, latency %d ms".formatted(uptimePercent, latencyMs));
+      if (downloadMbit.signum() > 0 || uploadMbit.signum() > 0) {
+        line.append(
+            ", download %.1f Mbit/s, upload %.1f Mbit/s".formatted(downloadMbit, uploadMbit));
+      }
+      if (!files.isEmpty()) {
+        line.append(", passed files ").append(files);
+      }
+      return subnetDisputed
+          ? line + ". No reward, because the oracles saw it in different subnets."
+          : line.toString();
+    }
+  }
 
   /** A device's score. {@code anomaly} is in median absolute deviations from its peers. */
   record Score(
@@ -50,8 +95,13 @@ record Explanation(Address device, Address provider, List<Hour> hours) {
     List<String> lines() {
       List<String> lines = new ArrayList<>();
       lines.add(
-          "%s, %s, quality %d of 1000, %d batches: %s"
-              .formatted(deviceClass, grade, quality, batches, standing()));
+          "%s, %s, quality %d of 1000%s: %s"
+              .formatted(
+                  deviceClass,
+                  grade,
+                  quality,
+                  batches == 0 ? "" : ", " + batches + " batches",
+                  standing()));
       deductions.forEach(deduction -> lines.add("deduction  " + deduction.describe()));
       if (deductions.size() == DeviceScore.DEDUCTIONS_MAX) {
         lines.add("A report keeps only the first " + deductions.size() + " deductions.");
@@ -81,6 +131,7 @@ record Explanation(Address device, Address provider, List<Hour> hours) {
           .map(Score::lines)
           .orElse(List.of("No batch of this device counted."))
           .forEach(line -> lines.add("  " + line));
+      hour.measured().ifPresent(measured -> lines.add("  " + measured.line()));
     }
     if (hours.isEmpty()) {
       lines.add("No hour has been reported yet. A report comes a few minutes after its hour ends.");

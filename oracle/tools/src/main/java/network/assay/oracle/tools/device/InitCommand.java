@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Address;
@@ -46,7 +47,8 @@ final class InitCommand implements Callable<Integer> {
       names = "--class",
       paramLabel = "NAME",
       required = true,
-      description = "A class that the network has published, such as weather or gpu.")
+      description =
+          "A class that the network has published, such as weather or measured-bandwidth.")
   private String className = "";
 
   @Option(
@@ -64,11 +66,37 @@ final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    NetworkDescription network =
-        wallet
-            .description()
-            .orElseThrow(
-                () -> new ConfigProblem("Name the network with --network or $ASSAY_NETWORK."));
+    register(deviceClass ->
+        deviceClass.isMeasured()
+            ? "Let the oracles measure it with: assay device join --class %s --dir %s"
+                .formatted(className, folder.path())
+            : "Send its readings with: assay device send --dir %s --follow FILE"
+                .formatted(folder.path()));
+    return 0;
+  }
+
+  DeviceFolder folder() {
+    return folder;
+  }
+
+  WalletOptions wallet() {
+    return wallet;
+  }
+
+  /** The named class, from the device's folder if that exists. */
+  DeviceClass deviceClass() throws IOException {
+    DeviceClass found = folder.exists() ? folder.deviceClass() : wallet.read(this::publishedClass);
+    if (!found.name().equals(className)) {
+      throw new ConfigProblem(
+          "The device in %s has the class %s. Name a new folder with --dir."
+              .formatted(folder.path(), found.name()));
+    }
+    return found;
+  }
+
+  /** Registers the device, and ends its output with the user's next step. */
+  void register(Function<DeviceClass, String> nextStep) throws IOException {
+    NetworkDescription network = wallet.requireDescription();
     Optional<BigInteger> amount = Optional.ofNullable(stake).map(Amounts::parseDollars);
     DeviceClass deviceClass = wallet.read(this::publishedClass);
     wallet.progress(PUBLIC);
@@ -78,13 +106,13 @@ final class InitCommand implements Callable<Integer> {
         "device init " + key.address(),
         operation -> {
           BigInteger toStake = amount.orElse(BigInteger.valueOf(deviceClass.stakeMicros()));
-          boolean created = register(operation, key, deviceClass, toStake);
+          boolean created = registerOnChain(operation, key, deviceClass, toStake);
           save(operation.chain(), key.address(), deviceClass, network);
           String path = folder.path().toString();
           return result(
-              new Registered(key.address(), operation.account(), className, path, created));
+              new Registered(key.address(), operation.account(), className, path, created),
+              nextStep.apply(deviceClass));
         });
-    return 0;
   }
 
   private DeviceClass publishedClass(Chain chain) {
@@ -100,7 +128,7 @@ final class InitCommand implements Callable<Integer> {
   }
 
   /** Returns false if the device was registered already. */
-  private static boolean register(
+  private static boolean registerOnChain(
       Operation operation, Secp256k1.PrivateKey key, DeviceClass deviceClass, BigInteger amount) {
     Chain chain = operation.chain();
     DeviceCalls devices = chain.contracts().devices();
@@ -161,20 +189,20 @@ final class InitCommand implements Callable<Integer> {
     }
   }
 
-  private static WalletOptions.Result result(Registered it) {
+  private static WalletOptions.Result result(Registered it, String nextStep) {
     return new WalletOptions.Result(
         it,
         """
         device    %s%s
         class     %s
         provider  %s
-        Send its readings with: assay device send --dir %s --follow FILE\
+        %s\
         """
             .formatted(
                 it.device(),
                 it.created() ? "" : " (registered before)",
                 it.deviceClass(),
                 it.provider(),
-                it.folder()));
+                nextStep));
   }
 }

@@ -12,8 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongFunction;
 import network.assay.contracts.client.assay.Deployment;
-import network.assay.contracts.client.reports.ReportCalls;
-import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.service.ConfigProblem;
@@ -28,6 +26,7 @@ import network.assay.oracle.tools.device.source.ReadingSource;
 import network.assay.oracle.tools.device.source.ReplaySource;
 import network.assay.oracle.tools.device.source.StreamSource;
 import network.assay.oracle.tools.device.source.TraceParser;
+import network.assay.oracle.tools.device.trace.UserFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -111,12 +110,13 @@ final class SendCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     DeviceFolder.Settings settings = folder.settings();
     requireSensible(settings.network().deployment());
+    UserFiles.requireReadings(folder.deviceClass());
     TraceParser parser =
         new TraceParser(zone(), renames, settings.refuseDoubts().orElse(false), this::note);
-    Schedule schedule = new Schedule(settings.slotS(), settings.hourS());
+    Schedule schedule = settings.schedule();
     ChainClock clock = new ChainClock();
     BatchSender sender =
-        new BatchSender(schedule, domain(settings), folder.key(), folder.path(), clock);
+        new BatchSender(schedule, settings.domain(), folder.key(), folder.path(), clock);
     try (BatchTransport transport = transport(settings)) {
       LongFunction<DeviceClass> classes = classes();
       clock.observe(transport.beacon().timeS());
@@ -148,11 +148,6 @@ final class SendCommand implements Callable<Integer> {
     } catch (DateTimeException e) {
       throw new ConfigProblem("--zone must be such as UTC, +02:00 or Europe/Paris.", e);
     }
-  }
-
-  private static Eip712Domain domain(DeviceFolder.Settings settings) {
-    Deployment at = settings.network().deployment();
-    return Eip712Domain.assay(at.chainId(), at.find(ReportCalls.CONTRACT).orElseThrow());
   }
 
   private BatchTransport transport(DeviceFolder.Settings settings) throws IOException {

@@ -30,7 +30,7 @@ public final class RewardsCommand {
 
   private record Funded(Address distributor, BigInteger amount) {}
 
-  static RewardCalls calls(Chain chain) {
+  public static RewardCalls calls(Chain chain) {
     return RewardCalls.of(chain.contracts())
         .orElseThrow(() ->
             new ConfigProblem(

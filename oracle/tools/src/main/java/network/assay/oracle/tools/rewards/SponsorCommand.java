@@ -5,15 +5,13 @@ import static network.assay.contracts.service.Amounts.dollars;
 import java.math.BigInteger;
 import java.util.List;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.client.reports.RewardCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.rewards.Sponsorship;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.protocol.telemetry.MeasuredField;
 import network.assay.contracts.service.ConfigProblem;
-import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.Operation;
-import network.assay.contracts.service.wallet.Vault;
 import network.assay.contracts.service.wallet.WalletOptions;
 import network.assay.contracts.service.wallet.WalletOptions.Result;
 import picocli.CommandLine.Command;
@@ -29,7 +27,6 @@ import picocli.CommandLine.Parameters;
       "A tenth is the network's fee. Nothing is refunded: what a week leaves rolls forward."
     })
 final class SponsorCommand implements Runnable {
-  private static final String STEP = "sponsor";
 
   @Mixin private WalletOptions options = new WalletOptions();
 
@@ -47,62 +44,24 @@ final class SponsorCommand implements Runnable {
       description = "Spread it over this many weeks. Default: ${DEFAULT-VALUE}.")
   private int weeks = 4;
 
-  @Option(
-      names = "--provider",
-      paramLabel = "ADDRESS",
-      split = ",",
-      description = "A provider that may earn from it. Up to 64.")
-  private String[] providers = {};
-
-  @Option(
-      names = "--open",
-      description = "Admit every provider, including one that invents sensors.")
-  private boolean open;
+  @Mixin private SponsorTerms terms = new SponsorTerms();
 
   @Override
   public void run() {
     BigInteger amount = Units.baseUnits(dollars);
-    List<Address> named = List.of(providers).stream().map(Units::address).distinct().toList();
-    validate(amount, named);
+    List<Address> named = terms.providers(RewardCalls.PROVIDERS_MAX);
+    SponsorTerms.require(amount, weeks, RewardCalls.WEEKS_MAX);
     String command = "rewards sponsor %s %s %d %s".formatted(className, amount, weeks, named);
     options.run(command, operation -> sponsor(operation, amount, named));
   }
 
-  private void validate(BigInteger amount, List<Address> named) {
-    if (open != named.isEmpty()) {
-      throw new ConfigProblem(
-          "Either name the providers with --provider, or admit all with --open. Invented sensors"
-              + " can drain an open sponsorship.");
-    }
-    if (named.size() > RewardCalls.PROVIDERS_MAX) {
-      throw new ConfigProblem(
-          "Name at most %d providers, not %d.".formatted(RewardCalls.PROVIDERS_MAX, named.size()));
-    }
-    if (weeks < 1 || weeks > RewardCalls.WEEKS_MAX) {
-      throw new ConfigProblem(
-          "--weeks must be from 1 to %d, but is %d.".formatted(RewardCalls.WEEKS_MAX, weeks));
-    }
-    if (amount.compareTo(RewardCalls.SPONSORSHIP_MIN) < 0) {
-      throw new ConfigProblem(
-          "A sponsorship needs at least " + dollars(RewardCalls.SPONSORSHIP_MIN) + ".");
-    }
-  }
-
   private Result sponsor(Operation operation, BigInteger amount, List<Address> named) {
-    RewardCalls calls = RewardsCommand.calls(operation.chain());
-    if (!operation.isDone(STEP)) {
-      requirePublished(operation.chain());
-      new Vault(operation).ensureCredit(amount);
-      operation.send(
-          STEP,
-          "Paying " + dollars(amount) + ".",
-          id -> calls.sponsor(id, className, amount, weeks, named));
+    DeviceClass deviceClass = SponsorTerms.published(operation.chain(), className);
+    if (deviceClass.measures(MeasuredField.Quantity.FILES) && deviceClass.rewardField().isEmpty()) {
+      throw new ConfigProblem(
+          "Devices of " + className + " earn only for files. Sponsor one with assay storage add.");
     }
-    Sponsorship made =
-        calls.sponsorships().reversed().stream()
-            .filter(each -> each.sponsor().equals(operation.account()))
-            .findFirst()
-            .orElseThrow();
+    Sponsorship made = SponsorTerms.pay(operation, className, amount, weeks, named);
     return new Result(
         made,
         "Sponsorship %d pays %s to %s devices over %d week(s), after a fee of %s."
@@ -112,17 +71,5 @@ final class SponsorCommand implements Runnable {
                 className,
                 weeks,
                 dollars(amount.subtract(made.budget()))));
-  }
-
-  private void requirePublished(Chain chain) {
-    List<String> names =
-        ReportCalls.of(chain.contracts()).orElseThrow().classes(Long.MAX_VALUE).stream()
-            .map(DeviceClass::name)
-            .toList();
-    if (!names.contains(className)) {
-      throw new ConfigProblem(
-          "This network has no device class \"%s\". It has: %s."
-              .formatted(className, String.join(", ", names)));
-    }
   }
 }

@@ -12,14 +12,17 @@ import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.telemetry.SignedBatch;
 
 /**
  * A manifest and the ids of the batches that count under it.
  *
  * @param counted ordered by device, slot and digest; both batches of a conflict are included
+ * @param measurements those of each list that the manifest names
  */
-public record HourInputs(Manifest manifest, List<BatchId> counted) {
+public record HourInputs(
+    Manifest manifest, List<BatchId> counted, List<List<Measurement>> measurements) {
   /**
    * Bounds the memory of {@link #forEachDevice}: about 40 MB if every batch has the largest size.
    */
@@ -27,6 +30,12 @@ public record HourInputs(Manifest manifest, List<BatchId> counted) {
 
   public HourInputs {
     counted = List.copyOf(counted);
+    measurements = List.copyOf(measurements);
+  }
+
+  /** An hour without measurements. */
+  public HourInputs(Manifest manifest, List<BatchId> counted) {
+    this(manifest, counted, List.of());
   }
 
   /**
@@ -46,8 +55,11 @@ public record HourInputs(Manifest manifest, List<BatchId> counted) {
         require(source, "list", manifest.lists(), hashes).stream()
             .map(bytes -> BatchList.decode(bytes, domain))
             .toList();
+    List<List<Measurement>> measurements = lists.stream().map(BatchList::measurements).toList();
     return new HourInputs(
-        manifest, manifest.count(committeeOfEpoch.apply(manifest.epoch()), lists));
+        manifest,
+        manifest.count(committeeOfEpoch.apply(manifest.epoch()), lists),
+        measurements.stream().allMatch(List::isEmpty) ? List.of() : measurements);
   }
 
   /**

@@ -8,7 +8,8 @@ import java.util.Locale;
  * Consecutive readings that broke one rule, or are missing. The value and the limit are those of
  * the first of them.
  *
- * @param rule one of the seven rules, or {@code missing}, {@code conflict} or {@code malformed}
+ * @param rule one of the seven rules, or {@code missing}, {@code offline}, {@code conflict} or
+ *     {@code malformed}
  * @param untilMs the time of the last of the readings
  * @param source for {@code copy}, where the same readings were seen before; otherwise empty
  */
@@ -56,6 +57,7 @@ public record Deduction(
       case "speed" -> "moved %s m, limit %s m";
       case "flat" -> "constant for %s readings, limit %s";
       case "copy" -> "%s different values repeat %3$s, limit %2$s";
+      case "offline" -> "answered %s %% of the oracles' echoes";
       case "missing" -> "%s readings where %s are required";
       case "conflict" -> "%s different batches for one slot, limit %s";
       case "malformed" -> "%s unreadable batch, limit %s";

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -18,10 +19,12 @@ import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Feed;
 import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.HourGrade;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.protocol.telemetry.Proofs;
 import network.assay.contracts.protocol.telemetry.Readings;
 import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.protocol.telemetry.SignedBatch;
+import network.assay.contracts.protocol.telemetry.internal.Medians;
 
 /**
  * Scores an hour one device at a time, so that its batches need not be in memory together. The
@@ -34,6 +37,7 @@ public final class HourScorer {
   private final List<HourMemory> newestFirst;
   private final ProofJudge judge;
   private final HourMemory memory;
+  private final MeasuredHour measured;
   private final SortedMap<Address, PendingScore> pending = new TreeMap<>();
   private final Set<Address> confirmed = new HashSet<>();
 
@@ -60,6 +64,7 @@ public final class HourScorer {
             .toList();
     this.judge = judge;
     this.memory = new HourMemory(hour);
+    this.measured = new MeasuredHour(schedule, hour, this.classes);
   }
 
   /**
@@ -81,6 +86,16 @@ public final class HourScorer {
     }
   }
 
+  /**
+   * Adds the measurements of each list in the hour's manifest. Call it at most once.
+   *
+   * @param registry finds a device that is registered and active
+   */
+  public void addMeasurements(
+      List<List<Measurement>> lists, Function<Address, Optional<Device>> registry) {
+    measured.add(new Medians(lists), registry);
+  }
+
   /** Equals {@link HourMemory#of} over the batches that were added. */
   public HourMemory memory() {
     return memory;
@@ -93,19 +108,20 @@ public final class HourScorer {
     copies.flag(HourMemory.FINGERPRINTS);
     Peers peers = new Peers(pending.values());
     Set<Address> attested = new HashSet<>(attestedByPlatform.values());
-    List<DeviceScore> scores = new ArrayList<>();
+    List<DeviceScore> ofReadings = new ArrayList<>();
     pending.forEach((address, device) -> {
       HourGrade unattested = confirmed.contains(address) ? HourGrade.CONFIRMED : HourGrade.SIGNED;
       HourGrade grade = attested.contains(address) ? HourGrade.ATTESTED : unattested;
-      scores.add(device.score(schedule, hour, grade, peers.anomalyMilli(device)));
+      ofReadings.add(device.score(schedule, hour, grade, peers.anomalyMilli(device)));
     });
+    List<DeviceScore> scores = measured.applyTo(ofReadings);
     List<ClassAggregate> aggregates = new ArrayList<>();
     for (DeviceClass deviceClass : classes) {
       deviceClass
           .feeds()
           .forEach(f -> aggregate(deviceClass, f, scores).ifPresent(aggregates::add));
     }
-    return new HourScores(hour, scores, aggregates);
+    return new HourScores(hour, scores, aggregates, measured.scores());
   }
 
   private Address providerOf(Address device) {
@@ -140,7 +156,7 @@ public final class HourScorer {
 
   private static Optional<ClassAggregate> aggregate(
       DeviceClass deviceClass, Feed feed, List<DeviceScore> scores) {
-    Field field = deviceClass.fields().get(deviceClass.indexOf(feed.field()));
+    Field field = deviceClass.fieldOf(feed);
     long[] values =
         scores.stream()
             .filter(

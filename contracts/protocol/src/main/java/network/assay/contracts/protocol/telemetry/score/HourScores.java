@@ -14,11 +14,22 @@ import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.protocol.telemetry.SignedBatch;
 
-/** The scores of one hour. They depend only on the arguments of {@link #compute}. */
-public record HourScores(long hour, List<DeviceScore> devices, List<ClassAggregate> aggregates) {
+/** The scores of one hour. They depend only on what an {@link HourScorer} is given. */
+public record HourScores(
+    long hour,
+    List<DeviceScore> devices,
+    List<ClassAggregate> aggregates,
+    List<MeasuredScore> measured) {
   public HourScores {
     devices = devices.stream().sorted(Comparator.comparing(DeviceScore::device)).toList();
     aggregates = List.copyOf(aggregates);
+    measured =
+        measured.stream().sorted(Comparator.comparing(score -> score.median().device())).toList();
+  }
+
+  /** An hour without measurements. */
+  public HourScores(long hour, List<DeviceScore> devices, List<ClassAggregate> aggregates) {
+    this(hour, devices, aggregates, List.of());
   }
 
   /**
@@ -60,11 +71,12 @@ public record HourScores(long hour, List<DeviceScore> devices, List<ClassAggrega
   }
 
   /**
-   * The Merkle root of the devices' scores followed by one leaf of the hour and its aggregates, so
-   * that it covers every byte of {@link #encode}. An hour without devices has the root zero.
+   * The Merkle root of the devices' scores followed by one leaf of the hour, its aggregates and its
+   * measurements, so that it covers every byte of {@link #encode}. An hour without devices has the
+   * root zero.
    */
   public Bytes32 root() {
-    if (devices.isEmpty()) {
+    if (devices.isEmpty() && measured.isEmpty()) {
       return Bytes32.ZERO;
     }
     List<Bytes32> leaves = new ArrayList<>();

@@ -12,20 +12,29 @@ import network.assay.contracts.protocol.ByteReader;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.telemetry.HourGrade;
+import network.assay.contracts.protocol.telemetry.Measurement;
 
 /** The canonical bytes of an hour's scores: the summary, then each device's score. */
 final class ScoreCodec {
   private static final int VERSION = 1;
 
+  /** Used only for hours with measurements, so that other hours keep their roots. */
+  private static final int MEASURED_VERSION = 2;
+
   private ScoreCodec() {}
 
   static byte[] summary(HourScores scores) {
-    Bytes out = Bytes.start().u8(VERSION).u64(scores.hour()).u32(scores.devices().size());
+    int version = scores.measured().isEmpty() ? VERSION : MEASURED_VERSION;
+    Bytes out = Bytes.start().u8(version).u64(scores.hour()).u32(scores.devices().size());
     out.u16(scores.aggregates().size());
     for (ClassAggregate aggregate : scores.aggregates()) {
       text(out, aggregate.className());
       text(out, aggregate.feed());
       out.u64(aggregate.value()).u8(aggregate.decimals()).u32(aggregate.devices());
+    }
+    if (version == MEASURED_VERSION) {
+      out.u32(scores.measured().size());
+      scores.measured().forEach(score -> measured(out, score));
     }
     return out.toArray();
   }
@@ -39,8 +48,8 @@ final class ScoreCodec {
   static HourScores decode(byte[] bytes) {
     ByteReader in = new ByteReader(bytes);
     int version = in.u8();
-    if (version != VERSION) {
-      throw new ProtocolException("UNKNOWN_VERSION", "scores of version " + VERSION, version);
+    if (version != VERSION && version != MEASURED_VERSION) {
+      throw new ProtocolException("UNKNOWN_VERSION", "scores of version 1 or 2", version);
     }
     long hour = in.u64();
     int devices = in.length32(Integer.MAX_VALUE);
@@ -48,7 +57,9 @@ final class ScoreCodec {
         list(
             in.u16(),
             () -> new ClassAggregate(text(in), text(in), in.u64(), in.u8(), (int) in.u32()));
-    HourScores scores = new HourScores(hour, list(devices, () -> score(in)), aggregates);
+    int measuredDevices = version == VERSION ? 0 : in.length32(Integer.MAX_VALUE);
+    List<MeasuredScore> measured = list(measuredDevices, () -> measured(in));
+    HourScores scores = new HourScores(hour, list(devices, () -> score(in)), aggregates, measured);
     in.end();
     return scores;
   }
@@ -80,6 +91,17 @@ final class ScoreCodec {
         values(in),
         list(in.u8(), () -> deduction(in)),
         list(in.u8(), () -> deduction(in)));
+  }
+
+  private static void measured(Bytes out, MeasuredScore score) {
+    score.median().writeTo(out);
+    text(out, score.className()).u32(score.weight());
+    score.fileWeights().forEach(out::u32);
+  }
+
+  private static MeasuredScore measured(ByteReader in) {
+    Measurement median = Measurement.read(in);
+    return new MeasuredScore(median, text(in), in.u32(), list(median.files().size(), in::u32));
   }
 
   private static HourGrade grade(int code) {

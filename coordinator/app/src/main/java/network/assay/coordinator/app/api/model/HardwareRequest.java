@@ -8,10 +8,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.coordinator.app.json.Decimal;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.match.Hardware;
 import network.assay.coordinator.match.HardwareAsk;
+import network.assay.coordinator.match.LinkQuality;
 import network.assay.coordinator.match.OfferView;
 import network.assay.coordinator.match.OwnerAsk;
 import network.assay.coordinator.match.Tee;
@@ -30,7 +32,11 @@ public record HardwareRequest(
     @Nullable Boolean confirmed,
     @ArraySchema(maxItems = 16) @Nullable List<Address> avoid,
     @Nullable Address owner,
-    @ArraySchema(maxItems = OwnerAsk.NOT_MAX) @Nullable List<Address> notOwners) {
+    @ArraySchema(maxItems = OwnerAsk.NOT_MAX) @Nullable List<Address> notOwners,
+    @Schema(description = "Per thousand, as the oracles measured it over 24 hours")
+        @Nullable Decimal uptimeMin,
+    @Nullable Decimal downloadMinKbit,
+    @Nullable Decimal uploadMinKbit) {
   private static final Pattern CAPABILITY = Pattern.compile("([0-9]{1,2})\\.([0-9])");
 
   static HardwareAsk toAsk(@Nullable HardwareRequest request) {
@@ -62,7 +68,23 @@ public record HardwareRequest(
         (int) reputation,
         Boolean.TRUE.equals(confirmed),
         set(avoid),
-        new OwnerAsk(owner == null ? Address.ZERO : owner, set(notOwners)));
+        new OwnerAsk(owner == null ? Address.ZERO : owner, set(notOwners)),
+        link());
+  }
+
+  private LinkQuality link() {
+    var least =
+        new LinkQuality(
+            (int) Decimal.orElse(uptimeMin, 16, 0),
+            Decimal.orElse(downloadMinKbit, 32, 0),
+            Decimal.orElse(uploadMinKbit, 32, 0));
+    if (least.uptime() > Measurement.UPTIME_MAX
+        || Math.max(least.downloadKbit(), least.uploadKbit()) > Measurement.RATE_MAX_KBIT) {
+      throw invalid(
+          "hardware.uptimeMin must be at most %d, and a rate at most %d kbit/s."
+              .formatted(Measurement.UPTIME_MAX, Measurement.RATE_MAX_KBIT));
+    }
+    return least;
   }
 
   private static <T> Set<T> set(@Nullable List<T> list) {

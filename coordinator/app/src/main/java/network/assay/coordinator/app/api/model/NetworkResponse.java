@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Offer;
 import network.assay.coordinator.app.offers.OfferService;
 import network.assay.coordinator.app.store.NodeClaims;
 import network.assay.coordinator.match.Hardware;
+import network.assay.coordinator.match.LinkQuality;
 import org.jspecify.annotations.Nullable;
 
 /** The contracts, fee and standing offers of this coordinator. */
@@ -49,6 +50,10 @@ public record NetworkResponse(
       @Schema(minimum = "0", maximum = "1000") int reputation,
       NodeHardware hardware,
       boolean confirmed,
+      @Schema(
+              description =
+                  "As the oracles measured it, with the uptime per thousand over 24 hours; 0 if unknown")
+          LinkQuality measured,
       List<Bytes32> models) {
 
     public static OfferResponse of(OfferService.Shown shown) {
@@ -68,6 +73,7 @@ public record NetworkResponse(
           shown.view().reputation(),
           NodeHardware.of(shown.standing().says()),
           shown.view().hardware().confirmed(),
+          shown.view().link(),
           sorted(shown.standing().models()));
     }
   }

@@ -18,7 +18,18 @@ public final class UserFiles {
 
   /** A class that ships with Assay, or else a class file. */
   public static DeviceClass deviceClass(String nameOrFile) {
-    return DeviceClasses.builtIn(nameOrFile).orElseGet(() -> classFile(Path.of(nameOrFile)));
+    DeviceClass found =
+        DeviceClasses.builtIn(nameOrFile).orElseGet(() -> classFile(Path.of(nameOrFile)));
+    requireReadings(found);
+    return found;
+  }
+
+  public static void requireReadings(DeviceClass deviceClass) {
+    if (deviceClass.fields().isEmpty()) {
+      throw new IllegalArgumentException(
+          "The class %s has no readings, because the oracles measure it. Use assay device join."
+              .formatted(deviceClass.name()));
+    }
   }
 
   private static DeviceClass classFile(Path file) {
