@@ -1,16 +1,21 @@
 package network.assay.testchain.bench.telemetry;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.bench.report.PartResults;
+import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.bench.telemetry.agreement.AgreementBench;
 import network.assay.testchain.bench.telemetry.intake.IntakeBench;
+import network.assay.testchain.bench.telemetry.measured.DaySimulation;
+import network.assay.testchain.bench.telemetry.measured.LinkLab;
 import network.assay.testchain.bench.telemetry.recompute.RecomputeBench;
 import network.assay.testchain.bench.telemetry.traces.ScoringBench;
 import network.assay.testchain.bench.telemetry.traces.TracesBench;
@@ -30,6 +35,7 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
     AGREEMENT,
     INTAKE,
     RECOMPUTE,
+    WITNESSED,
   }
 
   @Option(
@@ -39,7 +45,9 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
       description = "Measure only these parts: ${COMPLETION-CANDIDATES}.")
   private Set<Part> parts = EnumSet.allOf(Part.class);
 
-  @Option(names = "--quick", description = "Use small sizes, which take seconds.")
+  @Option(
+      names = "--quick",
+      description = "Use small sizes, which take seconds, and no throttled links.")
   private boolean quick;
 
   @Option(
@@ -56,6 +64,8 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
               + "checkout.")
   private Path traces = Path.of(System.getProperty("assay.home", "."), "../shared/data");
 
+  private final Map<String, String> peers = new LinkedHashMap<>();
+
   @Override
   protected BenchReport measure(Path folder) throws Exception {
     DevnetLogging.to(folder.resolve("assay.log"));
@@ -70,7 +80,7 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
         BenchReport.machine(settings),
         Map.of(),
         results.figures(),
-        Map.of(),
+        peers,
         results.goals());
   }
 
@@ -81,8 +91,20 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
       case SCORING -> ScoringBench.measure(quick ? 200 : 10_000, progress(), results);
       case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
       case INTAKE -> IntakeBench.measure(quick, folder, progress(), results);
+      case WITNESSED -> measureWitnessed(folder, results);
       case RECOMPUTE ->
           RecomputeBench.measure(quick ? 130 : 1_000, seed, folder, progress(), results);
+    }
+  }
+
+  private void measureWitnessed(Path folder, PartResults results)
+      throws IOException, InterruptedException {
+    DaySimulation.measure(quick ? 20 : 1_000, seed, progress(), results);
+    if (!quick) {
+      Results links = LinkLab.measure(folder);
+      links.figures().forEach(results::figure);
+      links.goals().forEach(results::goal);
+      peers.putAll(links.peers());
     }
   }
 }
