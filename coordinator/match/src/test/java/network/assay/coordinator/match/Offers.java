@@ -143,7 +143,7 @@ final class Offers {
         offer.volumeMax(),
         offer.concurrentMax(),
         hardware.cards(),
-        randomLink(random));
+        randomLink(random).max(randomLink(random)).max(randomLink(random)));
   }
 
   private static LinkQuality randomLink(Random random) {
@@ -169,7 +169,7 @@ final class Offers {
             random.nextInt(4) == 0,
             Set.of(),
             randomOwners(random),
-            random.nextInt(4) == 0 ? randomLink(random) : LinkQuality.NONE);
+            random.nextInt(8) == 0 ? randomLink(random) : LinkQuality.NONE);
     return new Request(
             0,
             random.nextInt(3) > 0 ? Bytes32.ZERO : CLASS_A,
