@@ -60,9 +60,13 @@ public record Sponsorship(
         : Optional.empty();
   }
 
+  /** The providers without the entries that name a file. */
+  public List<Address> namedProviders() {
+    return providers.subList(file().isPresent() ? FILE_ENTRIES : 0, providers.size());
+  }
+
   public boolean admits(Address provider) {
-    List<Address> named =
-        providers.subList(file().isPresent() ? FILE_ENTRIES : 0, providers.size());
+    List<Address> named = namedProviders();
     return named.isEmpty() || named.contains(provider);
   }
 

@@ -60,7 +60,7 @@ record Statement(Address account, List<Row> rewards, List<Budget> sponsorships) 
         sponsorship.className(),
         sponsorship.budget().subtract(spent),
         (sponsorship.firstWeek() + sponsorship.weeks()) * weekS,
-        sponsorship.providers());
+        sponsorship.namedProviders());
   }
 
   static String nameOf(Distributor distributor) {
