@@ -21,7 +21,7 @@ export const SHARDS = {
   soak: { about: "a network under continual faults", classes: /\.SoakTest/ },
   guides: { about: "the manual's commands", classes: /\.acceptance\.guides\./ },
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
-  vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.CheckpointsTest/ },
+  vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.(Tuned)?CheckpointsTest/ },
   clients: { about: "coding agents and agent frameworks", classes: /\.OtherClientsTest/ },
   programs: { about: "fine-tuning with PyTorch, and rendering with Blender", classes: /ProgramsTest/ },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },

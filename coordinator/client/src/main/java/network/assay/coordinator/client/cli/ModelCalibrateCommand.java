@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.ConsumerException;
@@ -43,7 +44,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "HUB_ID[@REVISION], or with --check a listed model's name or id.")
+      description = "HUB_ID[@REVISION] or a folder, or with --check a listed model's name or id.")
   private String model = "";
 
   @Option(
@@ -93,10 +94,18 @@ final class ModelCalibrateCommand implements Callable<Integer> {
           "UNKNOWN_MODEL",
           model + " is not a checkpoint. Each oracle checks the bands of other models itself.");
     }
+    ModelStore store = ModelStore.standard();
+    Consumer<String> progress = ModelCommands.progress(spec);
     Reproduction found =
-        ModelStore.standard()
-            .checkpoints()
-            .reproduce(listed, checkpoint.listing(), ModelCommands.progress(spec));
+        listed.source().repository().isEmpty()
+            ? store
+                .checkpoints()
+                .reproduce(
+                    listed,
+                    store.pullCheckpoint(listed, Optional.empty(), progress).toString(),
+                    checkpoint.listing(),
+                    progress)
+            : store.checkpoints().reproduce(listed, checkpoint.listing(), progress);
     String verdict =
         found.problems().isEmpty() ? "SOUND" : "NOT SOUND: " + String.join(" ", found.problems());
     ConsumerCommand.print(

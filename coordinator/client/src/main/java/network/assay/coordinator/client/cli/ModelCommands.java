@@ -208,6 +208,17 @@ final class ModelCommands implements Runnable {
           Optional<Path> from) {
     ListedModel model = listed(options, endpoint, name);
     ModelStore store = ModelStore.standard();
+    if (model.manifest().isCheckpoint() && model.manifest().source().repository().isEmpty()) {
+      String folder = store.pullCheckpoint(model.manifest(), from, progress(spec)).toString();
+      ConsumerCommand.print(
+          spec,
+          options.json(),
+          new TreeMap<>(
+              Map.of("model", model.id().hex(), "name", model.manifest().name(), "folder", folder)),
+          "The checkpoint is in %s%nServe it with: vllm serve FOLDER %s"
+              .formatted(folder, String.join(" ", ServeCommand.PROVIDER_FLAGS)));
+      return 0;
+    }
     LocalModel local =
         from.isPresent() && !model.manifest().isCheckpoint()
             ? store.loadFrom(model.manifest(), from.get(), progress(spec))

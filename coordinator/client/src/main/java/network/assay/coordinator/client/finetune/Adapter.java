@@ -63,6 +63,24 @@ final class Adapter {
     }
   }
 
+  /**
+   * A layer that the files store under another name would otherwise be left untuned without notice.
+   */
+  static void requireFits(Path adapter, List<Path> base) {
+    try (SafeTensors lora = SafeTensors.open(List.of(adapter));
+        SafeTensors weights = SafeTensors.open(base)) {
+      for (String name : lora.names()) {
+        String tensor = name.replaceFirst("^base_model\\.model\\.", "").replace(A, ".weight");
+        if (name.endsWith(A) && !weights.names().contains(tensor)) {
+          throw new ModelException(
+              "The base model's files have no tensor "
+                  + tensor
+                  + ". Merge the adapter with PEFT, and list that folder with assay models add FOLDER --checkpoint.");
+        }
+      }
+    }
+  }
+
   /** Writes one file of the base model with the adapter added, in the same number format. */
   static void merge(Path adapter, Path base, Path target) throws IOException {
     try (SafeTensors lora = SafeTensors.open(List.of(adapter));

@@ -196,6 +196,11 @@ public record FineTuning(
     return program.about().getOrDefault("model", "");
   }
 
+  /** The base model as {@code HUB_ID@REVISION}. */
+  String base() {
+    return model() + "@" + revision();
+  }
+
   String revision() {
     return program.about().getOrDefault("revision", "main");
   }

@@ -65,6 +65,10 @@ public final class CalibrationPrompts {
         .toList();
   }
 
+  public static Call question(String text, int answerTokens) {
+    return call(Optional.empty(), text, answerTokens);
+  }
+
   public static Call aboutPicture(int seed, int answerTokens) {
     ArrayNode parts = JsonNodeFactory.instance.arrayNode();
     parts.addObject().put("type", "image_url").putObject("image_url").put("url", picture(seed));

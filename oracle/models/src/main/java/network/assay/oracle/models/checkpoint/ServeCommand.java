@@ -2,6 +2,7 @@ package network.assay.oracle.models.checkpoint;
 
 import java.util.List;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
 
 /**
  * The commands that start stock vLLM for a listed checkpoint. Errors and {@code init} print them.
@@ -24,6 +25,10 @@ public final class ServeCommand {
   }
 
   private static String command(Manifest manifest, List<String> flags) {
+    if (manifest.source().repository().isEmpty()) {
+      return "vllm serve FOLDER %s, with the folder that \"assay models pull %s\" prints"
+          .formatted(String.join(" ", flags), ManifestJson.id(manifest).hex());
+    }
     return "vllm serve %s --revision %s %s"
         .formatted(
             manifest.source().repository(), manifest.source().revision(), String.join(" ", flags));

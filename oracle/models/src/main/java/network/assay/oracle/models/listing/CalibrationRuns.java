@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.chat.Sampling;
@@ -78,6 +79,29 @@ final class CalibrationRuns {
     this.files = files;
     this.folder = folder;
     this.progress = progress;
+  }
+
+  private CalibrationRuns(
+      CalibrationRuns other, List<Call> calls, Supplier<Map<String, Path>> files) {
+    this.model = other.model;
+    this.calls = calls;
+    this.codec = other.codec;
+    this.options = other.options;
+    this.files = files;
+    this.folder = other.folder;
+    this.progress = other.progress;
+  }
+
+  /** The same with these questions before the protocol's own. */
+  CalibrationRuns withQuestions(List<String> questions) {
+    Stream<Call> first =
+        questions.stream().map(question -> CalibrationPrompts.question(question, ANSWER_TOKENS));
+    return new CalibrationRuns(this, Stream.concat(first, calls.stream()).toList(), files);
+  }
+
+  /** The same prompts for other weights with the same tokenizer. */
+  CalibrationRuns withFiles(Supplier<Map<String, Path>> others) {
+    return new CalibrationRuns(this, calls, others);
   }
 
   /** Answers every prompt in one batch, as a provider would. */

@@ -56,8 +56,7 @@ public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate d
     RendererProbe probe = RendererProbe.of(renderer);
     if (!probe.model().path("generates").asBoolean() || probe.renderings().isEmpty()) {
       throw new ModelException(
-          files.repository()
-              + " is not a chat model: it generates no text, or has no chat template.");
+          files.name() + " is not a chat model: it generates no text, or has no chat template.");
     }
     ModelConfig config = new ModelConfig(files.json(PublishedFiles.CONFIG));
     AddedTokens added =
@@ -83,7 +82,7 @@ public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate d
             config.experts());
     Manifest manifest =
         new Manifest(
-            files.repository(),
+            files.name(),
             probe.model().path("reads_images").asBoolean()
                 ? Manifest.VISION_CHECKPOINT
                 : Manifest.CHECKPOINT,

@@ -75,14 +75,14 @@ public record CheckpointListing(Hub hub, Path folder) {
   }
 
   /**
-   * Calibrates {@code HUB_ID[@REVISION]}, or returns an earlier result, so that the model keeps its
-   * id.
+   * Calibrates a folder or {@code HUB_ID[@REVISION]}, or returns an earlier result, so that the
+   * model keeps its id.
    */
   public Report calibrate(String source, ListingOptions options, Consumer<String> progress) {
     PublishedFiles files = PublishedFiles.of(hub, source, progress);
     Parsers parsers = CheckpointDraft.of(files, options, LocalDate.EPOCH).parsers();
     Path own =
-        folderOf(List.of(files.repository(), files.commit(), parsers, options.honestSetups()));
+        folderOf(List.of(files.repository(), files.version(), parsers, options.honestSetups()));
     Path kept = own.resolve("report.json");
     return locked(
         own,
@@ -105,8 +105,11 @@ public record CheckpointListing(Hub hub, Path folder) {
    */
   public Manifest adopt(String source, Report report, Consumer<String> progress) {
     Manifest manifest = report.manifest();
-    String pinned = source.contains("@") ? source : source + "@" + manifest.source().revision();
-    if (!manifest.isCheckpoint() || !pinned.startsWith(manifest.source().repository() + "@")) {
+    boolean isLocal = manifest.source().repository().isEmpty();
+    String pinned =
+        isLocal || source.contains("@") ? source : source + "@" + manifest.source().revision();
+    if (!manifest.isCheckpoint()
+        || !(isLocal || pinned.startsWith(manifest.source().repository() + "@"))) {
       throw new ModelException(
           "The calibration is for " + manifest.source().repository() + ", not for " + source + ".");
     }
@@ -122,7 +125,13 @@ public record CheckpointListing(Hub hub, Path folder) {
    */
   public Reproduction reproduce(
       Manifest listed, ListingOptions options, Consumer<String> progress) {
-    String source = listed.source().repository() + "@" + listed.source().revision();
+    return reproduce(
+        listed, listed.source().repository() + "@" + listed.source().revision(), options, progress);
+  }
+
+  /** The same with the files of this folder or commit. */
+  public Reproduction reproduce(
+      Manifest listed, String source, ListingOptions options, Consumer<String> progress) {
     requireEngine(source, options);
     PublishedFiles files = PublishedFiles.of(hub, source, progress);
     files.requireListedBy(listed);
@@ -145,6 +154,33 @@ public record CheckpointListing(Hub hub, Path folder) {
                         model.manifest(),
                         Calibration.measure(runs, files, options),
                         runs)));
+  }
+
+  /**
+   * Measures how far a tuned checkpoint's answers to these questions, and to general ones, lie from
+   * its base.
+   */
+  public BaseDistance compare(
+      String tuned,
+      PublishedFiles base,
+      List<String> questions,
+      ListingOptions options,
+      Consumer<String> progress) {
+    PublishedFiles files = PublishedFiles.of(hub, tuned, progress);
+    Path own = folderOf(List.of(files.version(), base.version(), questions));
+    return locked(
+        own,
+        () ->
+            withRuns(
+                CheckpointDraft.of(files, options, date(own)),
+                options,
+                own,
+                progress,
+                (_, runs) ->
+                    BaseDistance.measure(
+                        runs.withQuestions(questions),
+                        questions.size(),
+                        () -> base.download(hub, progress))));
   }
 
   private Report measure(

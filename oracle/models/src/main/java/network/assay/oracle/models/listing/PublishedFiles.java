@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -16,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestRules;
@@ -28,13 +30,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A checkpoint's files at one commit of the hub.
+ * A checkpoint's files at one commit of the hub, or in a folder.
  *
+ * @param repository empty for a folder, as is the commit
  * @param small everything that a renderer reads, by relative path
  * @param weights with the hashes that the hub states, so that none has to be downloaded
+ * @param folder where the weights are, if not on the hub
  */
 public record PublishedFiles(
-    String repository, String commit, Map<String, Path> small, List<ModelFile> weights) {
+    String repository,
+    String commit,
+    Map<String, Path> small,
+    List<ModelFile> weights,
+    Optional<Path> folder) {
   static final String CONFIG = "config.json";
   static final String TOKENIZER = "tokenizer.json";
 
@@ -43,10 +51,16 @@ public record PublishedFiles(
       Pattern.compile(
           "(config|generation_config|tokenizer|tokenizer_config|special_tokens_map|added_tokens|chat_template|(video_)?preprocessor_config|processor_config)\\.json|(additional_chat_templates/)?[\\w.-]+\\.jinja");
 
+  /** Mistral's repositories hold their weights a second time, in that publisher's own format. */
+  private static final Pattern SHARD = Pattern.compile("(?!consolidated)[\\w.+-]+\\.safetensors");
+
   private static final String INDEX = "model.safetensors.index.json";
   private static final long SMALL_BYTES_MAX = 64 << 20;
 
-  /** Downloads the small files of {@code HUB_ID[@REVISION]}, and looks up the weights. */
+  /**
+   * Reads a folder, or downloads the small files of {@code HUB_ID[@REVISION]} and looks up its
+   * weights.
+   */
   public static PublishedFiles of(Hub hub, String source, Consumer<String> progress) {
     return find(hub, source, progress)
         .orElseThrow(() ->
@@ -56,21 +70,19 @@ public record PublishedFiles(
   }
 
   static Optional<PublishedFiles> find(Hub hub, String source, Consumer<String> progress) {
+    if (new File(source).isDirectory()) {
+      return inFolder(Path.of(source).toAbsolutePath().normalize());
+    }
     String[] parts = source.split("@", 2);
     String repository = parts[0];
     if (!ManifestRules.isHubId(repository) || new File(source).exists()) {
       throw new ModelException(
-          "A checkpoint is listed from the model hub, as OWNER/NAME[@REVISION].");
+          "A checkpoint is listed from a folder, or from the model hub as OWNER/NAME[@REVISION].");
     }
     Hub.Snapshot snapshot =
         hub.resolve(repository, parts.length == 2 ? parts[1] : "main", progress);
     List<String> listing = snapshot.listing();
-    // Mistral's repositories hold their weights a second time, in that publisher's own format.
-    List<String> shards =
-        listing.stream()
-            .filter(path -> path.matches("(?!consolidated)[\\w.+-]+\\.safetensors"))
-            .toList();
-    if (shards.isEmpty() || !listing.containsAll(List.of(CONFIG, TOKENIZER))) {
+    if (!isCheckpoint(listing)) {
       return Optional.empty();
     }
     Map<String, Path> small = new TreeMap<>();
@@ -79,17 +91,64 @@ public record PublishedFiles(
         .forEach(path ->
             small.put(
                 path, hub.file(repository, snapshot.commit(), path, SMALL_BYTES_MAX, progress)));
-    Stream<String> index = listing.contains(INDEX) ? Stream.of(INDEX) : Stream.of();
+
     return Optional.of(
         new PublishedFiles(
             repository,
             snapshot.commit(),
             small,
-            Stream.concat(shards.stream(), index)
+            weightPaths(listing)
                 .gather(
                     Gatherers.mapConcurrent(
                         8, path -> hub.describe(repository, snapshot.commit(), path, progress)))
-                .toList()));
+                .toList(),
+            Optional.empty()));
+  }
+
+  private static Optional<PublishedFiles> inFolder(Path folder) {
+    try {
+      List<String> listing = CacheFiles.list(folder).stream().sorted().toList();
+      if (!isCheckpoint(listing)) {
+        return Optional.empty();
+      }
+      Map<String, Path> small = new TreeMap<>();
+      listing.stream()
+          .filter(SMALL.asMatchPredicate())
+          .forEach(path -> small.put(path, folder.resolve(path)));
+      List<ModelFile> weights = new ArrayList<>();
+      for (String path : weightPaths(listing).toList()) {
+        weights.add(FileHashes.describe(path, folder.resolve(path)));
+      }
+      return Optional.of(new PublishedFiles("", "", small, weights, Optional.of(folder)));
+    } catch (IOException e) {
+      throw new ModelException("The folder " + folder + " cannot be read: " + e, e);
+    }
+  }
+
+  private static boolean isCheckpoint(List<String> listing) {
+    return listing.stream().anyMatch(SHARD.asMatchPredicate())
+        && listing.containsAll(List.of(CONFIG, TOKENIZER));
+  }
+
+  private static Stream<String> weightPaths(List<String> listing) {
+    return Stream.concat(
+        listing.stream().filter(SHARD.asMatchPredicate()), listing.stream().filter(INDEX::equals));
+  }
+
+  public static boolean isWeights(ModelFile file) {
+    return SHARD.matcher(file.path()).matches() || file.path().equals(INDEX);
+  }
+
+  /**
+   * A folder's name is left out, so that a calibration holds no path. Its lister names the model.
+   */
+  String name() {
+    return folder.isPresent() ? "checkpoint" : repository;
+  }
+
+  /** Changes with the files' content. */
+  String version() {
+    return folder.isPresent() ? source().toString() : commit;
   }
 
   /** Whether a manifest may name this file as a source. Such files are data, and never code. */
@@ -97,9 +156,13 @@ public record PublishedFiles(
     return SMALL.matcher(file.path()).matches() && file.bytes() <= SMALL_BYTES_MAX;
   }
 
+  /** Without a commit that lists the weights, the manifest must name them too. */
   Manifest.Source source() {
+    Stream<ModelFile> unlisted = folder.isPresent() ? weights.stream() : Stream.of();
     return new Manifest.Source(
-        repository, commit, small.keySet().stream().map(this::describe).toList());
+        repository,
+        commit,
+        Stream.concat(small.keySet().stream().map(this::describe), unlisted).toList());
   }
 
   /**
@@ -123,8 +186,11 @@ public record PublishedFiles(
   public void requireListedBy(Manifest manifest) {
     if (!manifest.source().equals(source()) || !manifest.files().equals(roles())) {
       throw new ModelException(
-          "The manifest does not pin the files that %s publishes at commit %s."
-              .formatted(repository, commit));
+          "The manifest does not pin the files "
+              + folder
+                  .map(path -> "in " + path)
+                  .orElse("that " + repository + " publishes at commit " + commit)
+              + ".");
     }
   }
 
@@ -136,7 +202,12 @@ public record PublishedFiles(
   public Map<String, Path> download(Hub hub, Consumer<String> progress) {
     Map<String, Path> all = new TreeMap<>(small);
     weights.forEach(file ->
-        all.put(file.path(), hub.file(repository, commit, file.path(), file.bytes(), progress)));
+        all.put(
+            file.path(),
+            folder
+                .map(path -> path.resolve(file.path()))
+                .orElseGet(
+                    () -> hub.file(repository, commit, file.path(), file.bytes(), progress))));
     return all;
   }
 
@@ -147,7 +218,7 @@ public record PublishedFiles(
           ? JsonMapper.shared().readTree(small.get(path))
           : JsonMapper.shared().missingNode();
     } catch (JacksonException e) {
-      throw new ModelException("The file " + path + " of " + repository + " is not valid JSON.", e);
+      throw new ModelException("The file " + path + " of " + name() + " is not valid JSON.", e);
     }
   }
 

@@ -110,7 +110,7 @@ public final class ModelImport {
    * Whether an importer accepts the model's small files. A failed download throws, and so decides
    * nothing.
    */
-  private boolean converts(String source, Consumer<String> progress) {
+  public boolean converts(String source, Consumer<String> progress) {
     try {
       ModelSource opened = ModelSource.open(source, store.hub(), progress);
       return folder.exclusively(

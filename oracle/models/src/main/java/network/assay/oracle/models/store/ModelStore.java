@@ -62,7 +62,11 @@ public final class ModelStore {
   /** All files of a model, with every hash checked. May take minutes the first time. */
   public LocalModel load(Manifest manifest, Consumer<String> progress) {
     if (manifest.isCheckpoint()) {
-      return loadSmallFiles(manifest, manifest.source().files(), progress);
+      List<ModelFile> small =
+          manifest.source().files().stream()
+              .filter(file -> !PublishedFiles.isWeights(file))
+              .toList();
+      return loadSmallFiles(manifest, small, progress);
     }
     try {
       requirePublished(manifest);
@@ -143,12 +147,14 @@ public final class ModelStore {
               manifest, "Its source file " + file.path() + " is not one that a renderer reads.");
         }
         Path path =
-            hub.file(
-                manifest.source().repository(),
-                manifest.source().revision(),
-                file.path(),
-                file.bytes(),
-                progress);
+            manifest.source().repository().isEmpty()
+                ? new LocalCheckpoints(folder, hub).file(manifest, file, Optional.empty(), progress)
+                : hub.file(
+                    manifest.source().repository(),
+                    manifest.source().revision(),
+                    file.path(),
+                    file.bytes(),
+                    progress);
         if (!FileHashes.matches(path, file)) {
           throw mismatch(manifest, "The source files have other hashes than the manifest states.");
         }
@@ -161,6 +167,19 @@ public final class ModelStore {
       throw folder.failed(e);
     }
     return new LocalModel(manifest, paths);
+  }
+
+  /**
+   * Stores a checkpoint that is not on the hub, and returns the folder for its vLLM.
+   *
+   * @param copy a folder with its files; without one, they come from the mirror
+   */
+  public Path pullCheckpoint(Manifest manifest, Optional<Path> copy, Consumer<String> progress) {
+    try {
+      return new LocalCheckpoints(folder, hub).pull(manifest, copy, progress);
+    } catch (IOException e) {
+      throw folder.failed(e);
+    }
   }
 
   /** Lists checkpoints, and keeps their calibrations in this store. */
@@ -257,9 +276,7 @@ public final class ModelStore {
   private Map<String, Path> download(Manifest manifest, Path scratch, Consumer<String> progress)
       throws IOException {
     if (manifest.source().repository().isEmpty() && !hub.hasMirror()) {
-      throw new ModelException(
-          "%s was added from local files. Set ASSAY_MODEL_MIRROR to a coordinator that has them, or get them from its registrar and run \"./assay models pull %s --from PATH\"."
-              .formatted(manifest.name(), manifest.name()));
+      throw LocalCheckpoints.noSource(manifest.name());
     }
     if (mismatches.containsKey(manifest)) {
       throw new ModelException(mismatches.get(manifest));

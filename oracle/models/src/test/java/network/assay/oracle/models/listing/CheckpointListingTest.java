@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -266,5 +267,38 @@ class CheckpointListingTest {
                         .flatMap(model -> Stream.of(model.architecture(), model.quantization())))
                 .filter(name -> !name.isEmpty() && !name.endsWith(":"))
                 .toList());
+  }
+
+  @Test
+  void aCheckpointFromAFolderPinsItsWeightsAndIsPulledWithoutItsCode(@TempDir Path own)
+      throws IOException {
+    for (String name :
+        List.of("config.json", "tokenizer.json", "model.safetensors", "modeling.py")) {
+      Files.writeString(own.resolve(name), name);
+    }
+    PublishedFiles files = PublishedFiles.of(hub, own.toString(), _ -> {});
+    Manifest manifest =
+        new Manifest(
+            "tuned",
+            Manifest.CHECKPOINT,
+            "bf16",
+            1,
+            files.source(),
+            files.roles(),
+            Map.of(),
+            Map.of(),
+            Map.of());
+    assertThatThrownBy(() -> store.load(manifest, _ -> {}))
+        .hasMessageContaining("ASSAY_MODEL_MIRROR");
+
+    Files.writeString(own.resolve("model.safetensors"), "other weights");
+    assertThatThrownBy(() -> store.pullCheckpoint(manifest, Optional.of(own), _ -> {}))
+        .hasMessageContaining("another hash");
+
+    Files.writeString(own.resolve("model.safetensors"), "model.safetensors");
+    assertThat(CacheFiles.list(store.pullCheckpoint(manifest, Optional.of(own), _ -> {})))
+        .containsExactlyInAnyOrder("config.json", "tokenizer.json", "model.safetensors");
+    assertThat(store.load(manifest, _ -> {}).paths())
+        .containsOnlyKeys("config.json", "tokenizer.json", Manifest.TOKENIZER);
   }
 }

@@ -149,7 +149,8 @@ class TemplatesTest {
     for (Map.Entry<String, String> file : texts.entrySet()) {
       small.put(file.getKey(), Files.writeString(folder.resolve(file.getKey()), file.getValue()));
     }
-    return new PublishedFiles(base.repository(), base.commit(), small, base.weights());
+    return new PublishedFiles(
+        base.repository(), base.commit(), small, base.weights(), Optional.empty());
   }
 
   @ParameterizedTest

@@ -1,0 +1,66 @@
+package network.assay.oracle.models.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.contracts.service.CacheFiles;
+import network.assay.oracle.inference.files.FileHashes;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.ModelFile;
+import network.assay.oracle.models.hub.Hub;
+import network.assay.oracle.models.listing.PublishedFiles;
+
+/** The files of checkpoints that are not on the hub, such as tuned ones. */
+record LocalCheckpoints(StoreFolder store, Hub hub) {
+  /** Stores all files, and returns a folder with them that vLLM can serve. */
+  Path pull(Manifest manifest, Optional<Path> copy, Consumer<String> progress) throws IOException {
+    Path folder = store.root().resolve("checkpoints").resolve(ManifestJson.id(manifest).hex());
+    for (ModelFile file : manifest.source().files()) {
+      if (!PublishedFiles.isSmall(file) && !PublishedFiles.isWeights(file)) {
+        throw new ModelException(
+            "The file " + file.path() + " is not one that a checkpoint may have.");
+      }
+      Path stored = file(manifest, file, copy, progress);
+      Path link = folder.resolve(file.path());
+      if (!Files.isSymbolicLink(link)) {
+        Files.createSymbolicLink(link, CacheFiles.createParent(link).relativize(stored));
+      }
+    }
+    PublishedFiles.of(hub, folder.toString(), progress).requireListedBy(manifest);
+    return folder;
+  }
+
+  /** One checked file: from the store, or else from the copy or the mirror. */
+  Path file(Manifest manifest, ModelFile file, Optional<Path> copy, Consumer<String> progress)
+      throws IOException {
+    return store.exclusively(
+        file.sha256(),
+        scratch -> {
+          if (FileHashes.matches(store.path(file), file)) {
+            return store.path(file);
+          }
+          if (copy.isEmpty() && !hub.hasMirror()) {
+            throw noSource(ManifestJson.id(manifest).hex());
+          }
+          Path found =
+              copy.isPresent()
+                  ? copy.get().resolve(file.path())
+                  : hub.mirrored(file, scratch, progress);
+          if (!FileHashes.matches(found, file)) {
+            throw new ModelException(
+                found + " is missing, or has another hash than the manifest states.");
+          }
+          return store.add(found, file, scratch);
+        });
+  }
+
+  static ModelException noSource(String model) {
+    return new ModelException(
+        "%s was added from local files. Set ASSAY_MODEL_MIRROR to a coordinator that has them, or get them from its registrar and run \"./assay models pull %s --from PATH\"."
+            .formatted(model, model));
+  }
+}
