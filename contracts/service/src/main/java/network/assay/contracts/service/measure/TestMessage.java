@@ -1,6 +1,8 @@
 package network.assay.contracts.service.measure;
 
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -13,7 +15,6 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.StructType;
-import network.assay.oracle.verify.attest.Hashes;
 
 /**
  * One WebSocket message of an oracle. A device answers each in order, or refuses it with no bytes.
@@ -73,7 +74,11 @@ public sealed interface TestMessage {
 
     @Override
     public byte[] answer() {
-      return Hashes.sha256(data);
+      try {
+        return MessageDigest.getInstance("SHA-256").digest(data);
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("This Java runtime has no SHA-256.", e);
+      }
     }
 
     @Override
