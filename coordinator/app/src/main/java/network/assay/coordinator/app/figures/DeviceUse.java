@@ -4,19 +4,18 @@ import java.math.BigInteger;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.store.Transaction;
 
-/**
- * The time and pay of each device that was on offer or had a settled job in a span. It is read once
- * for all figures, because {@code network_time} is their slowest query.
- */
+/** The time and pay of each device that was on offer or had a settled job in a span. */
 final class DeviceUse {
   private static final String QUERY =
       """
-      SELECT device_class, seen_s, busy_s, sold_seen_s, coalesce(paid, 0) AS paid
-        FROM network_time(?,?)
+      SELECT device, device_class, coalesce(paid, 0) AS paid
+        FROM unnest(?::bytea[]) seen(device)
         FULL JOIN (SELECT device, sum(paid) AS paid FROM network_settled
                     WHERE ended_s>=? AND ended_s<? AND is_accepted GROUP BY device) s USING (device)
         LEFT JOIN network_devices USING (device)
@@ -36,16 +35,19 @@ final class DeviceUse {
   }
 
   static DeviceUse of(Transaction tx, Span span) {
+    Map<Address, Figures.Time> times = DeviceTimes.of(tx, span, null);
+    byte[][] seen = times.keySet().stream().map(Address::toArray).toArray(byte[][]::new);
     return new DeviceUse(
-        tx.sql(QUERY, span.fromS(), span.toS(), span.fromS(), span.toS())
-            .query((row, _) -> read(row))
-            .list());
+        tx.sql(QUERY, seen, span.fromS(), span.toS()).query((row, _) -> read(row, times)).list());
   }
 
-  private static Row read(ResultSet row) throws SQLException {
+  private static Row read(ResultSet row, Map<Address, Figures.Time> times) throws SQLException {
     return new Row(
         Optional.ofNullable(row.getBytes("device_class")).map(Bytes32::of),
-        Figures.time(row),
+        Optional.ofNullable(row.getBytes("device"))
+            .map(Address::of)
+            .map(times::get)
+            .orElse(DeviceTimes.NONE),
         row.getBigDecimal("paid").toBigIntegerExact());
   }
 

@@ -117,10 +117,6 @@ public record Figures(
         InferenceRows.refunded(tx, span));
   }
 
-  static Time time(ResultSet row) throws SQLException {
-    return new Time(row.getLong("seen_s"), row.getLong("busy_s"), row.getLong("sold_seen_s"));
-  }
-
   private static List<OfClass> classes(Transaction tx, Span span, DeviceUse use) {
     return tx.sql(
             "SELECT c.*, s.* FROM (SELECT d.device_class, count(*) AS nodes,"

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.figures;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -31,9 +32,7 @@ public record NodeLine(
     InferenceSales inference) {
 
   private static final String PAGE =
-      "SELECT d.*, t.*, s.*, l.*, i.* FROM network_devices d"
-          + " LEFT JOIN (SELECT device AS seen_device, seen_s, busy_s, sold_seen_s"
-          + " FROM network_time(?,?)) t ON t.seen_device=d.device"
+      "SELECT d.*, s.*, l.*, i.* FROM network_devices d"
           + " LEFT JOIN (SELECT device AS of_device,"
           + Sums.COLUMNS
           + "FROM network_settled WHERE ended_s>=? AND ended_s<? GROUP BY device) s"
@@ -46,7 +45,7 @@ public record NodeLine(
           + " WHERE ";
 
   private static final String ORDER =
-      " ORDER BY coalesce(paid, 0)+coalesce(inference_paid, 0) DESC, paid DESC NULLS LAST, seen_s DESC NULLS LAST, device";
+      " ORDER BY coalesce(paid, 0)+coalesce(inference_paid, 0) DESC, paid DESC NULLS LAST, to_s DESC NULLS LAST, device";
 
   /** Highest revenue first. */
   public static List<NodeLine> of(Transaction tx, Span span, int max) {
@@ -64,12 +63,14 @@ public record NodeLine(
     // PostgreSQL applies a plain equality inside the subqueries too, but not one with an OR.
     String page = PAGE + (only == null ? "?::bytea IS NULL" : "d.device=?");
     String sql = "SELECT * FROM (" + page + ORDER + " LIMIT ?) d" + DeviceTotals.JOIN + ORDER;
-    return tx.sql(sql, fromS, toS, fromS, toS, fromS, toS, only, max, fromS, toS)
-        .query((row, _) -> read(row))
+    Map<Address, Figures.Time> times = DeviceTimes.of(tx, span, only);
+    return tx.sql(sql, fromS, toS, fromS, toS, only, max, fromS, toS)
+        .query((row, _) -> read(row, times))
         .list();
   }
 
-  private static NodeLine read(ResultSet row) throws SQLException {
+  private static NodeLine read(ResultSet row, Map<Address, Figures.Time> times)
+      throws SQLException {
     String model = row.getString("model");
     return new NodeLine(
         Address.of(row.getBytes("device")),
@@ -79,7 +80,7 @@ public record NodeLine(
         row.getString("registered_tx"),
         row.getObject("retired_s", Long.class),
         row.getObject("to_s", Long.class),
-        Figures.time(row),
+        times.getOrDefault(Address.of(row.getBytes("device")), DeviceTimes.NONE),
         row.getBytes("of_device") == null ? Sums.NOTHING : Sums.read(row),
         DeviceTotals.read(row),
         row.getBytes("inference_device") == null ? InferenceSales.NONE : InferenceRows.read(row));

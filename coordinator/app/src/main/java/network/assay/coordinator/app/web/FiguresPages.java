@@ -30,7 +30,8 @@ import org.springframework.web.bind.annotation.RequestParam;
 @Controller
 public class FiguresPages {
   private static final int JOBS_SHOWN = 20;
-  private static final int NODES_SHOWN = 500;
+  private static final int NODES_SHOWN = 100;
+  private static final int NODE_PAGES_MAX = 100;
   private static final int HOURS_SHOWN = 48;
 
   /** A device was on offer just now if it was seen so shortly before the newest block. */
@@ -117,11 +118,27 @@ public class FiguresPages {
   }
 
   @GetMapping("/nodes")
-  String nodes(@RequestParam("days") Optional<String> days, Model model) {
-    List<NodeLine> nodes = desk.nodes(span(days, model), NODES_SHOWN);
+  String nodes(
+      @RequestParam("days") Optional<String> days,
+      @RequestParam("page") Optional<String> asked,
+      Model model) {
+    int page =
+        Math.clamp(
+            asked.filter(text -> text.matches("[0-9]{1,9}")).map(Integer::parseInt).orElse(1),
+            1,
+            NODE_PAGES_MAX);
+    List<NodeLine> nodes = desk.nodes(span(days, model), page * NODES_SHOWN + 1);
     long throughS = desk.period(Asked.NEWEST).through().atS();
-    model.addAttribute("nodes", nodes.stream().map(node -> DeviceRow.of(node, throughS)).toList());
-    model.addAttribute("shownMax", NODES_SHOWN);
+    model.addAttribute(
+        "nodes",
+        nodes.stream()
+            .skip((page - 1L) * NODES_SHOWN)
+            .limit(NODES_SHOWN)
+            .map(node -> DeviceRow.of(node, throughS))
+            .toList());
+    model.addAttribute("pageNumber", page);
+    model.addAttribute("pagesMax", NODE_PAGES_MAX);
+    model.addAttribute("hasMore", nodes.size() > page * NODES_SHOWN);
     return "nodes";
   }
 

@@ -196,6 +196,17 @@ class FiguresApiTest {
   }
 
   @Test
+  void theListOfDevicesHasPages() throws Exception {
+    for (int i = 1; i <= 101; i++) {
+      var _ = history.registered(TestParties.address(i), DEVICE, TestParties.DEVICE_CLASS);
+    }
+    history.at(1_000);
+    String last = "/nodes/" + TestParties.address(101);
+    assertThat(page("/nodes?page=x")).contains("page=2").doesNotContain(last, "Previous page");
+    assertThat(page("/nodes?page=2")).contains(last, "Previous page").doesNotContain("Next page");
+  }
+
+  @Test
   void measuredUptimeCoversADayInWhichMissingHoursCountAsZero() throws Exception {
     history.registered(DEVICE, DEVICE, TestParties.DEVICE_CLASS).at(1_000);
     for (long hour = 2; hour <= 30; hour += 2) {
