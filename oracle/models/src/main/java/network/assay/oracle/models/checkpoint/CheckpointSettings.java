@@ -129,6 +129,8 @@ public record CheckpointSettings(
     return new RendererSetup(
         model.manifest().source().files().stream()
             .map(ModelFile::path)
+            // A checkpoint from a folder also lists its weights, which only its engine loads.
+            .filter(model.paths()::containsKey)
             .collect(Collectors.toMap(path -> path, model::path)),
         toolParser,
         reasoningParser,
