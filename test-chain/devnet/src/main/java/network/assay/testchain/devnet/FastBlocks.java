@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 
 /**
- * Makes a running Anvil mine five blocks a second. Its own interval cannot be changed to less than
- * a second.
+ * Makes a running Anvil mine several blocks a second. Its own interval cannot be changed to less
+ * than a second.
  */
 public final class FastBlocks implements AutoCloseable {
   public static final int PER_SECOND = 5;
@@ -17,11 +17,15 @@ public final class FastBlocks implements AutoCloseable {
   private final ScheduledExecutorService miner = Executors.newSingleThreadScheduledExecutor();
 
   public FastBlocks(RpcEndpoints chain) {
+    this(chain, PER_SECOND);
+  }
+
+  public FastBlocks(RpcEndpoints chain, int perSecond) {
     this.chain = chain;
     call("evm_setIntervalMining", List.of(0));
     var _ =
         miner.scheduleAtFixedRate(
-            () -> call("evm_mine", List.of()), 0, 1_000 / PER_SECOND, TimeUnit.MILLISECONDS);
+            () -> call("evm_mine", List.of()), 0, 1_000 / perSecond, TimeUnit.MILLISECONDS);
   }
 
   private void call(String method, List<?> parameters) {

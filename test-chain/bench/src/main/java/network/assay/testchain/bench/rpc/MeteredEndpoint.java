@@ -17,12 +17,16 @@ final class MeteredEndpoint implements AutoCloseable {
 
   /** Full blooms are the worst case: no block's events can be skipped. */
   MeteredEndpoint(URI chain) {
-    proxy = new FaultProxy(chain, HostedPlan.FREE.withFullBlooms());
+    proxy = new FaultProxy(chain, HostedPlan.UNLIMITED.withFullBlooms());
     proxy.rule(request -> {
       String block = JsonMapper.shared().readTree(request).at("/params/0/blockHash").asString("");
       eventsReadAtNs.putIfAbsent(block, System.nanoTime());
       return new FaultProxy.Fate.Pass();
     });
+  }
+
+  void useFreePlan() {
+    proxy.plan(HostedPlan.FREE.withFullBlooms());
   }
 
   URI url() {

@@ -80,17 +80,23 @@ final class RpcBench {
   }
 
   /**
-   * A chain with five blocks a second is read in steps, so it should cost little more than one with
-   * one.
+   * A fast chain is read in steps, so its rate should not matter. The free plan comes last, because
+   * roles remember its narrow range of logs.
    */
   private void measureFast(RpcEndpoints chain) {
-    countCalls("1 block a second", "_calls_per_day_at_1_block_a_second");
-    try (FastBlocks _ = new FastBlocks(chain)) {
-      countCalls("5 blocks a second", "_calls_per_day_at_5_blocks_a_second");
+    countCalls("1 block a second");
+    try (FastBlocks _ = new FastBlocks(chain, 10)) {
+      countCalls("10 blocks a second");
+    }
+    try (FastBlocks _ = new FastBlocks(chain, 5)) {
+      countCalls("5 blocks a second");
+      endpoints.values().forEach(MeteredEndpoint::useFreePlan);
+      countCalls("5 blocks a second on a free plan");
     }
   }
 
-  private void countCalls(String pace, String figure) {
+  private void countCalls(String pace) {
+    String figure = "_calls_per_day_at_" + pace.replace(' ', '_');
     progress.say("Counting calls at " + pace + ".");
     Waiting.pause(FAST_WARM_UP);
     endpoints.values().forEach(MeteredEndpoint::startCounting);

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
     name = "rpc",
     description = {
       "Measure the RPC calls and the reaction time of idle roles.",
-      "A whole network runs on chains with 12 s, 1 s and 200 ms blocks, behind the limits of a free RPC plan. "
-          + "It takes about 16 minutes."
+      "A whole network runs on chains with blocks from 100 ms to 12 s, the slowest behind the limits of a free RPC plan. "
+          + "It takes about 18 minutes."
     })
 public final class RpcBenchCommand extends BenchmarkCommand {
 
