@@ -41,6 +41,12 @@ install_python() {
   "$here/pack-python.sh" "$prefix" "$root/python"
 }
 
+# Wheels expect libraries such as libstdc++ from the system. The GPU's driver comes from the provider's machine instead.
+system_libraries() {
+  find "$root/python" -type f -name '*.so*' -exec ldd {} + 2>/dev/null | grep -vF "$root" |
+    sed -n 's|.*=> \(/[^ ]*\) .*|\1|p' | grep -vE '/(libcuda\.|libnvidia-)' | sort -u
+}
+
 case $name in
   render)
     # shellcheck disable=SC2086 # a list of packages
@@ -63,6 +69,10 @@ set --
 if [ -d "$root/python" ]; then
   libc=$(dirname "$(ldd /bin/ls | sed -n 's/.*=> \(.*libc\.so\.6\).*/\1/p')")
   set -- /usr/bin/true "$libc/libm.so.6" "$libc/libdl.so.2" "$libc/libpthread.so.0" "$libc/librt.so.1" "$libc/libutil.so.1"
+fi
+if [ -n "$wheels" ]; then
+  # shellcheck disable=SC2046 # a list of system paths
+  set -- "$@" $(system_libraries)
 fi
 echo "Packing the image" >&2
 image=$(IMAGE_ROOT=$root "$here/../../docs/examples/image.sh" "$folder/$name" "$@")
