@@ -49,6 +49,19 @@ record CoordinatorFigures(JsonNode figures, JsonNode nodes) {
     return new Period(period.fromS(), period.toS(), block);
   }
 
+  /** Whether the coordinator has yet to copy a report, or its scores. */
+  boolean isBehind(TelemetryFigures telemetry) {
+    JsonNode shown = figures.path("telemetry");
+    return shown.path("reports").asLong(Long.MAX_VALUE) < telemetry.totals().reports()
+        || shown.path("unscored").asLong(0) > telemetry.unscored();
+  }
+
+  /** Reads only the telemetry again, because the job figures must stay those of one block. */
+  CoordinatorFigures withNewTelemetry(URI coordinator, Period period) throws IOException {
+    JsonNode telemetry = fetch(coordinator, period).figures().path("telemetry");
+    return new CoordinatorFigures(figures.deepCopy().asObject().set("telemetry", telemetry), nodes);
+  }
+
   List<Finding> compare(JobFigures jobs, TelemetryFigures telemetry) {
     List<Finding> findings = new ArrayList<>();
     compare("", figures, jobs, findings);

@@ -2,6 +2,7 @@ package network.assay.oracle.tools.stats;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -40,6 +41,11 @@ import picocli.CommandLine.Spec;
 public final class StatsCommand implements Callable<Integer> {
   private static final String RECOMPUTE = "recompute";
 
+  /** A coordinator looks for new reports once a minute, so these wait a little longer. */
+  private static final int POLLS_MAX = 15;
+
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Parameters(
@@ -52,7 +58,7 @@ public final class StatsCommand implements Callable<Integer> {
   @Mixin private PolicyOptions policy = new PolicyOptions();
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
     StatsOptions.Sources sources = checkedSources();
     long chainId = sources.deployment().chainId();
     var hardware = policy.rules(chainId);
@@ -89,13 +95,21 @@ public final class StatsCommand implements Callable<Integer> {
     return sources;
   }
 
-  private Statistics compared(Period period, Function<Period, Statistics> read) throws IOException {
+  private Statistics compared(Period period, Function<Period, Statistics> read)
+      throws IOException, InterruptedException {
     Optional<URI> coordinator = options.coordinator();
     if (coordinator.isEmpty()) {
       return read.apply(period);
     }
     CoordinatorFigures shown = CoordinatorFigures.fetch(coordinator.get(), period);
     Statistics own = read.apply(shown.asKnown(period));
+    for (int poll = 0; poll < POLLS_MAX && shown.isBehind(own.telemetry()); poll++) {
+      if (poll == 0) {
+        spec.commandLine().getErr().println("Waiting for the coordinator to copy a new report.");
+      }
+      Thread.sleep(POLL_INTERVAL);
+      shown = shown.withNewTelemetry(coordinator.get(), period);
+    }
     return own.with(shown.compare(own.jobs(), own.telemetry()));
   }
 }

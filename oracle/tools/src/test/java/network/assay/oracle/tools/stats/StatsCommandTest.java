@@ -3,11 +3,15 @@ package network.assay.oracle.tools.stats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +21,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.stats.InferenceSales;
+import network.assay.contracts.service.stats.TelemetryTotals;
 import network.assay.contracts.service.stats.WorkCounts;
 import network.assay.oracle.tools.OracleToolsCommand;
 import network.assay.oracle.tools.attest.AttestPinCommand;
@@ -85,6 +90,36 @@ class StatsCommandTest {
     assertThat(with(Finding.of(missing, "hour 1", 35 * 24)).exitCode()).isZero();
     assertThat(with(Finding.of(missing, "hour 1", 35 * 24 - 1)).exitCode()).isEqualTo(1);
     assertThat(with(Finding.of(invalid, "hour 1", 35 * 24)).exitCode()).isEqualTo(4);
+  }
+
+  @Test
+  void aReportThatTheCoordinatorCopiesLaterIsNoDifference() throws IOException {
+    var oneReport =
+        new TelemetryFigures(TelemetryTotals.ofFeeds(Map.of()), 0, null, null, Map.of());
+    var shown = new CoordinatorFigures(Json.mapper().valueToTree(with()), nodes(""));
+    assertThat(shown.isBehind(oneReport)).isTrue();
+
+    // A job has also ended in the meantime, which the comparison must not see.
+    byte[] later = Json.mapper().writeValueAsBytes(Map.of("jobs", 4, "telemetry", oneReport));
+    HttpServer coordinator =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    coordinator.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, later.length);
+            exchange.getResponseBody().write(later);
+          }
+        });
+    coordinator.start();
+    try {
+      URI url = URI.create("http://127.0.0.1:" + coordinator.getAddress().getPort());
+      CoordinatorFigures current = shown.withNewTelemetry(url, new Period(0, 60, 7));
+      assertThat(current.isBehind(oneReport)).isFalse();
+      assertThat(current.compare(JOBS, oneReport)).isEmpty();
+    } finally {
+      coordinator.stop(0);
+    }
   }
 
   @Test
