@@ -276,6 +276,7 @@ class GuidesTest {
         },
         () -> {
           consumer.run(consumerGuide, "Return to a job");
+          assertThat(consumer.run(consumerGuide, "See what you spent")).contains("$1.00");
           assertThat(consumer.run(consumerGuide, "Collect refunds")).contains("$99.00");
           return consumer.run(providerGuide, "Delegate to a provider");
         });
