@@ -84,7 +84,7 @@ final class EarningsCommand implements Runnable {
       wallet        %s and %s
       inference     %s in the reserve, and %s under audit
       owed          %s in penalties, which later pay covers first
-          served        %s
+      served        %s
       %s\
       """
           .formatted(

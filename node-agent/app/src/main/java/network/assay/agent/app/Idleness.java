@@ -1,5 +1,6 @@
 package network.assay.agent.app;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,9 @@ public record Idleness(String because, List<String> waitsFor) {
       String why = offerTrouble.isEmpty() ? "the first offer is being published" : offerTrouble;
       return new Idleness("no offer is active: " + why, waits);
     }
-    waits.add("an order that fits its offer; the offer is valid until " + offerUntilS);
+    waits.add(
+        "an order that fits its offer; the offer is valid until "
+            + Instant.ofEpochSecond(offerUntilS));
     return new Idleness("no order has matched its offer", waits);
   }
 }

@@ -20,12 +20,22 @@ final class JobProgress implements Consumer<JobStatus> {
   /** The notes without a text of their own. */
   private static final Map<String, String> PHASES =
       Map.of(
-          "PROMISED", "the device accepted; waiting for the payment's transaction",
-          "ACCEPTED", "the device accepted; waiting for the payment's transaction",
-          "EXECUTING", "running",
-          "EVIDENCE", "the device is sending its evidence to the oracles",
-          "OPENING", "the oracles are checking their samples",
-          "DONE", "waiting for the oracles' verdict");
+          "PROMISED",
+          "the device accepted; waiting for the payment's transaction",
+          "ACCEPTED",
+          "the device accepted; waiting for the payment's transaction",
+          "JobOpened",
+          "running",
+          "RateJobOpened",
+          "running",
+          "EXECUTING",
+          "running",
+          "EVIDENCE",
+          "the device is sending its evidence to the oracles",
+          "OPENING",
+          "the oracles are checking their samples",
+          "DONE",
+          "waiting for the oracles' verdict");
 
   private final PrintWriter out;
   private final Map<String, String> lastByJob = new HashMap<>();
