@@ -241,10 +241,18 @@ final class DoctorCommand implements Callable<Integer> {
       if (verbose) {
         CheckLines.print(out, results);
       } else {
+        CheckLines.print(out, results.stream().filter(this::isRequestedAnswer).toList());
         CheckLines.printSummary(out, results);
       }
       out.println(CheckLines.verdict(results));
     }
     return bad == 0 ? 0 : 1;
+  }
+
+  /** The summary leaves out passed checks, but --model and --account ask for their result. */
+  private boolean isRequestedAnswer(CheckResult result) {
+    return result instanceof CheckResult.Accepted
+        && (result.check().startsWith("account ")
+            || (result.check().startsWith("model ") && model != null));
   }
 }

@@ -348,6 +348,9 @@ class DoctorTest {
           .contains(expected, "run release 0.3.0 or older")
           .contains(offer == null ? "not listed" : answering + " of 4 answer the coordinator")
           .endsWith(offer == SaleStatus.OfferState.ON_SALE ? "exit 0" : "exit 1");
+      if (offer == SaleStatus.OfferState.ON_SALE) {
+        assertThat(run("doctor", "--network=" + file, "--model=tiny")).contains(expected);
+      }
     } finally {
       coordinator.stop(0);
     }

@@ -130,7 +130,7 @@ class PackageTest {
             + podman
             + " images -q) && "
             + podman
-            + " run --rm --read-only --network none --ulimit nofile=1024 --ulimit nproc=1024 \"$image\" doctor";
+            + " run --rm --read-only --network none --ulimit nofile=1024 --ulimit nproc=1024 \"$image\" doctor --verbose";
 
     assertThat(run(List.of("sh", "-c", script, folder.toString(), Dist.image().toString())))
         .contains("/opt/assay/postgres/bin");
