@@ -1,6 +1,7 @@
 package network.assay.oracle.tools.device;
 
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,7 +52,10 @@ record Explanation(Address device, Address provider, List<Hour> hours) {
               "measured   uptime %s %%, latency %d ms".formatted(uptimePercent, latencyMs));
       if (downloadMbit.signum() > 0 || uploadMbit.signum() > 0) {
         line.append(
-            ", download %.1f Mbit/s, upload %.1f Mbit/s".formatted(downloadMbit, uploadMbit));
+            ", download %s Mbit/s, upload %s Mbit/s"
+                .formatted(
+                    downloadMbit.setScale(1, RoundingMode.DOWN),
+                    uploadMbit.setScale(1, RoundingMode.DOWN)));
       }
       if (!files.isEmpty()) {
         line.append(", passed files ").append(files);
