@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -51,7 +50,8 @@ class MeasuredDevicesTest {
   void start() {
     List<ProviderSetup> providers =
         List.of(
-            ProviderSetup.honest("measured", "cpu", BigInteger.valueOf(500_000), 1),
+            ProviderSetup.honest("measured", "cpu", BigInteger.valueOf(500_000), 1)
+                .withMeasurements(),
             ProviderSetup.honest("cheap", "cpu", BigInteger.valueOf(400_000), 1));
     devnet =
         Devnet.start(
@@ -61,9 +61,7 @@ class MeasuredDevicesTest {
             ProgramNetwork.PROGRESS,
             ShortCalendar.SECONDS,
             OptionalLong.empty());
-    devnet.stopAgent("measured");
-    RoleSettings.set(devnet.layout().agentConfig("measured"), Map.of("measureConnection", true));
-    devnet.startAgent("measured");
+
     List<Address> wallets =
         OWNERS.stream().map(owner -> devnet.layout().key(owner).address()).toList();
     devnet.addProviders(List.of(), wallets);

@@ -272,6 +272,9 @@ final class DevnetFiles {
         "timing",
         Map.of("acceptMarginS", 2, "runMarginS", 15, "patienceMs", 500, "patienceMaxMs", 5_000));
     config.put("healthPort", 0);
+    if (provider.measured()) {
+      config.put("measureConnection", true);
+    }
     if (provider.simulatesTee()) {
       config.put("tee", SimulatedHardware.tee(layout, provider.containers().isPresent()));
     }

@@ -23,7 +23,10 @@ record DevnetProviders(Path folder) {
   /** One dollar: enough for the base audit rate. */
   private static final long RESERVE = 1_000_000;
 
-  /** Two providers, or four if there are images to run. Only the second has the simulated TEE. */
+  /**
+   * Two providers, or four if there are images to run. Only the second is measured, and has the
+   * simulated TEE.
+   */
   List<ProviderSetup> setups(Optional<Path> images, boolean simulatedTee) {
     List<ProviderSetup> providers = new ArrayList<>();
     providers.add(
@@ -35,6 +38,7 @@ record DevnetProviders(Path folder) {
     } else {
       CONTAINER_HOSTS.forEach(name -> providers.add(containerHost(name, images.get())));
     }
+    providers.set(1, providers.get(1).withMeasurements());
     if (simulatedTee) {
       providers.set(1, providers.get(1).withSimulatedTee());
     }

@@ -21,6 +21,7 @@ import network.assay.agent.execute.Ports;
  * @param answersChallenges whether the oracles challenge its class, and it answers by its processor
  * @param exactWork whether it multiplies matrices and trains networks, too
  * @param tokens how it sells open-weight models, if it does
+ * @param measured whether the oracles measure its uptime and bandwidth
  */
 public record ProviderSetup(
     String name,
@@ -32,7 +33,8 @@ public record ProviderSetup(
     Optional<ContainerSetup> containers,
     boolean answersChallenges,
     boolean exactWork,
-    Optional<TokenSales> tokens) {
+    Optional<TokenSales> tokens,
+    boolean measured) {
 
   /**
    * Containers of one provider.
@@ -104,7 +106,8 @@ public record ProviderSetup(
         Optional.empty(),
         false,
         false,
-        Optional.empty());
+        Optional.empty(),
+        false);
   }
 
   /** One that does what it says. */
@@ -125,7 +128,8 @@ public record ProviderSetup(
         containers,
         answersChallenges,
         exactWork,
-        tokens);
+        tokens,
+        measured);
   }
 
   /** The same taking containers, too. */
@@ -140,7 +144,8 @@ public record ProviderSetup(
         Optional.of(setup),
         answersChallenges,
         exactWork,
-        tokens);
+        tokens,
+        measured);
   }
 
   /** The same answering GPU challenges. */
@@ -155,7 +160,8 @@ public record ProviderSetup(
         containers,
         true,
         exactWork,
-        tokens);
+        tokens,
+        measured);
   }
 
   /** The same taking matrix work and trainings, too. */
@@ -170,7 +176,8 @@ public record ProviderSetup(
         containers,
         answersChallenges,
         true,
-        tokens);
+        tokens,
+        measured);
   }
 
   /** The same selling open-weight models by the token, too. */
@@ -185,6 +192,23 @@ public record ProviderSetup(
         containers,
         answersChallenges,
         exactWork,
-        Optional.of(sales));
+        Optional.of(sales),
+        measured);
+  }
+
+  /** A copy whose connection the oracles measure. */
+  public ProviderSetup withMeasurements() {
+    return new ProviderSetup(
+        name,
+        deviceClass,
+        price,
+        concurrentMax,
+        ports,
+        simulatesTee,
+        containers,
+        answersChallenges,
+        exactWork,
+        tokens,
+        true);
   }
 }
