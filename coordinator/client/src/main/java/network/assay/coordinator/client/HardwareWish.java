@@ -32,7 +32,7 @@ public record HardwareWish(
     boolean confirmed,
     List<Address> avoided,
     OwnerWish owners,
-    LinkWish link) {
+    LinkRequirements link) {
   public static final HardwareWish ANY =
       new HardwareWish(List.of(), 0, 0, Long.MAX_VALUE, "", "none", 0, false);
 
@@ -74,7 +74,7 @@ public record HardwareWish(
         confirmed,
         avoided,
         owners,
-        LinkWish.ANY);
+        LinkRequirements.ANY);
   }
 
   /** Any such node, whosever it is. */
@@ -117,7 +117,7 @@ public record HardwareWish(
   }
 
   /** The same with a minimum uptime and bandwidth. */
-  public HardwareWish withLink(LinkWish least) {
+  public HardwareWish withLink(LinkRequirements least) {
     return new HardwareWish(
         gpuModels,
         cards,

@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
-import network.assay.coordinator.client.LinkWish;
+import network.assay.coordinator.client.LinkRequirements;
 import network.assay.coordinator.client.OwnerWish;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -102,7 +102,7 @@ final class HardwareOptions {
    * to it.
    */
   static HardwareWish over(HardwareWish file, HardwareWish options) {
-    return options.withLink(LinkWish.ANY).equals(HardwareWish.ANY)
+    return options.withLink(LinkRequirements.ANY).equals(HardwareWish.ANY)
         ? file.withLink(options.link())
         : options;
   }

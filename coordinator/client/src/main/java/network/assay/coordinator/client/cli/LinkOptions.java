@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.coordinator.client.ConsumerException;
-import network.assay.coordinator.client.LinkWish;
+import network.assay.coordinator.client.LinkRequirements;
 import picocli.CommandLine.Option;
 
 /** The least uptime and bandwidth of a device, as options. */
@@ -37,9 +37,9 @@ final class LinkOptions {
       description = "Minimum measured upload rate of the device, such as 100Mbit.")
   private String upload = "0";
 
-  LinkWish toWish() {
+  LinkRequirements toWish() {
     Matcher percent = match(PERCENT, uptime, "--min-uptime must be a percentage such as 99.5");
-    return new LinkWish(
+    return new LinkRequirements(
         (int) scaled(percent, 1), kbit("--min-download", download), kbit("--min-upload", upload));
   }
 

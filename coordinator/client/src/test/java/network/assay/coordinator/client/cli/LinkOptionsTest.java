@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import network.assay.coordinator.client.HardwareWish;
-import network.assay.coordinator.client.LinkWish;
+import network.assay.coordinator.client.LinkRequirements;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +20,7 @@ class LinkOptionsTest {
   @ValueSource(strings = {"500", "500Mbit", "500 Mbit/s", "500mbps", "0.5Gbit", "500000kbit"})
   void readsRatesAsPeopleWriteThem(String rate) {
     assertThat(wish("--min-download", rate, "--min-uptime", "99.5%").link())
-        .isEqualTo(new LinkWish(995, 500_000, 0));
+        .isEqualTo(new LinkRequirements(995, 500_000, 0));
   }
 
   @ParameterizedTest

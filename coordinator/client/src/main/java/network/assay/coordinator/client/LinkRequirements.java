@@ -8,10 +8,10 @@ import tools.jackson.databind.node.ObjectNode;
  *
  * @param uptimeMin per thousand, over the last 24 hours
  */
-public record LinkWish(int uptimeMin, long downloadMinKbit, long uploadMinKbit) {
-  public static final LinkWish ANY = new LinkWish(0, 0, 0);
+public record LinkRequirements(int uptimeMin, long downloadMinKbit, long uploadMinKbit) {
+  public static final LinkRequirements ANY = new LinkRequirements(0, 0, 0);
 
-  public LinkWish {
+  public LinkRequirements {
     if (uptimeMin < 0 || uptimeMin > Measurement.UPTIME_MAX) {
       throw new ConsumerException("BAD_HARDWARE", "The uptime must be from 0 to 100 %.");
     }
