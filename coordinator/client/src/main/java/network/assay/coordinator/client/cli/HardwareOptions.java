@@ -140,7 +140,7 @@ final class HardwareOptions {
             tee,
             reputationMin,
             confirmed)
-        .withLink(link.toWish());
+        .withLink(link.requirements());
   }
 
   /** The bounds of one kind among the words of {@code --gpu}, in bytes. */

@@ -37,7 +37,7 @@ final class LinkOptions {
       description = "Minimum measured upload rate of the device, such as 100Mbit.")
   private String upload = "0";
 
-  LinkRequirements toWish() {
+  LinkRequirements requirements() {
     Matcher percent = match(PERCENT, uptime, "--min-uptime must be a percentage such as 99.5");
     return new LinkRequirements(
         (int) scaled(percent, 1), kbit("--min-download", download), kbit("--min-upload", upload));
