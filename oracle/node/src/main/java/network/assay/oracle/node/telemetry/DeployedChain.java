@@ -49,9 +49,19 @@ final class DeployedChain implements TelemetryChain {
     this.reports = reports;
     this.schedule = reports.schedule();
     this.admissions =
-        new Admissions(schedule, ledger::devices, provider -> bonded(contracts, provider));
+        new Admissions(
+            schedule,
+            block -> ledger.devices(Math.min(block, commonHead())),
+            provider -> bonded(contracts, provider));
     long slotMs = schedule.slotS() * 1_000;
     this.lookups = new RateLimiter<>(slotMs / LOOKUPS_PER_SLOT, 2 * slotMs);
+  }
+
+  /**
+   * The ledger reads only blocks that both endpoints have, and one of them may always be behind.
+   */
+  private long commonHead() {
+    return rpc.compareRead("the head", RpcEndpoints.Question::blockNumber);
   }
 
   private static BigInteger bonded(AssayContracts contracts, Address provider) {
