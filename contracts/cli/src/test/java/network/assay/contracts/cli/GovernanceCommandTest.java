@@ -208,7 +208,7 @@ class GovernanceCommandTest {
 
     ReportCalls reports = ReportCalls.of(contracts).orElseThrow();
     long hour = reports.schedule().hourAt(chain.nowS());
-    assertThat(reports.classes(hour - 1)).hasSize(4);
+    assertThat(reports.classes(hour - 1)).hasSize(6);
     assertThat(reports.classes(hour + 1).getLast().name()).isEqualTo("hotspot");
     assertThat(governance("propose publish-class hotspot")).contains("nothing to propose");
     Path invalid = Files.writeString(state.resolve("class.json"), "{}");
