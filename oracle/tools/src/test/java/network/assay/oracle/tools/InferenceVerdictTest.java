@@ -125,7 +125,7 @@ class InferenceVerdictTest {
   @Test
   void offlineOnlyAnOracleOfTheAddressBookProvesAnAudit() throws IOException {
     assertThat(verify(passedBy(ORACLE).toJson(), MARKET)).isZero();
-    assertThat(out.toString()).contains("AUDITED: it passed", "$0.000010", "ACCEPTED");
+    assertThat(out.toString()).contains("AUDITED: it passed", "for $0.00001\n", "ACCEPTED");
     assertThat(verify(passedBy(DEVICE).toJson(), MARKET)).isEqualTo(2);
     assertThat(out.toString()).contains("AUDIT NOT CONFIRMED", "--rpc");
     assertThat(verify(PENDING.toJson(), MARKET)).isEqualTo(2);
