@@ -11,6 +11,7 @@ import transformers
 from training import Settings, Trainer, load
 
 import_module("main")
+transformers.logging.disable_progress_bar()
 with tempfile.TemporaryDirectory() as folder:
     sizes = {"hidden_size": 16, "intermediate_size": 16, "num_hidden_layers": 1, "num_attention_heads": 2}
     transformers.LlamaForCausalLM(transformers.LlamaConfig(vocab_size=4, **sizes)).save_pretrained(folder)

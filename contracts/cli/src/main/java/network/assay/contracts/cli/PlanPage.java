@@ -20,11 +20,13 @@ import network.assay.contracts.client.send.GasLimits;
 import network.assay.contracts.client.send.Tips;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 
 /** Every transaction of a deployment, with its address, gas, parameters and their units. */
 final class PlanPage {
+  private static final String BASE_UNITS = "token base units";
   private static final Figure NO_GAS = new Figure(0, 0, false);
 
   private final RpcEndpoints rpc;
@@ -197,7 +199,7 @@ final class PlanPage {
       out.printf("%2d  %-24s %s  %s%n", ++number, each.contract(), each.address(), status(each));
       for (DeploymentStep.Argument argument : each.arguments()) {
         out.println(
-            ("      " + argument.name() + " = " + argument.value() + "   " + argument.unit())
+            ("      " + argument.name() + " = " + argument.value() + "   " + unit(argument))
                 .stripTrailing());
       }
     }
@@ -210,6 +212,14 @@ final class PlanPage {
         plan.costWei().compareTo(plan.balanceWei()) > 0
             ? ", which is more than the deployer has"
             : "");
+  }
+
+  /** The network file has amounts in base units, so the plan shows both. */
+  private static String unit(DeploymentStep.Argument argument) {
+    return argument.unit().startsWith(BASE_UNITS)
+        ? Amounts.dollars(new BigInteger(argument.value()))
+            + argument.unit().substring(BASE_UNITS.length())
+        : argument.unit();
   }
 
   private static String status(Transaction each) {

@@ -234,8 +234,8 @@ class DoctorTest {
     chain.ask("anvil_setBalance", oracle(2).hex(), "0x1");
     assertThat(doctor("--payer", STRANGER))
         .endsWith("2 problems found.\nexit 1")
-        .contains("BAD   coins of oracle " + oracle(2) + ": got 1 wei")
-        .contains("BAD   coins of payer " + STRANGER + ": got 0 wei");
+        .contains("BAD   coins of oracle " + oracle(2) + ": got 0.000000000000000001 ETH")
+        .contains("BAD   coins of payer " + STRANGER + ": got 0 ETH");
   }
 
   @Test

@@ -25,7 +25,7 @@ public final class Heartbeat implements Consumer<String>, AutoCloseable {
     this(out, SILENCE_MAX);
   }
 
-  Heartbeat(Consumer<String> out, Duration silenceMax) {
+  public Heartbeat(Consumer<String> out, Duration silenceMax) {
     this.out = out;
     this.silenceMax = silenceMax;
     long periodNs = silenceMax.toNanos() / 5;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
@@ -269,7 +270,7 @@ public record JobRequest(
       throw new ConsumerException(
           "BUDGET",
           "Per-second billing requires a container and a budget of at least one second (%s). The budget is %s."
-              .formatted(priceMax, funds));
+              .formatted(Units.dollars(priceMax), Units.dollars(funds)));
     }
     return with(parts -> parts.budget = Optional.of(funds));
   }

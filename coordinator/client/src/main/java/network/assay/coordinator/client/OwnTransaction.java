@@ -26,6 +26,7 @@ import network.assay.contracts.client.sign.TxSigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.service.Amounts;
 
 /** One transaction of the user's own wallet, by his own endpoints: needs coins for gas. */
 public final class OwnTransaction {
@@ -133,8 +134,8 @@ public final class OwnTransaction {
       BigInteger has = coins(rpc, wallet.address());
       throw new ConsumerException(
           "NO_GAS",
-          "%s has %s wei on chain %d, too little for gas. Send it ETH, or run 'assay wallet faucet' on a development network. Then run the command again; nothing is lost."
-              .formatted(wallet.address(), has, deployment.chainId()));
+          "%s has %s on chain %d, too little for gas. Send it ETH, or run 'assay wallet faucet' on a development network. Then run the command again; nothing is lost."
+              .formatted(wallet.address(), Amounts.eth(has), deployment.chainId()));
     }
   }
 

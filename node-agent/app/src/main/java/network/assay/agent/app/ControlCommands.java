@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
@@ -258,10 +260,18 @@ final class ControlCommands {
                     offer.path("offerHash").asString(""),
                     dollars(offer.path("price")),
                     offer.path("concurrentMax").asString(""),
-                    offer.path("grades").toString(),
+                    grades(offer),
                     Instant.ofEpochSecond(offer.path("expiry").asLong(0))));
       }
       return 0;
+    }
+
+    private static String grades(JsonNode offer) {
+      return offer
+          .path("grades")
+          .valueStream()
+          .map(grade -> grade.asString().toLowerCase(Locale.ROOT))
+          .collect(Collectors.joining(" or ", "grade ", ""));
     }
   }
 }

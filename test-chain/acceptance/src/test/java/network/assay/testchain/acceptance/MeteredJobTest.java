@@ -102,7 +102,9 @@ class MeteredJobTest {
     until(
         "the top-up in the order's state",
         60,
-        () -> assay(devnet, "get", order.orderHash().hex()).contains("of 55000, runs until"));
+        () ->
+            assay(devnet, "get", order.orderHash().hex())
+                .contains("of $0.055 spent, funded until"));
 
     JobStatus status = consumer.await(order.orderHash().hex(), Duration.ofMinutes(10), this::say);
     assertThat(status.newest().verdict()).isEqualTo("OK");

@@ -94,7 +94,7 @@ final class ChatDemo {
             request, event -> progress.stream(event.at("/choices/0/delta/content").asString("")));
     InferenceResponse bill = answer.receipt().response().message();
     progress.say(
-        "%d input and %d output tokens and their audit cost $%s."
+        "%d input and %d output tokens and their audit cost %s."
             .formatted(
                 bill.inputTokens(),
                 bill.outputTokens(),

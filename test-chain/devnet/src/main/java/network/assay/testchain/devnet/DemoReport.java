@@ -142,7 +142,7 @@ public record DemoReport(
             .toList());
     for (SlashRow slash : slashes) {
       out.printf(
-          "%nThe cheat lost $%s of stake for job %s: $%s to the consumer, $%s burned, $%s to insurance.%n",
+          "%nThe cheat lost %s of stake for job %s: %s to the consumer, %s burned, %s to insurance.%n",
           dollars(slash.taken()),
           slash.jobId(),
           dollars(slash.compensation()),
@@ -163,7 +163,7 @@ public record DemoReport(
   }
 
   static String dollars(String baseUnits) {
-    return Units.inDollars(new BigInteger(baseUnits)).toPlainString();
+    return Units.dollars(new BigInteger(baseUnits));
   }
 
   private static void table(PrintWriter out, List<String> head, List<List<String>> rows) {

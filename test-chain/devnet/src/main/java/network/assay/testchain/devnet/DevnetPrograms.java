@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,11 @@ public record DevnetPrograms(List<Path> manifests, UnitRunner runner, ProgramWor
   public static final long LIABILITY_WINDOW_S = 3_600;
 
   private static final int UNITS_PER_JOB = 64;
+
+  /**
+   * Building and measuring take minutes, so a sign of life every few seconds would fill the screen.
+   */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
   /** Where images are kept. It changes with the programs' source. */
   public static Path images() throws IOException {
@@ -70,7 +76,7 @@ public record DevnetPrograms(List<Path> manifests, UnitRunner runner, ProgramWor
   }
 
   private static void runBuild(Path folder, String name, Progress progress) throws IOException {
-    try (Heartbeat lines = new Heartbeat(progress::say)) {
+    try (Heartbeat lines = new Heartbeat(progress::say, SILENCE_MAX)) {
       lines.accept("Building the image of the program \"" + name + "\".");
       Process build =
           new ProcessBuilder(source().resolve("build.sh").toString(), folder.toString(), name)
@@ -109,7 +115,7 @@ public record DevnetPrograms(List<Path> manifests, UnitRunner runner, ProgramWor
         Files.createTempDirectory(
             "assay-measure",
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
-    try (Heartbeat lines = new Heartbeat(progress::say)) {
+    try (Heartbeat lines = new Heartbeat(progress::say, SILENCE_MAX)) {
       lines.accept("Measuring the limits and bands of " + model + " for fine-tuning.");
       try {
         var manifests =

@@ -133,7 +133,7 @@ final class TelemetryDemo implements AutoCloseable {
         "Contracts can read the feed %s: %s °C, from the honest station alone."
             .formatted(FEED, end.feedValue()));
     progress.say(
-        "The honest station's owner claimed a reward of $"
+        "The honest station's owner claimed a reward of "
             + DemoReport.dollars(end.honestReward())
             + ".");
     if (hour.forged().eligible() || !end.forgedReward().equals("0")) {

@@ -12,6 +12,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.service.Amounts;
 
 /**
  * Whether a sound deployment works today: the committee's stake and reports, the vault's money, and
@@ -103,8 +104,10 @@ public final class LivenessCheck {
     BigInteger has = rpc.compareBalance(account.hex());
     String check = "coins of " + what + " " + account;
     return has.compareTo(limits.gasMin()) >= 0
-        ? new CheckResult.Accepted(check, has + " wei")
+        ? new CheckResult.Accepted(check, Amounts.eth(has))
         : new CheckResult.Rejected(
-            check, has + " wei", "at least " + limits.gasMin() + ": it will soon run out of gas");
+            check,
+            Amounts.eth(has),
+            "at least " + Amounts.eth(limits.gasMin()) + ": it will soon run out of gas");
   }
 }

@@ -86,9 +86,9 @@ public final class Units {
         .toBigIntegerExact();
   }
 
-  /** Such as {@code $0.80}. */
+  /** Such as {@code $0.80} or {@code -$0.80}. */
   public static String dollars(BigInteger baseUnits) {
-    return "$" + withCents(baseUnits);
+    return (baseUnits.signum() < 0 ? "-$" : "$") + withCents(baseUnits.abs());
   }
 
   /** The exact amount with at least two decimals and no sign of the currency. */

@@ -47,6 +47,7 @@ class ParameterValuesTest {
   void dollarsAreExact() {
     assertThat(Units.baseUnits("$12.000001")).isEqualTo(12_000_001);
     assertThat(Units.dollars(Units.baseUnits("1200"))).isEqualTo("$1200.00");
+    assertThat(Units.dollars(Units.baseUnits("0.8").negate())).isEqualTo("-$0.80");
     assertThatIllegalArgumentException().isThrownBy(() -> Units.baseUnits("0.0000001"));
   }
 }

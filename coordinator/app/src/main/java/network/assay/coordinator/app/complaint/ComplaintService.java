@@ -2,6 +2,7 @@ package network.assay.coordinator.app.complaint;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.Optional;
 import network.assay.contracts.client.assay.DisputeCalls.Shown;
 import network.assay.contracts.client.governance.Units;
@@ -147,8 +148,8 @@ public final class ComplaintService {
     if (chain.nowS() > job.outcome().challengeUntil()) {
       throw RefusedException.conflict(
           "TOO_LATE",
-          "The verdict could be challenged until chain time %d."
-              .formatted(job.outcome().challengeUntil()));
+          "The verdict could be challenged until %s."
+              .formatted(Instant.ofEpochSecond(job.outcome().challengeUntil())));
     }
     return job;
   }

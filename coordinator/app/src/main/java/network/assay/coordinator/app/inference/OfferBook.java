@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.internal.LastKnown;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -290,8 +291,10 @@ public final class OfferBook {
       throw Refusals.of(
           409,
           "PRICE_TOO_LOW",
-          "The device now charges %d per million input tokens and %d per million output tokens."
-              .formatted(offer.inputPrice(), offer.outputPrice()));
+          "The device now charges %s per million input tokens and %s per million output tokens."
+              .formatted(
+                  Units.dollars(BigInteger.valueOf(offer.inputPrice())),
+                  Units.dollars(BigInteger.valueOf(offer.outputPrice()))));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
@@ -238,7 +239,7 @@ public final class OrderIntake {
       throw conflict(
           "BALANCE_TOO_SMALL",
           "%s has a token balance of %s, but the order requires %s."
-              .formatted(payer, balance, order.amount()));
+              .formatted(payer, Units.dollars(balance), Units.dollars(order.amount())));
     }
     return balance.min(order.amount());
   }

@@ -3,6 +3,7 @@ package network.assay.coordinator.client.cli;
 import java.math.BigInteger;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -135,8 +136,8 @@ final class ChainComplaint {
     if (nowS > until) {
       throw new ConsumerException(
           "TOO_LATE",
-          "The challenge window closed at chain time %d, and it is now %d. Nothing was sent."
-              .formatted(until, nowS));
+          "The challenge window closed at %s, and the chain's time is now %s. Nothing was sent."
+              .formatted(Instant.ofEpochSecond(until), Instant.ofEpochSecond(nowS)));
     }
   }
 

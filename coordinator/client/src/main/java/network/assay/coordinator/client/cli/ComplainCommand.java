@@ -2,6 +2,7 @@ package network.assay.coordinator.client.cli;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -119,8 +120,8 @@ final class ComplainCommand implements Callable<Integer> {
           case "FRAUD" ->
               "the panel upheld the complaint: the provider loses stake, you are refunded, and your bond is returned";
           case "OPEN" ->
-              "the panel may vote until chain time "
-                  + standing.last().voteUntil()
+              "the panel may vote until "
+                  + Instant.ofEpochSecond(standing.last().voteUntil())
                   + "; run the command again to see the outcome";
           default ->
               "The first verdict is upheld. Your bond is lost if the panel confirmed it; otherwise all or most of it is back in your credit.";

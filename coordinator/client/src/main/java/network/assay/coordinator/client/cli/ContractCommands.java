@@ -3,6 +3,7 @@ package network.assay.coordinator.client.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -81,8 +82,8 @@ final class ContractCommands {
                 + hash
                 + "\nits Order, ABI-encoded, for the contract's fund(order, (0, 0, \"\")): "
                 + Hex.encode(order.words())
-                + "\nfund it before chain time "
-                + order.orderDeadline()
+                + "\nfund it before "
+                + Instant.ofEpochSecond(order.orderDeadline())
                 + ", then: assay job hand-in "
                 + hash);
         return 0;

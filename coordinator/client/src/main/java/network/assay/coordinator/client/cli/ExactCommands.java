@@ -34,7 +34,7 @@ final class ExactCommands {
         names = "--max-price",
         required = true,
         paramLabel = "AMOUNT",
-        description = "Maximum price in whole tokens, such as 0.50.")
+        description = "Maximum price in dollars, such as 0.50.")
     private String maxPrice = "";
 
     @Option(

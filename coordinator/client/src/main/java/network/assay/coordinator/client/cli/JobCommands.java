@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -82,15 +83,20 @@ final class JobCommands implements Runnable {
       print(
           options.json(),
           out,
-          "price %s base units (%s), valid until chain time %d, from owner %s%s"
-              .formatted(
-                  quote.price(),
-                  Amounts.dollars(quote.price()),
-                  quote.validUntilS(),
-                  quote.owner(),
-                  quoted.cover().map(cover -> "\n" + cover.text()).orElse("")));
+          line(quote) + quoted.cover().map(cover -> "\n" + cover.text()).orElse(""));
       return 0;
     }
+  }
+
+  /** A program that reads the line gets base units and Unix seconds. */
+  private static String line(ConsumerClient.Quote quote) {
+    String dollars = Amounts.dollars(quote.price());
+    if (ConsumerCommand.isTerminal()) {
+      return "price %s, valid until %s, from provider %s"
+          .formatted(dollars, Instant.ofEpochSecond(quote.validUntilS()), quote.owner());
+    }
+    return "price %s base units (%s), valid until chain time %d, from owner %s"
+        .formatted(quote.price(), dollars, quote.validUntilS(), quote.owner());
   }
 
   @Command(
@@ -126,9 +132,9 @@ final class JobCommands implements Runnable {
         out.put("state", status.state());
         out.put("attempts", status.attempts());
         account.putInto(out, true);
-        print(options.json(), out, RunCommand.line(status) + "\n" + account.text());
+        print(options.json(), out, JobProgress.line(status) + "\n" + account.text());
       } else {
-        print(options.json(), status, RunCommand.line(status));
+        print(options.json(), status, JobProgress.line(status));
       }
       return 0;
     }
@@ -145,7 +151,7 @@ final class JobCommands implements Runnable {
     try (ConsumerClient client = options.open()) {
       // Every job has a deadline on chain, which ends the wait long before this limit.
       JobStatus status = client.awaitResult(id, Duration.ofDays(365), new JobProgress(err));
-      print(options.json(), status, RunCommand.line(status));
+      print(options.json(), status, JobProgress.line(status));
       return status.newest().isPaid()
               && client.result(status.orderHash()).flatMap(DecryptedResult::failure).isEmpty()
           ? 0
@@ -222,7 +228,7 @@ final class JobCommands implements Runnable {
   int topUp(
       @Mixin ClientOptions options,
       @Parameters(paramLabel = "ORDER", description = "The order hash or job id.") String id,
-      @Parameters(paramLabel = "AMOUNT", description = "The amount in whole tokens, such as 0.50.")
+      @Parameters(paramLabel = "AMOUNT", description = "The amount in dollars, such as 0.50.")
           String amount) {
     try (ConsumerClient client = options.open()) {
       BigInteger funded = client.topUp(id, RequestOptions.amount(amount));

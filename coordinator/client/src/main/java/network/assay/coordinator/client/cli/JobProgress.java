@@ -47,8 +47,7 @@ final class JobProgress implements Consumer<JobStatus> {
   @Override
   public synchronized void accept(JobStatus status) {
     JobStatus.Attempt attempt = status.newest();
-    String sentence =
-        sentence(status.state(), attempt) + attempt.metered().map(JobProgress::meter).orElse("");
+    String sentence = withMeter(sentence(status.state(), attempt), attempt);
     if (!sentence.equals(lastByJob.put(attempt.jobId(), sentence))) {
       out.println(
           "job "
@@ -57,6 +56,23 @@ final class JobProgress implements Consumer<JobStatus> {
               + ": "
               + sentence);
     }
+  }
+
+  /** An order's state in one line, such as {@code 42 attempt 1 FINAL OK paid $0.80}. */
+  static String line(JobStatus status) {
+    JobStatus.Attempt attempt = status.newest();
+    String state = (status.state() + " " + attempt.verdict()).strip();
+    String sentence =
+        attempt.isPaid() ? "paid " + dollars(attempt.paid()) : sentence(status.state(), attempt);
+    return "%s  attempt %d  %s  %s"
+        .formatted(attempt.jobId(), attempt.attempt(), state, withMeter(sentence, attempt));
+  }
+
+  private static String withMeter(String sentence, JobStatus.Attempt attempt) {
+    return attempt
+        .metered()
+        .map(metered -> sentence.replaceFirst("\\.$", "") + meter(metered))
+        .orElse(sentence);
   }
 
   private static String sentence(String state, JobStatus.Attempt attempt) {

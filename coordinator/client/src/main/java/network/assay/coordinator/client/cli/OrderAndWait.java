@@ -66,7 +66,7 @@ final class OrderAndWait {
       names = "--max-total",
       paramLabel = "AMOUNT",
       description =
-          "Maximum total, in whole tokens, if a device fails and the work is reordered. "
+          "Maximum total, in dollars, if a device fails and the work is reordered. "
               + "On acceptance, only one container run is paid. Default: the limit of one order.")
   private @Nullable String maxTotal;
 

@@ -40,7 +40,7 @@ final class OwnersCommand implements Callable<Integer> {
       paramLabel = "AMOUNT",
       defaultValue = "1",
       description =
-          "Price of the next job in whole tokens, which affects the test rate. Default: "
+          "Price of the next job in dollars, which affects the test rate. Default: "
               + "${DEFAULT-VALUE}.")
   private String price = "1";
 

@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -220,8 +221,8 @@ final class ProgramCommands {
       Order order = market.prepareFor(consumer, gas, work);
       Map<String, Object> out = ContractCommands.describe(order, options.addressBook());
       say(
-          "Fund it before chain time %d, then run: assay job hand-in %s"
-              .formatted(order.orderDeadline(), out.get("orderHash")));
+          "Fund it before %s, then run: assay job hand-in %s"
+              .formatted(Instant.ofEpochSecond(order.orderDeadline()), out.get("orderHash")));
       return out;
     }
   }

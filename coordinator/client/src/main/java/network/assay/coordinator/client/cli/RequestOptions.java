@@ -82,7 +82,7 @@ final class RequestOptions {
       names = "--per-second",
       paramLabel = "AMOUNT",
       description =
-          "Pay for a container by the second, at most this many whole tokens each. "
+          "Pay for a container by the second, at most this many dollars each. "
               + "--max-price is then the initial escrow.")
   private @Nullable String perSecond;
 

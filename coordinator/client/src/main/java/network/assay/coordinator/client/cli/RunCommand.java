@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.DecryptedResult;
-import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.audit.AuditedJobs;
 import network.assay.coordinator.client.text.VectorFormat;
 import picocli.CommandLine.Command;
@@ -36,24 +35,6 @@ final class RunCommand implements Callable<Integer> {
           "File format of embeddings. json (the default) is an array of vectors, jsonl has each "
               + "vector with its passage, and npy is a matrix beside a file of the passages.")
   private VectorFormat format = VectorFormat.JSON;
-
-  /** One line for people: state and, where there is one, the newest note. */
-  static String line(JobStatus status) {
-    JobStatus.Attempt newest = status.newest();
-    return "%s  attempt %d  %s%s%s  %s"
-        .formatted(
-            newest.jobId(),
-            newest.attempt(),
-            status.state(),
-            newest.verdict().isEmpty() ? "" : " " + newest.verdict(),
-            newest.metered().map(RunCommand::meter).orElse(""),
-            newest.lastNote());
-  }
-
-  private static String meter(JobStatus.Metered metered) {
-    return "  spent %s of %s, runs until %d"
-        .formatted(metered.spent(), metered.funded(), metered.runUntilS());
-  }
 
   @Override
   public Integer call() throws IOException {

@@ -93,6 +93,14 @@ class OrderCommandsTest {
   }
 
   @Test
+  void aJobsMeterIsShownInDollarsAndWithADate() throws Exception {
+    String order = submitted("0.0001");
+    coordinator.taken().getFirst().bySecond = true;
+    assertThat(run(0, "job", "get", order))
+        .containsPattern("RUNNING .*; \\$[0-9.]+ of \\$0\\.0001 spent, funded until [0-9-]{10}T");
+  }
+
+  @Test
   void theTextOfAnOrderIsKeptForItsVectors(@TempDir Path elsewhere) throws Exception {
     String order = submitted("0.0001");
     assertThat(new OrderStore(folder.resolve("orders")).text(order)).contains("A passage.");

@@ -3,6 +3,7 @@ package network.assay.agent.app.chain;
 import static network.assay.agent.app.chain.ContractsChain.read;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -129,8 +130,8 @@ final class MeteredChain {
     long closesAtS = read(() -> market.job(jobId)).closesAt();
     if (nowS <= closesAtS) {
       throw new PortException(
-          "The job is stopped. The rest is refunded when it closes, after chain time %s."
-              .formatted(closesAtS));
+          "The job is stopped. The rest is refunded when it closes, after %s."
+              .formatted(Instant.ofEpochSecond(closesAtS)));
     }
     transactions.send("close/" + JobIds.text(jobId), id -> market.close(id, jobId, card));
   }

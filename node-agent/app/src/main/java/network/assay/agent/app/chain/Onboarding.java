@@ -110,7 +110,11 @@ public final class Onboarding {
     }
     ensureCredit(missing);
     transactions.send("stake", id -> contracts.money().addStake(id, missing));
-    LOG.info("staked {} for {}, {} in all", missing, provider, want);
+    LOG.info(
+        "Staked {} for {}, which now has a stake of {}.",
+        Units.dollars(missing),
+        provider,
+        Units.dollars(want));
   }
 
   public Address provider() {

@@ -1,5 +1,6 @@
 package network.assay.agent.app.job;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -172,7 +173,7 @@ public final class OfferPublisher {
     LOG.info(
         "offer {} is valid until {}",
         fresh.message().digest(signer.markets().ofUnit(terms.unit())),
-        fresh.message().expiry());
+        Instant.ofEpochSecond(fresh.message().expiry()));
     return true;
   }
 

@@ -25,7 +25,9 @@ import network.assay.oracle.node.peer.PinnedTls;
  */
 final class PeerChecks {
   private static final String PEER = "peer ";
-  private static final long ANSWER_MS = 3_000;
+
+  /** The first TLS handshake of a new process can take several seconds on a busy machine. */
+  private static final long ANSWER_MS = 10_000;
 
   private PeerChecks() {}
 

@@ -151,10 +151,14 @@ final class SeatChecks {
             .multiply(BigInteger.valueOf(gas.transferGas() + REPORT_SLOTS * gas.slotGas()))
             .multiply(BigInteger.valueOf(REPORTS_WANTED));
     return has.compareTo(wanted) >= 0
-        ? Finding.good("ETH for gas", has + " wei")
+        ? Finding.good("ETH for gas", Amounts.eth(has))
         : Finding.look(
             "ETH for gas",
-            has + " wei, and " + REPORTS_WANTED + " reports cost up to " + wanted,
+            Amounts.eth(has)
+                + ", and "
+                + REPORTS_WANTED
+                + " reports cost up to "
+                + Amounts.eth(wanted),
             "send ETH to " + payer + ", or other oracles must send this oracle's reports");
   }
 }

@@ -99,7 +99,7 @@ final class InitCommand implements Callable<Integer> {
     NetworkDescription network = wallet.requireDescription();
     Optional<BigInteger> amount = Optional.ofNullable(stake).map(Amounts::parseDollars);
     DeviceClass deviceClass = wallet.read(this::publishedClass);
-    wallet.progress(PUBLIC);
+    wallet.progress(deviceClass.isMeasured() ? JoinCommand.PUBLIC : PUBLIC);
     Files.createDirectories(folder.path());
     Secp256k1.PrivateKey key = KeyFiles.loadOrGenerate(folder.keyFile(), Optional.empty());
     wallet.run(

@@ -37,7 +37,7 @@ import picocli.CommandLine.Mixin;
     })
 final class JoinCommand implements Callable<Integer> {
   static final String PUBLIC =
-      "The results are public, and reveal the subnet of this machine's IP address.";
+      "The results are public and linked to your wallet, and reveal the subnet of this machine's IP address.";
 
   /** Oracles that have not seen the registration would refuse the first connection. */
   private static final Duration REGISTRATION_LAG = Duration.ofSeconds(5);
@@ -54,7 +54,7 @@ final class JoinCommand implements Callable<Integer> {
           "The oracles measure nothing in the class %s. Use assay device init and assay device send."
               .formatted(deviceClass.name()));
     }
-    init.wallet().progress(PUBLIC);
+
     if (!init.folder().exists()) {
       init.register(_ -> "See its scores with: assay device explain --dir " + init.folder().path());
       LockSupport.parkNanos(REGISTRATION_LAG.toNanos());
