@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.contracts.service.stats.WorkCounts;
@@ -93,14 +94,18 @@ public record Figures(
         .single();
   }
 
-  /** Computes them. */
-  public static Figures of(Transaction tx, Span span, Through through) {
+  /** Computes them. It asks for the devices' use last, which may be computed meanwhile. */
+  static Figures of(Transaction tx, Span span, Through through, Supplier<DeviceUse> devices) {
     List<Step> steps = steps(tx, span);
-    DeviceUse use = DeviceUse.of(tx, span);
+    WorkCounts work = Work.of(tx, span, Optional.empty());
+    Telemetry telemetry = Telemetry.of(tx, span);
+    BigInteger refunded = InferenceRows.refunded(tx, span);
     Optional<Long> seenSince =
         tx.sql("SELECT min(from_s) FROM network_seen")
             .query((row, _) -> Optional.ofNullable(row.getObject(1, Long.class)))
             .single();
+    List<OfClass> classes = classes(tx, span, devices);
+    DeviceUse use = devices.get();
     return new Figures(
         span,
         through,
@@ -109,15 +114,15 @@ public record Figures(
         steps.stream().map(Step::sums).reduce(Sums.NOTHING, Sums::plus),
         use.time(),
         use.revenue(),
-        classes(tx, span, use),
+        classes,
         steps,
-        Work.of(tx, span, Optional.empty()),
-        Telemetry.of(tx, span),
+        work,
+        telemetry,
         steps.stream().map(Step::inference).reduce(InferenceSales.NONE, InferenceSales::plus),
-        InferenceRows.refunded(tx, span));
+        refunded);
   }
 
-  private static List<OfClass> classes(Transaction tx, Span span, DeviceUse use) {
+  private static List<OfClass> classes(Transaction tx, Span span, Supplier<DeviceUse> use) {
     return tx.sql(
             "SELECT c.*, s.* FROM (SELECT d.device_class, count(*) AS nodes,"
                 + " ARRAY(SELECT DISTINCT n.model FROM network_seen n JOIN network_devices o"
@@ -131,7 +136,7 @@ public record Figures(
                 + " ORDER BY s.sold_s DESC, s.paid DESC, c.device_class LIMIT 200",
             span.fromS(),
             span.toS())
-        .query((row, _) -> ofClass(row, use))
+        .query((row, _) -> ofClass(row, use.get()))
         .list();
   }
 

@@ -3,6 +3,10 @@ package network.assay.coordinator.app.figures;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
@@ -52,7 +56,19 @@ public final class FiguresService {
 
   /** All figures of a span. */
   public Figures figures(Asked asked) {
-    return keep(asked, (tx, span, through) -> Figures.of(tx, span, through));
+    return keep(asked, this::compute);
+  }
+
+  /** The devices' time takes as long as all other figures, so a second connection computes it. */
+  private Figures compute(Transaction tx, Span span, Figures.Through through) {
+    try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
+      CompletableFuture<DeviceUse> use =
+          CompletableFuture.supplyAsync(
+              () -> database.transaction(other -> DeviceUse.of(tuned(other), span)), thread);
+      return Figures.of(tx, span, through, use::join);
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   /**
@@ -146,17 +162,22 @@ public final class FiguresService {
     }
     T answer =
         database.transaction(tx -> {
-          int _ = tx.sql("SET LOCAL statement_timeout='5s'").update();
-          // Compiling these queries takes PostgreSQL longer than running them.
-          int _ = tx.sql("SET LOCAL jit=off").update();
-          // Sums by device then fit in memory. Only one question runs at a time.
-          int _ = tx.sql("SET LOCAL work_mem='64MB'").update();
-          Figures.Through through = Figures.through(tx).orElseThrow(FiguresService::nothingRead);
+          Figures.Through through =
+              Figures.through(tuned(tx)).orElseThrow(FiguresService::nothingRead);
           return question.ask(tx, span(tx, asked, through.atS()), through);
         });
     kept.remove(key); // so that the newest are the last
     kept.put(key, new Kept(answer, clockMs.getAsLong() + KEPT_MS));
     return answer;
+  }
+
+  private static Transaction tuned(Transaction tx) {
+    int _ = tx.sql("SET LOCAL statement_timeout='5s'").update();
+    // Compiling these queries takes PostgreSQL longer than running them.
+    int _ = tx.sql("SET LOCAL jit=off").update();
+    // Sums by device then fit in memory. Only one question runs at a time.
+    int _ = tx.sql("SET LOCAL work_mem='64MB'").update();
+    return tx;
   }
 
   private static RefusedException nothingRead() {

@@ -92,7 +92,8 @@ class FiguresTest {
   }
 
   private Figures figures() {
-    return database.transaction(tx -> Figures.of(tx, SPAN, Figures.through(tx).orElseThrow()));
+    return new FiguresService(database, () -> 0)
+        .figures(new FiguresService.Asked(Optional.of(SPAN.fromS()), Optional.of(SPAN.toS())));
   }
 
   private static BigInteger n(long value) {
