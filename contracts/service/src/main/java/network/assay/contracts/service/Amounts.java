@@ -18,7 +18,7 @@ public final class Amounts {
 
   /** Formats wei: {@code 0.01 ETH}. */
   public static String eth(BigInteger wei) {
-    return new BigDecimal(wei, ETH_DECIMALS).stripTrailingZeros().toPlainString() + " ETH";
+    return Units.eth(wei);
   }
 
   /** Parses dollars, with or without the sign, into token base units. */

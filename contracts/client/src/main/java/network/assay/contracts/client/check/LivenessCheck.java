@@ -9,10 +9,10 @@ import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.service.Amounts;
 
 /**
  * Whether a sound deployment works today: the committee's stake and reports, the vault's money, and
@@ -104,10 +104,10 @@ public final class LivenessCheck {
     BigInteger has = rpc.compareBalance(account.hex());
     String check = "coins of " + what + " " + account;
     return has.compareTo(limits.gasMin()) >= 0
-        ? new CheckResult.Accepted(check, Amounts.eth(has))
+        ? new CheckResult.Accepted(check, Units.eth(has))
         : new CheckResult.Rejected(
             check,
-            Amounts.eth(has),
-            "at least " + Amounts.eth(limits.gasMin()) + ": it will soon run out of gas");
+            Units.eth(has),
+            "at least " + Units.eth(limits.gasMin()) + ": it will soon run out of gas");
   }
 }

@@ -154,7 +154,8 @@ public final class Proposals {
     for (int i = 0; i < batch.calls().size(); i++) {
       BigInteger wei = batch.valuesWei().get(i);
       descriptions.add(
-          text.of(batch.calls().get(i)) + (wei.signum() == 0 ? "" : " It sends " + wei + " wei."));
+          text.of(batch.calls().get(i))
+              + (wei.signum() == 0 ? "" : " It sends " + Units.eth(wei) + "."));
     }
     if (!batch.predecessor().equals(Bytes32.ZERO)) {
       descriptions.add("The proposal " + batch.predecessor() + " must be executed first.");

@@ -17,6 +17,7 @@ import org.web3j.crypto.Keys;
 public final class Units {
   private static final String NONE = "none";
   private static final int DOLLAR_DECIMALS = 6;
+  private static final int ETH_DECIMALS = 18;
   private static final int BPS_MAX = 10_000;
   private static final long DURATION_MAX_S = 0xffff_ffffL;
   private static final int SHOWN_CHARACTERS_MAX = 100;
@@ -89,6 +90,11 @@ public final class Units {
   /** Such as {@code $0.80} or {@code -$0.80}. */
   public static String dollars(BigInteger baseUnits) {
     return (baseUnits.signum() < 0 ? "-$" : "$") + withCents(baseUnits.abs());
+  }
+
+  /** Such as {@code 0.01 ETH}. */
+  public static String eth(BigInteger wei) {
+    return new BigDecimal(wei, ETH_DECIMALS).stripTrailingZeros().toPlainString() + " ETH";
   }
 
   /** The exact amount with at least two decimals and no sign of the currency. */
