@@ -67,4 +67,14 @@ public sealed interface Finding {
   default boolean holds() {
     return this instanceof Accepted;
   }
+
+  /** The finding in words, for logs and commands. */
+  default String describe() {
+    return switch (this) {
+      case Accepted(String what) -> what;
+      case Rejected(String reason, String got, String want) ->
+          "%s: expected %s, got %s".formatted(reason, want, got);
+      case Inconclusive(String missing) -> "inconclusive: " + missing;
+    };
+  }
 }

@@ -47,14 +47,16 @@ final class JobProgress implements Consumer<JobStatus> {
   @Override
   public synchronized void accept(JobStatus status) {
     JobStatus.Attempt attempt = status.newest();
-    String sentence = withMeter(sentence(status.state(), attempt), attempt);
-    if (!sentence.equals(lastByJob.put(attempt.jobId(), sentence))) {
+    String sentence = sentence(status.state(), attempt);
+    // A top-up is a step, but a meter that advances is not.
+    String step = sentence + attempt.metered().map(JobStatus.Metered::funded).orElse("");
+    if (!step.equals(lastByJob.put(attempt.jobId(), step))) {
       out.println(
           "job "
               + attempt.jobId()
               + (attempt.attempt() > 1 ? ", attempt " + attempt.attempt() : "")
               + ": "
-              + sentence);
+              + withMeter(sentence, attempt));
     }
   }
 
@@ -68,9 +70,11 @@ final class JobProgress implements Consumer<JobStatus> {
         .formatted(attempt.jobId(), attempt.attempt(), state, withMeter(sentence, attempt));
   }
 
+  /** The meter is an upper bound, which the verdict's amount replaces. */
   private static String withMeter(String sentence, JobStatus.Attempt attempt) {
     return attempt
         .metered()
+        .filter(_ -> attempt.verdict().isEmpty())
         .map(metered -> sentence.replaceFirst("\\.$", "") + meter(metered))
         .orElse(sentence);
   }
@@ -115,7 +119,7 @@ final class JobProgress implements Consumer<JobStatus> {
   }
 
   private static String meter(JobStatus.Metered metered) {
-    return "; %s of %s spent, funded until %s"
+    return "; up to %s of %s spent, funded until %s"
         .formatted(
             dollars(metered.spent()),
             dollars(metered.funded()),

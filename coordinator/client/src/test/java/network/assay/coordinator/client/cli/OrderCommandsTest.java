@@ -97,7 +97,8 @@ class OrderCommandsTest {
     String order = submitted("0.0001");
     coordinator.taken().getFirst().bySecond = true;
     assertThat(run(0, "job", "get", order))
-        .containsPattern("RUNNING .*; \\$[0-9.]+ of \\$0\\.0001 spent, funded until [0-9-]{10}T");
+        .containsPattern(
+            "RUNNING .*; up to \\$[0-9.]+ of \\$0\\.0001 spent, funded until [0-9-]{10}T");
   }
 
   @Test

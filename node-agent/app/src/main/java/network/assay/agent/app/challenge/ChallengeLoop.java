@@ -155,7 +155,7 @@ public final class ChallengeLoop implements AutoCloseable {
           slot = one.nonce().message().slot();
           ChallengeAnswer.Said said = answer.to(List.copyOf(together));
           standing = said.finding().toString();
-          LOG.info("slot {}: {}", slot, standing);
+          LOG.info("slot {}: {}", slot, said.finding().describe());
           together.clear();
           if (said.finding().holds()) {
             remember(said);

@@ -129,7 +129,8 @@ final class HostedModel implements AutoCloseable {
   private void requireValid(Call call, Answer answer) {
     Finding finding = engine.codec().check(call, answer);
     if (!finding.holds()) {
-      throw new IllegalStateException("The engine's answer failed the exact checks: " + finding);
+      throw new IllegalStateException(
+          "The engine's answer failed the exact checks: " + finding.describe());
     }
   }
 

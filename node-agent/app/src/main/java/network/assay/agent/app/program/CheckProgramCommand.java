@@ -107,6 +107,6 @@ public final class CheckProgramCommand implements Callable<Integer> {
 
   private static Trial trial(String name, boolean honest, Finding finding) {
     return new Trial(
-        name, honest ? finding.holds() : finding instanceof Finding.Rejected, finding.toString());
+        name, honest ? finding.holds() : finding instanceof Finding.Rejected, finding.describe());
   }
 }

@@ -270,7 +270,7 @@ public final class ChallengeManager {
                 checks.acquireUninterruptibly();
                 hasTurn[0] = true;
               });
-      LOG.info("challenge of {}: {}", answer.commit().device(), finding);
+      LOG.info("challenge of {}: {}", answer.commit().device(), finding.describe());
       if (!finding.holds()) {
         return ChallengeResult.REJECTED;
       }

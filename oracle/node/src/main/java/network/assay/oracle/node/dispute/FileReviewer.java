@@ -176,6 +176,6 @@ public final class FileReviewer {
   }
 
   private static String line(Checked made) {
-    return made.check() + ": " + made.finding();
+    return made.check() + ": " + made.finding().describe();
   }
 }

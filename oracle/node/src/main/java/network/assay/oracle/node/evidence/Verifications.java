@@ -27,7 +27,6 @@ import network.assay.oracle.node.store.EvidenceStore;
 import network.assay.oracle.node.store.EvidenceStore.StoredStruct;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.EvidenceCase;
-import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.opening.CaseRule;
 import network.assay.oracle.verify.opening.Progress;
 import network.assay.oracle.verify.opening.Ruling;
@@ -303,18 +302,9 @@ public final class Verifications implements AutoCloseable {
 
   private static List<String> findingLines(Assessment assessment) {
     return assessment.findings().stream()
-        .map(checked -> checked.check() + ": " + sentence(checked.finding()))
+        .map(checked -> checked.check() + ": " + checked.finding().describe())
         .map(Verifications::line)
         .toList();
-  }
-
-  private static String sentence(Finding finding) {
-    return switch (finding) {
-      case Finding.Accepted(String what) -> what;
-      case Finding.Rejected(String reason, String got, String want) ->
-          "failed with %s: expected %s, got %s".formatted(reason, want, got);
-      case Finding.Inconclusive(String missing) -> "inconclusive: " + missing;
-    };
   }
 
   private static String lines(Assessment assessment) {

@@ -181,7 +181,8 @@ public final class Reruns {
                     ? new ByteArrayInputStream(small.get(file))
                     : node.files(jobId).open(file);
         finding = UnitBands.judge(manifest.bands(), action -> ask(action, task, files));
-        LOG.info("Re-ran unit {} of job {}: {}", task.unit(), JobIds.text(jobId), finding);
+        LOG.info(
+            "Re-ran unit {} of job {}: {}", task.unit(), JobIds.text(jobId), finding.describe());
         node.findings.put(task, finding);
       }
       return finding;

@@ -14,12 +14,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
+import network.assay.coordinator.client.KnownModels;
 import tools.jackson.databind.MappingIterator;
 import tools.jackson.dataformat.csv.CsvMapper;
 import tools.jackson.dataformat.csv.CsvSchema;
@@ -27,6 +30,7 @@ import tools.jackson.dataformat.csv.CsvSchema;
 /** Sums a proxy's receipts and a wallet's jobs into a {@link UsageReport}. */
 public final class UsageReader {
   private static final int NAME_CHARS_MAX = 120;
+  private static final Pattern MODEL_HASH = Pattern.compile("0x[0-9a-f]{64}$");
 
   private record Key(LocalDate day, UsageReport.Kind kind, String model) {}
 
@@ -102,10 +106,17 @@ public final class UsageReader {
     add(
         Instant.parse(line.getOrDefault("ordered_at", "")),
         what.startsWith("rental") ? UsageReport.Kind.RENTAL : UsageReport.Kind.JOB,
-        what.isEmpty() ? "ordered elsewhere" : what,
+        what.isEmpty() ? "ordered elsewhere" : withModelName(what),
         UsageTotals.ofJob(
             Amounts.parseDollars(line.getOrDefault("paid", "")),
             Amounts.parseDollars(line.getOrDefault("refunded", ""))));
+  }
+
+  /** The coordinator names a job's built-in model by its hash. */
+  private static String withModelName(String what) {
+    return MODEL_HASH
+        .matcher(what)
+        .replaceFirst(hash -> KnownModels.name(Bytes32.fromHex(hash.group())).orElse(hash.group()));
   }
 
   private void add(Instant time, UsageReport.Kind kind, String model, UsageTotals totals) {

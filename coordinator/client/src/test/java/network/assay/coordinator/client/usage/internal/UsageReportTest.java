@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.coordinator.client.KnownModels;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
@@ -136,5 +137,15 @@ class UsageReportTest {
         .isEqualTo("Nothing was bought in this period.");
     assertThat(new UsagePage(reader.report(), DAY).html())
         .contains("$0.00", "no inference receipts", "Jobs and rentals are not counted");
+  }
+
+  @Test
+  void aJobsBuiltInModelIsShownByName() {
+    reader.addJobs(
+        "ordered_at,what,paid,refunded\n2026-03-03T10:00:00Z,embeddings %s,0.8,0\n"
+            .formatted(KnownModels.hash("all-MiniLM-L6-v2").hex()));
+    assertThat(reader.report().rows())
+        .map(UsageReport.Row::model)
+        .containsExactly("embeddings all-MiniLM-L6-v2");
   }
 }
