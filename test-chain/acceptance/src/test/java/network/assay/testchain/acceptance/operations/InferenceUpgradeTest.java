@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The real agent and proxy of releases 0.2.0 and 0.3.0 trade on their market, and then move to
@@ -77,8 +78,7 @@ class InferenceUpgradeTest {
             words -> shell.run(release.assay("deploy"), words), folder, List.of(seller))) {
       devnet = network.devnet();
       devnet.list(model);
-      RoleSettings.set(
-          devnet.layout().agentConfig(SELLER), Map.of("healthPort", LoopbackPorts.reserve()));
+      configureAgent();
       Path newBook = network.upgradeFully();
       assertThat(network.doctorNotes(newBook)).anyMatch(note -> note.contains("retire-inference"));
       IntStream.range(0, 4)
@@ -92,6 +92,15 @@ class InferenceUpgradeTest {
       network.govern(new InferenceDrafts(devnet.contracts()).retirePrevious());
       assertThat(network.doctorNotes(newBook)).noneMatch(note -> note.contains("retire-inference"));
     }
+  }
+
+  /** The released agents have no price for cached input, and refuse a key that they do not know. */
+  private void configureAgent() {
+    Path file = devnet.layout().agentConfig(SELLER);
+    ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(file);
+    config.put("healthPort", LoopbackPorts.reserve());
+    config.withObjectProperty("inference").remove("cachedPrice");
+    JsonMapper.shared().writeValue(file, config);
   }
 
   /** The coordinator switches while a window is held. */
