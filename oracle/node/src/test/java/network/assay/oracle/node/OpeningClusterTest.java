@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -122,6 +124,20 @@ class OpeningClusterTest {
     }
   }
 
+  /**
+   * The row of this sample that the fewest honest oracles drew too. Their samples are random, and
+   * withholding a row that they all drew is FRAUD on any contracts.
+   */
+  private int leastDrawnRow(SignedStruct reveal) {
+    List<Integer> drawn =
+        HONEST.stream()
+            .flatMap(oracle -> agent.draws(job, certificate, List.of(oracle)).stream())
+            .toList();
+    return Collections.min(
+        TestAgent.rows(job, reveal),
+        Comparator.comparingInt(row -> Collections.frequency(drawn, row)));
+  }
+
   private long waitedS(int oracle) {
     return committee
         .engine(oracle)
@@ -183,7 +199,7 @@ class OpeningClusterTest {
     SignedStruct hidden = faultyReveal("a sample");
     HONEST.forEach(oracle -> fromFaulty(oracle, PeerMessage.newBuilder().setDrawReveal(hidden)));
     SortedSet<Integer> rows = agent.draws(job, certificate, HONEST);
-    rows.remove(TestAgent.rows(job, hidden).first());
+    rows.remove(leastDrawnRow(hidden));
     agent.open(job, rows, HONEST);
 
     await(
