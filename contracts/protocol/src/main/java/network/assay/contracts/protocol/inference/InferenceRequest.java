@@ -103,7 +103,7 @@ public record InferenceRequest(
         .orElseThrow(() ->
             new ProtocolException(
                 "UNKNOWN_RULES",
-                "a known tier, and rules up to version " + InferenceRules.VERSION,
+                "a known tier, and rules up to version " + InferenceRules.RATIOS,
                 "flags " + flags));
   }
 

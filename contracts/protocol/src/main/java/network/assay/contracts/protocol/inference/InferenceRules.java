@@ -10,7 +10,14 @@ import java.util.Optional;
  * @param version of the rules for parsing and limiting requests; 0 is that of release 0.2.0
  */
 public record InferenceRules(int version, InferenceTier tier) {
+  /** The newest version that applies to every model. */
   public static final int VERSION = 3;
+
+  /**
+   * Adds tiers for checkpoints, which are judged by a ratio. An oracle announces it for each model
+   * that it evaluates on a reference server. Requests are parsed as in {@link #VERSION}.
+   */
+  public static final int RATIOS = 4;
 
   /** The rules of a request that names none. */
   public static final InferenceRules UNVERSIONED = new InferenceRules(0, InferenceTier.NONE);
@@ -23,14 +30,14 @@ public record InferenceRules(int version, InferenceTier tier) {
   public static InferenceRules agreed(int offeredVersion, InferenceTier tier) {
     return offeredVersion <= 0
         ? UNVERSIONED
-        : new InferenceRules(Math.min(offeredVersion, VERSION), tier);
+        : new InferenceRules(Math.min(offeredVersion, RATIOS), tier);
   }
 
   /** Empty if this build does not know the version or the tier. */
   public static Optional<InferenceRules> ofFlags(int flags) {
     int version = flags >> 4;
     int tier = (flags >> 2) & 3;
-    return version <= VERSION && tier < (version == 0 ? 1 : TIERS.size())
+    return version <= RATIOS && tier < (version == 0 ? 1 : TIERS.size())
         ? Optional.of(new InferenceRules(version, TIERS.get(tier)))
         : Optional.empty();
   }

@@ -1,6 +1,7 @@
 package network.assay.oracle.inference.workload;
 
 import java.util.OptionalInt;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.verify.Finding;
 
 /** Re-runs responses for an oracle. Thread-safe. */
@@ -14,6 +15,24 @@ public interface Auditor extends AutoCloseable {
    * signs within {@link #contextTokens} passes or fails.
    */
   Finding audit(Call call, Answer answer);
+
+  /** The same audit, with its measurement. */
+  default Assessment assess(Call call, Answer answer) {
+    return Assessment.of(audit(call, answer));
+  }
+
+  /** The newest rules version under which this auditor judges. */
+  default int rules() {
+    return InferenceRules.VERSION;
+  }
+
+  /**
+   * Present if the engine puts all waiting audits through one slow pass. Callers then submit up to
+   * so many at once, and do not let other models wait for them.
+   */
+  default OptionalInt auditsInOnePass() {
+    return OptionalInt.empty();
+  }
 
   /**
    * The most tokens of prompt and answer together, if this oracle cannot re-run the model's whole

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.RatioLimits;
 
 /**
  * A provider's choices for one chat model.
@@ -82,8 +83,13 @@ public record ChatServing(
         InferenceTier.FULL);
   }
 
-  /** Only a model with reference weights has tiers. */
+  /** Only a model with reference weights or with ratio limits has tiers. */
   public InferenceTier tierOf(Manifest manifest) {
-    return manifest.hasReference() ? tier : InferenceTier.NONE;
+    if (manifest.hasReference()) {
+      return tier;
+    }
+    return RatioLimits.of(manifest)
+        .map(limits -> limits.hasReducedTier() ? tier : InferenceTier.FULL)
+        .orElse(InferenceTier.NONE);
   }
 }
