@@ -26,6 +26,8 @@ import network.assay.oracle.node.testing.TestPostgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The inference tables are added to a store of the previous release, in both databases. */
 @Tag("integration")
@@ -33,6 +35,7 @@ class InferenceStoreTest {
   private static final Bytes32 WINDOW = Keccak.hashUtf8("window");
   private static final Bytes32 REQUEST = Keccak.hashUtf8("request");
   private static final Bytes32 LEAF = Keccak.hashUtf8("leaf");
+  private static final Bytes32 OLD = Keccak.hashUtf8("stored before the upgrade");
   private static final byte[] BYTES = {1, 2, 3};
 
   @Test
@@ -54,14 +57,49 @@ class InferenceStoreTest {
   private static void migrateAndUse(Store store) {
     store.migrate(Schema.COMPONENT, Schema.STEPS);
     Bytes32 report = store.inTransaction(tx -> CommitteeStore.claim(tx, 1, 1, LEAF));
+    storeAsRelease040(store);
     store.migrate(InferenceSchema.COMPONENT, InferenceSchema.STEPS);
     store.migrate(InferenceSchema.COMPONENT, InferenceSchema.STEPS);
     store.inTransaction(tx -> {
       assertThat(CommitteeStore.claim(tx, 1, 1, WINDOW)).isEqualTo(report);
+      readRelease040(tx);
       useWindows(tx);
       useOpenings(tx);
       return true;
     });
+  }
+
+  private static void storeAsRelease040(Store store) {
+    store.migrate(InferenceSchema.COMPONENT, InferenceSchema.STEPS.subList(0, 6));
+    store.inTransaction(tx -> {
+      WindowStore.putWindow(
+          tx, new Acknowledged(OLD, Address.ZERO, LEAF, Signature.NONE, 1), BYTES);
+      JdbcClient jdbc = JdbcClient.create(new SingleConnectionDataSource(tx, true));
+      jdbc.sql("INSERT INTO inference_request VALUES(?,?,?,0,?)")
+          .params(OLD.toArray(), OLD.toArray(), BYTES, BYTES)
+          .update();
+      return jdbc.sql("INSERT INTO inference_opening VALUES(?,?,?,?,0,1,2,0,7,?)")
+          .params(OLD.toArray(), OLD.toArray(), OLD.toArray(), Address.ZERO.toArray(), BYTES)
+          .update();
+    });
+  }
+
+  private static void readRelease040(Connection tx) {
+    assertThat(OpeningStore.all(tx))
+        .containsExactly(
+            new Held(
+                OLD,
+                OLD,
+                OLD,
+                Address.ZERO,
+                false,
+                1,
+                BYTES.length,
+                new Verdict(AuditResult.FAILED, false, 7)));
+    assertThat(WindowStore.request(tx, OLD).orElseThrow().result()).contains(BYTES);
+    assertThat(WindowStore.request(tx, OLD).orElseThrow().ratio()).isEmpty();
+    OpeningStore.delete(tx, OLD);
+    WindowStore.archive(tx, OLD, Set.of());
   }
 
   private static void useWindows(Connection tx) {
@@ -70,6 +108,7 @@ class InferenceStoreTest {
     assertThat(WindowStore.putRequest(tx, REQUEST, WINDOW, BYTES)).isTrue();
     assertThat(WindowStore.putRequest(tx, REQUEST, WINDOW, BYTES)).isFalse();
     WindowStore.putResult(tx, REQUEST, BYTES);
+    WindowStore.putRatio(tx, REQUEST, BYTES);
     WindowStore.prune(tx, 101);
     assertThat(WindowStore.unarchived(tx)).containsExactly(window);
     assertThat(WindowStore.proposal(tx, WINDOW)).contains(BYTES);
@@ -79,6 +118,7 @@ class InferenceStoreTest {
     assertThat(WindowStore.unarchived(tx)).isEmpty();
     assertThat(WindowStore.request(tx, REQUEST).orElseThrow().selected()).isTrue();
     assertThat(WindowStore.request(tx, REQUEST).orElseThrow().result()).contains(BYTES);
+    assertThat(WindowStore.request(tx, REQUEST).orElseThrow().ratio()).contains(BYTES);
 
     WindowStore.prune(tx, 101);
     assertThat(WindowStore.window(tx, WINDOW)).isEmpty();
@@ -90,7 +130,15 @@ class InferenceStoreTest {
         new Held(LEAF, REQUEST, WINDOW, Address.ZERO, false, 100, BYTES.length, Verdict.PENDING);
     OpeningStore.insert(tx, held, BYTES);
     assertThat(OpeningStore.all(tx)).containsExactly(held);
-    Held decided = held.asComplaint().with(new Verdict(AuditResult.FAILED, true, 0xFFFF_FFFFL));
+    Held decided =
+        held.asComplaint()
+            .with(
+                new Verdict(
+                    AuditResult.FAILED,
+                    true,
+                    0xFFFF_FFFFL,
+                    true,
+                    new OpeningStore.Ratio(0xFFFF_FFFFL, 64)));
     OpeningStore.update(tx, decided);
     assertThat(OpeningStore.all(tx)).containsExactly(decided);
     assertThat(OpeningStore.message(tx, LEAF)).contains(BYTES);

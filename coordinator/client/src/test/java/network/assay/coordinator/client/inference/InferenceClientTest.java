@@ -384,7 +384,7 @@ class InferenceClientTest {
     try (InferenceClient client = market.client(folder).tier(InferenceTier.REDUCED).open()) {
       InferenceReceipt receipt = client.complete(WHOLE).receipt();
       assertThat(receipt.request().message().rules())
-          .isEqualTo(new InferenceRules(InferenceRules.VERSION, InferenceTier.REDUCED));
+          .isEqualTo(new InferenceRules(InferenceRules.RATIOS, InferenceTier.REDUCED));
       assertThat(receipt.toTree().path("tier").asString()).isEqualTo("reduced");
       assertThatThrownBy(() -> InferenceReceipt.parse(receipt.toTree().put("tier", "full")))
           .hasMessageContaining("/tier");

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
@@ -64,6 +65,11 @@ final class HostedModel implements AutoCloseable {
   /** Empty if cached input has no discount. */
   Optional<ServedTurns> turns() {
     return turns;
+  }
+
+  /** Present for a checkpoint that oracles with a reference server judge by its ratio. */
+  Optional<RatioLimits> ratioLimits() {
+    return RatioLimits.of(listing.manifest());
   }
 
   boolean readsImages() {

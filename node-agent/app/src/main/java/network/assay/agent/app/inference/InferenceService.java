@@ -133,6 +133,7 @@ public final class InferenceService implements AutoCloseable {
         "ask the oracles for their models", RETRY_MAX, every(WAITING_POLL, this::askOracles));
     tasks.repeat(
         "ask the oracles for failed audits", RETRY_MAX, polled(() -> false, this::askForFailures));
+    tasks.repeat("log the sales", RETRY_MAX, every(TICK, new SalesLog(models, offers)::update));
     tasks.repeat("reach the coordinator", RETRY_MAX, link::maintain);
     tasks.repeat(
         "name the coordinator", PRUNE_INTERVAL, every(WAITING_POLL, payments::nameCoordinator));

@@ -69,18 +69,39 @@ final class Offers {
     return coverage
         .obstacle(id)
         .or(() -> claimObstacle.apply(id))
-        .or(() ->
-            model
-                .filter(hosted -> hosted.needsVersionedRules() && coverage.rules(id) == 0)
-                .map(_ ->
-                    "The oracles run release 0.2.0, which can audit only llama.cpp build 9222."));
+        .or(() -> rulesObstacle(model.get()));
+  }
+
+  private Optional<String> rulesObstacle(HostedModel model) {
+    int version = coverage.rules(model.id());
+    if (model.needsVersionedRules() && version == 0) {
+      return Optional.of(
+          "The oracles run release 0.2.0, which can audit only llama.cpp build 9222.");
+    }
+    return needsRatios(model) && version < InferenceRules.RATIOS
+        ? Optional.of(
+            "Too few oracles have a reference server for this checkpoint, which the tier \"reduced\" needs. Ask their operators, or run the engine in BF16.")
+        : Optional.empty();
+  }
+
+  /** An oracle without a reference server would fail an honest answer at {@code reduced}. */
+  private boolean needsRatios(HostedModel model) {
+    return model.ratioLimits().isPresent() && tier(model) == InferenceTier.REDUCED;
+  }
+
+  private InferenceTier tier(HostedModel model) {
+    return model.engine().profile().map(EngineProfile::tier).orElse(InferenceTier.NONE);
+  }
+
+  /** Whether a request that names these rules may be served. */
+  boolean serves(HostedModel model, InferenceRules asked) {
+    return rules(model).serves(asked)
+        && (asked.version() >= InferenceRules.RATIOS || !needsRatios(model));
   }
 
   /** The newest rules and the best tier that this model is sold under. */
   InferenceRules rules(HostedModel model) {
-    return InferenceRules.agreed(
-        coverage.rules(model.id()),
-        model.engine().profile().map(EngineProfile::tier).orElse(InferenceTier.NONE));
+    return InferenceRules.agreed(coverage.rules(model.id()), tier(model));
   }
 
   /** The longest prompt and answer that the oracles can audit. */
@@ -88,8 +109,13 @@ final class Offers {
     return coverage.contextTokens(model.id());
   }
 
+  /** Why this model is not on sale, for any reason. */
+  Optional<String> anyObstacle(Bytes32 id) {
+    return providerObstacle.get().or(() -> obstacle(id));
+  }
+
   Optional<HostedModel> onSale(Bytes32 id) {
-    return models.find(id).filter(_ -> providerObstacle.get().isEmpty() && obstacle(id).isEmpty());
+    return models.find(id).filter(_ -> anyObstacle(id).isEmpty());
   }
 
   /** The enclave that countersigns this model's responses now. */

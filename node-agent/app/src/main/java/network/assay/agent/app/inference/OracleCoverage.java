@@ -15,6 +15,7 @@ import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.wire.AuditedModels;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,13 @@ final class OracleCoverage {
       int index = indexOf(model);
       int stated = index < audited.getContextTokensCount() ? audited.getContextTokens(index) : 0;
       return stated > 0 ? stated : Integer.MAX_VALUE;
+    }
+
+    int rules(Bytes32 model) {
+      int index = indexOf(model);
+      return index < audited.getModelRulesCount()
+          ? audited.getModelRules(index)
+          : audited.getRules();
     }
 
     private int indexOf(Bytes32 model) {
@@ -118,9 +126,15 @@ final class OracleCoverage {
     return Math.min(current.n(), current.quorum() + spareOracles);
   }
 
-  /** The newest rules version that 2f+1 oracles with the model support. */
+  /**
+   * The newest rules version that 2f+1 oracles with the model support. Ratios need the spare
+   * oracles too, because the others do not re-run such requests.
+   */
   int rules(Bytes32 model) {
-    return agreed(model, listing -> listing.audited().getRules()).orElse(0);
+    Function<Listing, Integer> rules = listing -> listing.rules(model);
+    return reachedBy(this::required, model, rules)
+        .filter(version -> version >= InferenceRules.RATIOS)
+        .orElseGet(() -> Math.min(agreed(model, rules).orElse(0), InferenceRules.VERSION));
   }
 
   /** The longest prompt and answer that the required number of oracles can audit. */

@@ -263,7 +263,7 @@ final class RequestServer {
         offers
             .onSale(call.session().model())
             .orElseThrow(() -> Refusals.unavailable("The device does not serve this model now."));
-    if (!offers.rules(model).serves(call.request().rules())) {
+    if (!offers.serves(model, call.request().rules())) {
       throw Refusals.sessionEnded(
           "The device does not sell this model at the request's tier and rules version.");
     }

@@ -39,6 +39,8 @@ class OfferedRulesTest extends ProviderTestBase {
     assertThat(coordinator.send(provider.call(session, "hi", InferenceRules.FULL.flags())).error())
         .isEqualTo("409 SESSION_ENDED");
     assertThat(coordinator.send(provider.call(session, "hi", REDUCED + 16)).error())
+        .isEqualTo("409 SESSION_ENDED");
+    assertThat(coordinator.send(provider.call(session, "hi", REDUCED + 32)).error())
         .isEqualTo("400 INVALID_REQUEST");
     assertThat(coordinator.send(provider.call(session, "hi", REDUCED)).response().amount())
         .isEqualTo(20);
@@ -115,5 +117,34 @@ class OfferedRulesTest extends ProviderTestBase {
     provider.awaitProblem("Only 2 of the 3 required oracles have gas");
     provider.oracles.getFirst().outOfGas = false;
     provider.awaitOffers(1);
+  }
+
+  @Test
+  void aReducedCheckpointNeedsRatiosAtTheSpareOracleTooAndInEveryRequest() {
+    provider.spareOracles = 1;
+    provider.modelName = "test/echo";
+    provider.catalog = List.of(Provider.checkpoint(true));
+    provider.engine.profile =
+        Optional.of(new EngineProfile(Sampler.VLLM_GPU, InferenceTier.REDUCED, 1, 16));
+    provider
+        .oracles
+        .subList(0, 3)
+        .forEach(oracle -> oracle.modelRules = List.of(InferenceRules.RATIOS));
+    provider.launch();
+    provider.awaitProblem("Too few oracles have a reference server");
+
+    provider.oracles.getLast().modelRules = List.of(InferenceRules.RATIOS);
+    Provider.until(
+        "an offer",
+        () -> {
+          market.skip(1);
+          return !coordinator.offers.isEmpty();
+        });
+    assertThat(coordinator.offers.getFirst().getRules()).isEqualTo(InferenceRules.RATIOS);
+    InferenceSession session = provider.open(1_000);
+    assertThat(coordinator.send(provider.call(session, "hi", REDUCED)).error())
+        .isEqualTo("409 SESSION_ENDED");
+    assertThat(coordinator.send(provider.call(session, "hi", REDUCED + 16)).response().amount())
+        .isEqualTo(20);
   }
 }

@@ -83,7 +83,10 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
           .auditors()
           .findWorking(id)
           .ifPresent(auditor ->
-              models.addModels(Wire.bytes(id)).addContextTokens(auditor.contextTokens().orElse(0)));
+              models
+                  .addModels(Wire.bytes(id))
+                  .addContextTokens(auditor.contextTokens().orElse(0))
+                  .addModelRules(auditor.rules()));
     }
     return models.build();
   }
@@ -134,13 +137,7 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
 
   @Override
   public void audit(ResponseOpening opening, StreamObserver<AuditState> reply) {
-    respond(
-        reply,
-        () -> {
-          AuditState.Builder state = AuditState.newBuilder();
-          marketOf(opening.getEntry()).intake.audit(opening).ifPresent(state::setResult);
-          return state.build();
-        });
+    respond(reply, () -> marketOf(opening.getEntry()).intake.audit(opening));
   }
 
   @Override
@@ -199,14 +196,15 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .setSelected(selected);
     request
         .result()
-        .map(result -> Messages.stored(SignedStruct.parser(), result))
-        // A requested audit can end before its window is acknowledged.
-        .or(() ->
-            markets
-                .getFirst()
-                .openings
-                .result(InferenceResponse.fromWords(state.getResponse().getWords().toByteArray())))
-        .ifPresent(state::setResult);
+        .ifPresent(result -> state.setResult(Messages.stored(SignedStruct.parser(), result)));
+    request
+        .ratio()
+        .ifPresent(ratio -> state.setRatio(Messages.stored(SignedStruct.parser(), ratio)));
+    if (!state.hasResult()) {
+      // A requested audit can end before its window is acknowledged.
+      byte[] words = state.getResponse().getWords().toByteArray();
+      state.mergeFrom(markets.getFirst().openings.result(InferenceResponse.fromWords(words)));
+    }
     return state.build();
   }
 

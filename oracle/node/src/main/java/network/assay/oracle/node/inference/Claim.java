@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.oracle.inference.intake.ResponseIntake;
@@ -71,12 +72,23 @@ record Claim(
     return id().equals(request.digest(domain));
   }
 
-  /** Whether the signed counts fit an auditor's context. */
+  /** Whether an auditor has the request's rules, and the signed counts fit its context. */
   boolean fits(Auditor auditor) {
-    return checkContext(auditor).isEmpty();
+    return hasRulesOf(auditor) && checkContext(auditor).isEmpty();
+  }
+
+  boolean hasRulesOf(Auditor auditor) {
+    return InferenceRules.ofFlags(request.flags())
+        .filter(rules -> rules.version() <= auditor.rules())
+        .isPresent();
   }
 
   void requireFit(Auditor auditor) {
+    if (!hasRulesOf(auditor)) {
+      throw refusal(
+          new ResponseIntake.Fault(
+              "UNKNOWN_RULES", "names rules that this oracle does not have for the model"));
+    }
     require(checkContext(auditor));
   }
 

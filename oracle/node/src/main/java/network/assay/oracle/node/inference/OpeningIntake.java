@@ -7,8 +7,8 @@ import java.util.concurrent.Semaphore;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.ResponseOpening;
-import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
@@ -78,7 +78,7 @@ final class OpeningIntake {
   }
 
   /** Starts a requested audit at once, and returns its result when there is one. */
-  Optional<SignedStruct> audit(ResponseOpening message) {
+  AuditState audit(ResponseOpening message) {
     Claim claim = Claim.parse(context.domain(), message.getEntry());
     InferenceParams params = context.market().params();
     // Without clearance, a provider could use these re-runs to delay its audits until it is paid.
@@ -101,7 +101,7 @@ final class OpeningIntake {
       requireRoom(opening);
       openings.keep(opening, Bytes32.ZERO);
     }
-    reruns.request(List.of(RerunQueue.Entry.early(claim.response())));
+    reruns.request(List.of(claim), each -> RerunQueue.Entry.early(each.response()));
     return openings.result(claim.response());
   }
 

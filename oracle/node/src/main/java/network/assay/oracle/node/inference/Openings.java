@@ -11,10 +11,11 @@ import java.util.function.Consumer;
 import network.assay.contracts.client.store.Store;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.wire.AuditState;
 import network.assay.contracts.wire.ResponseOpening;
-import network.assay.contracts.wire.SignedStruct;
 import network.assay.oracle.node.store.OpeningStore;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
@@ -39,14 +40,26 @@ final class Openings {
     return Optional.ofNullable(held.get(leaf));
   }
 
-  /** This oracle's signed AuditResult, once it has one. */
-  Optional<SignedStruct> result(InferenceResponse response) {
-    return find(response.leaf())
-        .map(Held::verdict)
-        .filter(verdict -> !verdict.equals(Verdict.PENDING))
-        .map(verdict ->
-            context.sign(
-                new AuditResult(response.request(), response.transcriptHash(), verdict.outcome())));
+  /** This oracle's signed AuditResult and AuditRatio, as far as it has them. */
+  AuditState result(InferenceResponse response) {
+    return signed(response, find(response.leaf()).map(Held::verdict).orElse(Verdict.PENDING));
+  }
+
+  private AuditState signed(InferenceResponse response, Verdict verdict) {
+    AuditState.Builder state = AuditState.newBuilder();
+    Bytes32 request = response.request();
+    if (!verdict.equals(Verdict.PENDING)) {
+      state.setResult(
+          context.sign(new AuditResult(request, response.transcriptHash(), verdict.outcome())));
+    }
+    OpeningStore.Ratio ratio = verdict.ratio();
+    if (ratio.isMeasured()) {
+      state.setRatio(
+          context.sign(
+              new AuditRatio(
+                  request, response.transcriptHash(), ratio.thousandths(), ratio.tokens())));
+    }
+    return state.build();
   }
 
   Collection<Held> all() {
@@ -99,12 +112,13 @@ final class Openings {
     }
   }
 
-  /** Stores a verdict, and the signed AuditResult where this oracle acknowledged the response. */
-  synchronized void decide(InferenceResponse response, Verdict verdict, SignedStruct result) {
+  /** Stores a verdict, and its signed result where this oracle acknowledged the response. */
+  synchronized void decide(InferenceResponse response, Verdict verdict) {
     Held known = held.get(response.leaf());
     if (known == null) {
       return;
     }
+    AuditState result = signed(response, verdict);
     write(
         known.with(verdict),
         tx -> {
@@ -112,7 +126,10 @@ final class Openings {
           if (WindowStore.request(tx, response.request())
               .filter(request -> Messages.isResponse(request, response))
               .isPresent()) {
-            WindowStore.putResult(tx, response.request(), result.toByteArray());
+            WindowStore.putResult(tx, response.request(), result.getResult().toByteArray());
+            if (result.hasRatio()) {
+              WindowStore.putRatio(tx, response.request(), result.getRatio().toByteArray());
+            }
           }
         });
   }

@@ -91,9 +91,14 @@ public final class Questions implements AutoCloseable {
     wanted.forEach((id, asked) -> runs.computeIfAbsent(id, _ -> start(asked)));
   }
 
+  /** An engine that audits in slow passes cannot generate an answer token by token. */
   private boolean isAnswerable(AnswerCalls.Asked asked) {
     return context.view().nowS() <= asked.deadlineS()
-        && context.auditors().find(asked.question().model()).isPresent();
+        && context
+            .auditors()
+            .find(asked.question().model())
+            .filter(auditor -> auditor.auditsInOnePass().isEmpty())
+            .isPresent();
   }
 
   private QuestionRun start(AnswerCalls.Asked asked) {

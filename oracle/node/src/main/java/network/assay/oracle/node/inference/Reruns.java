@@ -1,13 +1,22 @@
 package network.assay.oracle.node.inference;
 
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditResult;
-import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.oracle.inference.workload.Assessment;
 import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.node.store.OpeningStore;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.verify.Finding;
 import org.slf4j.Logger;
@@ -17,12 +26,24 @@ import org.slf4j.LoggerFactory;
 final class Reruns implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reruns.class);
 
+  private static final long UINT32_MAX = 0xFFFF_FFFFL;
+  private static final int DEFERRED_MAX = 65_536;
+
   private final AuditContext context;
   private final Openings openings;
   private final RecentFailures failures = new RecentFailures();
-  private final RerunQueue queue = new RerunQueue();
+
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("assay-rerun-", 0).factory());
+  private final RerunLane shared = new RerunLane(workers, this::tryRerun);
+
+  /** A model whose engine audits in slow passes has its own, so that no other waits for it. */
+  private final Map<Bytes32, RerunLane> ownLanes = new ConcurrentHashMap<>();
+
+  /** The model of each response that waits for its engine, by leaf. */
+  private final Map<Bytes32, Bytes32> deferred =
+      Collections.synchronizedMap(BoundedMap.fifo(DEFERRED_MAX));
+
   private volatile boolean closed;
 
   Reruns(AuditContext context, Openings openings) {
@@ -31,39 +52,64 @@ final class Reruns implements AutoCloseable {
   }
 
   void start() {
-    for (int i = 0; i < context.auditors().workers(); i++) {
-      workers.execute(this::work);
-    }
+    shared.startWorkers(context.auditors().workers());
   }
 
+  /** The re-runs that are queued, running or waiting for an engine. */
   int backlog() {
-    return queue.size();
+    deferred
+        .entrySet()
+        .removeIf(each ->
+            !isPending(each.getKey())
+                || context.auditors().findWorking(each.getValue()).isPresent());
+    return deferred.size()
+        + shared.size()
+        + ownLanes.values().stream().mapToInt(RerunLane::size).sum();
   }
 
-  /** Queues the re-runs of stored openings. No worker starts before all are queued. */
-  void request(List<RerunQueue.Entry> entries) {
-    synchronized (queue) {
-      for (RerunQueue.Entry entry : entries) {
-        openings.find(entry.leaf()).ifPresent(held -> queue.add(held.provider(), entry));
-      }
+  /**
+   * Queues the re-runs of stored openings of one model. While its engine is down they are only
+   * counted, and the caller requests them again.
+   */
+  void request(List<Claim> claims, Function<Claim, RerunQueue.Entry> entryOf) {
+    if (claims.isEmpty()) {
+      return;
     }
+    Bytes32 model = claims.getFirst().session().model();
+    Optional<SupervisedAuditor> auditor = context.auditors().findWorking(model);
+    if (auditor.isEmpty()) {
+      claims.forEach(claim -> deferred.put(claim.response().leaf(), model));
+      return;
+    }
+    Map<RerunQueue.Entry, Address> providers = new LinkedHashMap<>();
+    for (Claim claim : claims) {
+      openings
+          .find(claim.response().leaf())
+          .filter(_ -> claim.hasRulesOf(auditor.get()))
+          .ifPresent(held -> providers.put(entryOf.apply(claim), held.provider()));
+    }
+    laneOf(model, auditor.get()).addAll(providers);
+  }
+
+  private RerunLane laneOf(Bytes32 model, Auditor auditor) {
+    OptionalInt together = auditor.auditsInOnePass();
+    return together.isEmpty()
+        ? shared
+        : ownLanes.computeIfAbsent(
+            model,
+            _ -> {
+              RerunLane lane = new RerunLane(workers, this::tryRerun);
+              lane.startPasses(together.getAsInt());
+              return lane;
+            });
+  }
+
+  private boolean isPending(Bytes32 leaf) {
+    return openings.find(leaf).filter(held -> held.verdict().equals(Verdict.PENDING)).isPresent();
   }
 
   RecentFailures failures() {
     return failures;
-  }
-
-  private void work() {
-    try {
-      while (!closed) {
-        RerunQueue.Turn turn = queue.take();
-        long startNanos = System.nanoTime();
-        turn.leaves().forEach(this::tryRerun);
-        queue.finish(turn, System.nanoTime() - startNanos);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
   }
 
   private void tryRerun(Bytes32 leaf) {
@@ -75,26 +121,29 @@ final class Reruns implements AutoCloseable {
   }
 
   private void rerun(Bytes32 leaf) {
-    if (closed
-        || openings.find(leaf).filter(held -> held.verdict().equals(Verdict.PENDING)).isEmpty()) {
+    if (closed || !isPending(leaf)) {
       return;
     }
     Opening opening = openings.load(leaf).orElseThrow();
     SupervisedAuditor auditor = context.auditor(opening.claim().session().model());
     long startNanos = System.nanoTime();
-    Optional<Finding> finding = auditor.judge(opening.signed());
+    Optional<Assessment> found = auditor.attempt(opening.signed());
     // A shutdown may have made the re-run inconclusive. Whoever waits requests it again.
-    if (!closed && finding.isPresent()) {
+    if (!closed && found.isPresent()) {
       context.metrics().took("inference_audit_seconds", System.nanoTime() - startNanos);
-      decide(opening, verdictOf(finding.get(), auditor, opening));
+      OpeningStore.Ratio ratio =
+          found.get().ratio().map(Reruns::rounded).orElse(OpeningStore.Ratio.NONE);
+      decide(opening, verdictOf(found.get().finding(), auditor, opening).with(ratio));
     }
   }
 
+  private static OpeningStore.Ratio rounded(Assessment.Ratio ratio) {
+    return new OpeningStore.Ratio(
+        Math.clamp(Math.round(1_000 * ratio.value()), 0, UINT32_MAX), ratio.tokens());
+  }
+
   private void decide(Opening opening, Verdict verdict) {
-    InferenceResponse response = opening.claim().response();
-    AuditResult result =
-        new AuditResult(response.request(), response.transcriptHash(), verdict.outcome());
-    openings.decide(response, verdict, context.sign(result));
+    openings.decide(opening.claim().response(), verdict);
     context
         .metrics()
         .count(
@@ -115,7 +164,9 @@ final class Reruns implements AutoCloseable {
         yield new Verdict(
             AuditResult.FAILED,
             Failures.isContradiction(why),
-            Failures.promptTag(auditor, opening));
+            Failures.promptTag(auditor, opening),
+            Assessment.isLessPrecise(why),
+            OpeningStore.Ratio.NONE);
       }
       case Finding.Inconclusive why -> {
         LOG.warn("The audit of {} is inconclusive: {}", request, why.missing());

@@ -18,6 +18,7 @@ import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Assessment;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -61,21 +62,36 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
    * Runs the next attempt of an audit. Empty if there is no verdict yet, and it must be repeated.
    */
   public Optional<Finding> judge(SignedAnswer signed) {
+    return attempt(signed).map(Assessment::finding);
+  }
+
+  /** As {@link #judge}, with the measurement. */
+  Optional<Assessment> attempt(SignedAnswer signed) {
     Bytes32 leaf = signed.response().leaf();
     int runs = inconclusiveRuns.getOrDefault(leaf, 0);
     if (outage().isPresent()) {
       return Optional.empty();
     }
     if (runs == WHOLE_RUNS) {
-      return alone(() -> auditStart(signed));
+      return alone(() -> Assessment.of(auditStart(signed)));
     }
-    Supplier<Finding> whole = () -> signed.check(auditor::audit);
-    Optional<Finding> found = runs == 0 ? Optional.of(shared(whole)) : alone(whole);
-    if (found.filter(Finding.Inconclusive.class::isInstance).isPresent()) {
+    Supplier<Assessment> whole = () -> auditWhole(signed);
+    Optional<Assessment> found = runs == 0 ? Optional.of(shared(whole)) : alone(whole);
+    if (found.filter(each -> each.finding() instanceof Finding.Inconclusive).isPresent()) {
       inconclusiveRuns.put(leaf, runs + 1);
       return Optional.empty();
     }
     return found;
+  }
+
+  /** A less precise answer is only refunded, so it must not hide a wrong discount. */
+  private Assessment auditWhole(SignedAnswer signed) {
+    Assessment found = auditor.assess(signed.call(), signed.answer());
+    Finding model = found.finding();
+    boolean lessPrecise = Assessment.isLessPrecise(model);
+    Finding checked =
+        signed.check((_, _) -> lessPrecise ? Finding.accepted("the tier reduced") : model);
+    return lessPrecise && checked.holds() ? found : new Assessment(checked, found.ratio());
   }
 
   /** A start that passes says nothing about the rest. */
@@ -86,12 +102,12 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
         : found;
   }
 
-  private Finding shared(Supplier<Finding> work) {
+  private Assessment shared(Supplier<Assessment> work) {
     return holding(engine.readLock(), () -> watched(work));
   }
 
   /** Empty if the engine fails its test first. */
-  private Optional<Finding> alone(Supplier<Finding> work) {
+  private Optional<Assessment> alone(Supplier<Assessment> work) {
     return holding(
         engine.writeLock(), () -> tests.run() ? Optional.of(watched(work)) : Optional.empty());
   }
@@ -116,14 +132,14 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
   }
 
   /** An exception is no finding about the provider. */
-  private Finding watched(Supplier<Finding> work) {
-    Finding found;
+  private Assessment watched(Supplier<Assessment> work) {
+    Assessment found;
     try {
       found = work.get();
     } catch (RuntimeException e) {
-      found = Finding.inconclusive(e.toString());
+      found = Assessment.of(Finding.inconclusive(e.toString()));
     }
-    if (found instanceof Finding.Inconclusive why) {
+    if (found.finding() instanceof Finding.Inconclusive why) {
       tests.suspect(why.missing());
     }
     return found;
@@ -131,7 +147,22 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
 
   @Override
   public Finding audit(Call call, Answer answer) {
-    return shared(() -> auditor.audit(call, answer));
+    return assess(call, answer).finding();
+  }
+
+  @Override
+  public Assessment assess(Call call, Answer answer) {
+    return shared(() -> auditor.assess(call, answer));
+  }
+
+  @Override
+  public int rules() {
+    return auditor.rules();
+  }
+
+  @Override
+  public OptionalInt auditsInOnePass() {
+    return auditor.auditsInOnePass();
   }
 
   @Override
@@ -182,7 +213,7 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
         return Finding.inconclusive("The engine is reserved for another audit.");
       }
       try {
-        return watched(() -> auditor.codec().check(call, answer));
+        return watched(() -> Assessment.of(auditor.codec().check(call, answer))).finding();
       } finally {
         engine.readLock().unlock();
       }

@@ -160,13 +160,12 @@ final class Voter {
   }
 
   private AccusationAnswer awaitRerun(Bytes32 window, Claim claim) {
-    if (context.auditors().findWorking(claim.session().model()).isEmpty()) {
-      return willRerun(NO_ENGINE);
-    }
     long committedAt = context.view().window(window).committedAt();
     reruns.request(
-        List.of(RerunQueue.Entry.accused(claim.response(), committedAt).inRunOf(claim.request())));
-    return willRerun("The re-run is not finished.");
+        List.of(claim),
+        each -> RerunQueue.Entry.accused(each.response(), committedAt).inRunOf(each.request()));
+    boolean works = context.auditors().findWorking(claim.session().model()).isPresent();
+    return willRerun(works ? "The re-run is not finished." : NO_ENGINE);
   }
 
   private AccusationAnswer onWithheld(

@@ -68,7 +68,7 @@ final class WindowAudit {
   private final Set<Bytes32> withheld = new HashSet<>();
 
   /** Queued together, so that a worker finds all turns of a run. */
-  private final List<RerunQueue.Entry> dueReruns = new ArrayList<>();
+  private final List<Claim> dueReruns = new ArrayList<>();
 
   /** Since when this oracle has been ready to take the openings. */
   private final long readySinceS;
@@ -115,7 +115,13 @@ final class WindowAudit {
         }
       }
     } finally {
-      tools.reruns().request(dueReruns);
+      tools
+          .reruns()
+          .request(
+              dueReruns,
+              claim ->
+                  RerunQueue.Entry.selected(claim.response(), state.committedAt())
+                      .inRunOf(claim.request()));
       dueReruns.clear();
       demandIfDue(state); // A problem with one duty must not let the hold end.
     }
@@ -135,14 +141,11 @@ final class WindowAudit {
       ballots.remove(leaf); // Its votes are out of date.
     }
     if (verdict.equals(Verdict.PENDING)) {
-      if (context.auditors().findWorking(claim.session().model()).isPresent()) {
-        if (isPassedElsewhere(duty)) {
-          return true;
-        }
-        dueReruns.add(
-            RerunQueue.Entry.selected(claim.response(), state.committedAt())
-                .inRunOf(claim.request()));
+      if (context.auditors().findWorking(claim.session().model()).isPresent()
+          && isPassedElsewhere(duty)) {
+        return true;
       }
+      dueReruns.add(claim);
       return false;
     }
     return failures(duty)

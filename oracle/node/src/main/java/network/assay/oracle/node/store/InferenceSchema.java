@@ -35,7 +35,12 @@ public final class InferenceSchema {
           CREATE TABLE inference_debtor(
             market BLOB NOT NULL, provider BLOB NOT NULL, PRIMARY KEY(market, provider)
           ) STRICT\
-          """);
+          """,
+          "ALTER TABLE inference_opening ADD COLUMN less_precise INTEGER NOT NULL DEFAULT 0",
+          "ALTER TABLE inference_opening ADD COLUMN ratio_thousandths INTEGER NOT NULL DEFAULT 0",
+          // Zero if no ratio was measured.
+          "ALTER TABLE inference_opening ADD COLUMN ratio_tokens INTEGER NOT NULL DEFAULT 0",
+          "ALTER TABLE inference_request ADD COLUMN ratio BLOB");
 
   private InferenceSchema() {}
 }

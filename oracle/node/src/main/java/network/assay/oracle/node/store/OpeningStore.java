@@ -17,9 +17,28 @@ public final class OpeningStore {
    *
    * @param outcome as in an AuditResult, or 0 before the re-run
    * @param contradiction whether the signed counts differ from the signed transcript
+   * @param lessPrecise whether a failed answer would have passed at the tier {@code reduced}
    */
-  public record Verdict(int outcome, boolean contradiction, long promptTag) {
+  public record Verdict(
+      int outcome, boolean contradiction, long promptTag, boolean lessPrecise, Ratio ratio) {
     public static final Verdict PENDING = new Verdict(0, false, 0);
+
+    public Verdict(int outcome, boolean contradiction, long promptTag) {
+      this(outcome, contradiction, promptTag, false, Ratio.NONE);
+    }
+
+    public Verdict with(Ratio measured) {
+      return new Verdict(outcome, contradiction, promptTag, lessPrecise, measured);
+    }
+  }
+
+  /** What a reference server measured, as in an AuditRatio. */
+  public record Ratio(long thousandths, long tokens) {
+    public static final Ratio NONE = new Ratio(0, 0);
+
+    public boolean isMeasured() {
+      return tokens > 0;
+    }
   }
 
   /**
@@ -50,7 +69,7 @@ public final class OpeningStore {
   public static void insert(Connection tx, Held held, byte[] message) {
     sql(
             tx,
-            "INSERT INTO inference_opening VALUES(?,?,?,?,?,?,0,0,0,?)",
+            "INSERT INTO inference_opening VALUES(?,?,?,?,?,?,0,0,0,?,0,0,0)",
             held.leaf(),
             held.request(),
             held.window(),
@@ -64,11 +83,15 @@ public final class OpeningStore {
   public static void update(Connection tx, Held held) {
     sql(
             tx,
-            "UPDATE inference_opening SET complaint=?, outcome=?, contradiction=?, prompt_tag=? WHERE leaf=?",
+            "UPDATE inference_opening SET complaint=?, outcome=?, contradiction=?, prompt_tag=?,"
+                + " less_precise=?, ratio_thousandths=?, ratio_tokens=? WHERE leaf=?",
             held.complaint(),
             held.verdict().outcome(),
             held.verdict().contradiction(),
             held.verdict().promptTag(),
+            held.verdict().lessPrecise(),
+            held.verdict().ratio().thousandths(),
+            held.verdict().ratio().tokens(),
             held.leaf())
         .update();
   }
@@ -77,7 +100,8 @@ public final class OpeningStore {
     return sql(
             tx,
             "SELECT leaf, request, window_id, provider, complaint, chargeable_until_s, length(message),"
-                + " outcome, contradiction, prompt_tag FROM inference_opening")
+                + " outcome, contradiction, prompt_tag, less_precise, ratio_thousandths, ratio_tokens"
+                + " FROM inference_opening")
         .query((row, _) ->
             new Held(
                 Bytes32.of(row.getBytes(1)),
@@ -87,7 +111,12 @@ public final class OpeningStore {
                 row.getInt(5) != 0,
                 row.getLong(6),
                 row.getLong(7),
-                new Verdict(row.getInt(8), row.getInt(9) != 0, row.getLong(10))))
+                new Verdict(
+                    row.getInt(8),
+                    row.getInt(9) != 0,
+                    row.getLong(10),
+                    row.getInt(11) != 0,
+                    new Ratio(row.getLong(12), row.getLong(13)))))
         .list();
   }
 

@@ -39,9 +39,15 @@ public final class WindowStore {
    * @param response an encoded SignedStruct
    * @param selected set when the window is archived
    * @param result an encoded SignedStruct
+   * @param ratio an encoded SignedStruct
    */
   public record Request(
-      Bytes32 id, Bytes32 window, byte[] response, boolean selected, Optional<byte[]> result) {}
+      Bytes32 id,
+      Bytes32 window,
+      byte[] response,
+      boolean selected,
+      Optional<byte[]> result,
+      Optional<byte[]> ratio) {}
 
   public static void putWindow(Connection tx, Acknowledged window, byte[] proposal) {
     sql(
@@ -58,13 +64,18 @@ public final class WindowStore {
 
   /** Returns false if the request is already in a window. */
   public static boolean putRequest(Connection tx, Bytes32 id, Bytes32 window, byte[] response) {
-    String insert = "INSERT INTO inference_request VALUES(?,?,?,0,NULL) ON CONFLICT(id) DO NOTHING";
+    String insert =
+        "INSERT INTO inference_request VALUES(?,?,?,0,NULL,NULL) ON CONFLICT(id) DO NOTHING";
     return sql(tx, insert, id, window, response).update() == 1;
   }
 
   /** Records an audit result, if this oracle acknowledged this response to the request. */
   public static void putResult(Connection tx, Bytes32 request, byte[] result) {
     sql(tx, "UPDATE inference_request SET result=? WHERE id=?", result, request).update();
+  }
+
+  public static void putRatio(Connection tx, Bytes32 request, byte[] ratio) {
+    sql(tx, "UPDATE inference_request SET ratio=? WHERE id=?", ratio, request).update();
   }
 
   public static Optional<Acknowledged> window(Connection tx, Bytes32 id) {
@@ -93,7 +104,7 @@ public final class WindowStore {
   public static Optional<Request> request(Connection tx, Bytes32 id) {
     return sql(
             tx,
-            "SELECT window_id, response, selected, result FROM inference_request WHERE id=?",
+            "SELECT window_id, response, selected, result, ratio FROM inference_request WHERE id=?",
             id)
         .query((row, _) ->
             new Request(
@@ -101,7 +112,8 @@ public final class WindowStore {
                 Bytes32.of(row.getBytes(1)),
                 row.getBytes(2),
                 row.getInt(3) != 0,
-                Optional.ofNullable(row.getBytes(4))))
+                Optional.ofNullable(row.getBytes(4)),
+                Optional.ofNullable(row.getBytes(5))))
         .optional();
   }
 

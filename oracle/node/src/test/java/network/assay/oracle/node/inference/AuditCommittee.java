@@ -111,7 +111,13 @@ final class AuditCommittee implements AutoCloseable {
 
   /** Opens a session of epoch 1 on chain. */
   TestDevice device(long budget, long lifeS) {
-    TestDevice device = new TestDevice(budget, market.nowS() + lifeS);
+    return device(FakeAuditor.MODEL, budget, lifeS);
+  }
+
+  TestDevice device(Bytes32 model, long budget, long lifeS) {
+    TestDevice device =
+        new TestDevice(
+            FakeMarket.DOMAIN, TestDevice.SIGNER.address(), model, budget, market.nowS() + lifeS);
     market.sessionEpochs.put(device.session.digest(FakeMarket.DOMAIN), 1L);
     return device;
   }
@@ -220,6 +226,10 @@ final class AuditCommittee implements AutoCloseable {
 
   int openingsHeld(int oracle) {
     return nodes.engine(oracle).inside().parts().store().inTransaction(OpeningStore::all).size();
+  }
+
+  int backlog(int oracle) {
+    return nodes.engine(oracle).auditBacklog();
   }
 
   void pass(long seconds) {

@@ -4,15 +4,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Assessment;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -25,12 +30,14 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   static final long PROMPT_TAG = 77;
   static final String HONEST = "honest";
   static final String OTHER_WEIGHTS = "other weights";
+  static final String EIGHT_BITS = "eight bits";
   static final String OTHER_TEXT = "other text";
   static final String INFLATED_COUNTS = "inflated counts";
 
   /** The requests that were re-run, in order. */
   final List<Bytes32> reruns = new CopyOnWriteArrayList<>();
 
+  final Map<Bytes32, SupervisedAuditor> otherModels = new ConcurrentHashMap<>();
   volatile boolean loaded = true;
 
   /** Whether every response crashes an engine that passes its test. */
@@ -55,7 +62,15 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   /** Re-runs wait until this is open. */
   volatile CountDownLatch gate = new CountDownLatch(0);
 
+  /** Whether it stands for a reference server. */
+  volatile boolean measuresRatios;
+
+  /** Whether each request has another prompt. */
+  volatile boolean distinctPrompts;
+
   void reset() {
+    measuresRatios = false;
+    distinctPrompts = false;
     gate.countDown();
     loaded = true;
     crashes = false;
@@ -64,6 +79,7 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
     rejectsAll = false;
     findsWrongCounts = false;
     reruns.clear();
+    otherModels.clear();
   }
 
   @Override
@@ -96,13 +112,36 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   }
 
   @Override
+  public Assessment assess(Call call, Answer answer) {
+    Finding found = audit(call, answer);
+    if (!measuresRatios) {
+      return Assessment.of(found);
+    }
+    boolean coarse = new String(answer.output(), UTF_8).equals(EIGHT_BITS);
+    boolean lessPrecise = coarse && found.holds() && call.rules().tier() != InferenceTier.REDUCED;
+    return new Assessment(
+        lessPrecise ? Finding.rejected(Assessment.LESS_PRECISE, 3.0, 1.6) : found,
+        Optional.of(new Assessment.Ratio(coarse ? 3 : 1, 20)));
+  }
+
+  @Override
+  public int rules() {
+    return measuresRatios ? InferenceRules.RATIOS : InferenceRules.VERSION;
+  }
+
+  @Override
+  public OptionalInt auditsInOnePass() {
+    return measuresRatios ? OptionalInt.of(32) : OptionalInt.empty();
+  }
+
+  @Override
   public OptionalInt contextTokens() {
     return contextTokens;
   }
 
   @Override
   public long promptTag(Call call) {
-    return PROMPT_TAG;
+    return distinctPrompts ? Integer.toUnsignedLong(call.nonce().hashCode()) | 1 : PROMPT_TAG;
   }
 
   @Override
@@ -124,7 +163,9 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
 
   @Override
   public Optional<SupervisedAuditor> find(Bytes32 model) {
-    return loaded().contains(model) ? Optional.of(supervised) : Optional.empty();
+    return loaded().contains(model)
+        ? Optional.of(supervised)
+        : Optional.ofNullable(otherModels.get(model));
   }
 
   @Override

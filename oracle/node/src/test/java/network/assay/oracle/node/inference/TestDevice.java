@@ -57,13 +57,17 @@ final class TestDevice {
   }
 
   TestDevice(Eip712Domain domain, Address consumer, long budget, long expiry) {
+    this(domain, consumer, FakeAuditor.MODEL, budget, expiry);
+  }
+
+  TestDevice(Eip712Domain domain, Address consumer, Bytes32 model, long budget, long expiry) {
     this.domain = domain;
     session =
         new InferenceSession(
             consumer,
             SIGNER.address(),
             KEY.address(),
-            FakeAuditor.MODEL,
+            model,
             1_000_000,
             2_000_000,
             BigInteger.valueOf(budget),
@@ -171,8 +175,10 @@ final class TestDevice {
   }
 
   static WindowProposal propose(long epoch, Bytes32 attestation, List<WindowEntry> entries) {
+    Bytes32 model =
+        entries.isEmpty() ? FakeAuditor.MODEL : Claim.of(entries.getFirst()).session().model();
     InferenceWindow window =
-        Windows.of(KEY.address(), FakeAuditor.MODEL, epoch, attestation, responses(entries));
+        Windows.of(KEY.address(), model, epoch, attestation, responses(entries));
     return WindowProposal.newBuilder()
         .setWindow(signed(window, KEY))
         .addAllEntries(entries)

@@ -1,0 +1,72 @@
+package network.assay.oracle.node.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class RerunLaneTest {
+  private static final Address FLOOD = TestDevice.key("flood").address();
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Set<Bytes32> running = ConcurrentHashMap.newKeySet();
+  private final Semaphore ends = new Semaphore(0);
+  private final RerunLane lane =
+      new RerunLane(
+          threads,
+          leaf -> {
+            running.add(leaf);
+            ends.acquireUninterruptibly();
+            running.remove(leaf);
+          });
+
+  @AfterEach
+  void stop() {
+    ends.release(1_000);
+    threads.shutdownNow();
+  }
+
+  /** Adds so many re-runs, which are one conversation if {@code run} names it. */
+  private List<Bytes32> add(Address provider, int count, Optional<Bytes32> run) {
+    List<Bytes32> leaves =
+        IntStream.range(0, count).mapToObj(i -> Keccak.hashUtf8(provider + " " + i)).toList();
+    lane.addAll(
+        leaves.stream()
+            .collect(
+                Collectors.toMap(
+                    leaf -> new RerunQueue.Entry(leaf, 1, false, 1, 1, run.orElse(leaf)),
+                    _ -> provider)));
+    return leaves;
+  }
+
+  @Test
+  void theTurnsOfAConversationAreSubmittedTogether() {
+    lane.startPasses(8);
+    List<Bytes32> turns = add(FLOOD, 5, Optional.of(Bytes32.ZERO));
+    AuditCommittee.await("all turns").until(() -> running.containsAll(turns));
+  }
+
+  @Test
+  void aFloodFillsNoMoreThanOnePassAndAnotherProviderIsNext() {
+    lane.startPasses(8);
+    var _ = add(FLOOD, 100, Optional.empty());
+    AuditCommittee.await("a full pass").until(() -> running.size() == 8);
+    List<Bytes32> other = add(TestDevice.PROVIDER, 1, Optional.empty());
+    ends.release();
+    AuditCommittee.await("the other provider").until(() -> running.containsAll(other));
+    assertThat(running).hasSize(8);
+    assertThat(lane.size()).isEqualTo(100);
+  }
+}
