@@ -10,6 +10,7 @@
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-collateral</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>

@@ -2,6 +2,7 @@
 import { fail, fromBase64, type Hex, hash, hex, toHex } from "./bytes";
 import {
   AUDIT_FLAG,
+  AUDIT_RATIO,
   AUDIT_RESULT,
   amountOf,
   ENCLAVE,
@@ -31,7 +32,13 @@ interface ReceiptFile {
   inputTokens: number;
   outputTokens: number;
   cost: string;
-  audit: { state: string; results: { result: string; signature: string }[] };
+  audit: {
+    state: string;
+    results: { result: string; signature: string }[];
+    ratios?: { ratio: string; signature: string }[];
+    ratio?: string;
+    comparedTokens?: number;
+  };
   enclave?: string;
   enclaveSignature?: string;
   payload?: string;
@@ -42,6 +49,12 @@ interface ReceiptFile {
 interface Message {
   values: Text;
   digest: Hex;
+}
+
+/** An oracle's measurement of the answer's rounding error. */
+export interface Ratio {
+  value: number;
+  tokens: number;
 }
 
 export interface InferenceVerdict {
@@ -56,6 +69,8 @@ export interface InferenceVerdict {
   auditState: string;
   auditors: Hex[];
   passed: boolean;
+  /** The highest that one of the auditors signed. */
+  ratio: Ratio | undefined;
 }
 
 export const isInferenceReceipt = (json: string): boolean => json.includes(`"${FORMAT}"`);
@@ -78,6 +93,8 @@ export async function verifyInferenceReceipt(json: string): Promise<InferenceVer
   const response = read(INFERENCE_RESPONSE, file.response, domain);
   const results = file.audit.results.map((each) => ({ ...read(AUDIT_RESULT, each.result, domain), signature: each.signature }));
   const auditors = await Promise.all(results.map((each) => signerOf(each.digest, each.signature)));
+  const ratios = await readRatios(file, domain);
+  const ratio = highest(ratios);
   const isAboutResponse = ({ values }: Message) =>
     values["request"] === request.digest && values["transcriptHash"] === response.values["transcriptHash"];
   const checks = [
@@ -88,6 +105,11 @@ export async function verifyInferenceReceipt(json: string): Promise<InferenceVer
     check("summary", isSummarised(file, request, response.values), "a readable field differs from the signed messages"),
     check("audit", results.every(isAboutResponse) && !auditors.includes(null), "an audit result is not about this response"),
   ];
+  if (ratio || file.audit.ratio !== undefined) {
+    const isSigned = ratios.every((each) => isAboutResponse(each) && auditors.includes(each.signer));
+    const isRepeated = file.audit.ratio === ratio?.value.toFixed(3) && file.audit.comparedTokens === ratio?.tokens;
+    checks.push(check("ratio", isSigned && isRepeated, "a ratio is not one that an auditor signed about this response"));
+  }
   return {
     checks,
     chainId: domain.chainId,
@@ -99,7 +121,24 @@ export async function verifyInferenceReceipt(json: string): Promise<InferenceVer
     auditState: String(file.audit.state),
     auditors: [...new Set(auditors.filter((key) => key !== null))],
     passed: results.length > 0 && results.every(({ values }) => values["outcome"] === PASSED),
+    ratio,
   };
+}
+
+async function readRatios({ audit }: ReceiptFile, domain: Domain): Promise<(Message & { signer: Hex | null })[]> {
+  const signed = audit.ratios ?? [];
+  if (!Array.isArray(signed) || signed.length > AUDIT_RESULTS_MAX) fail("a list of ratios", "something else");
+  return Promise.all(
+    signed.map(async (each) => {
+      const message = read(AUDIT_RATIO, each.ratio, domain);
+      return { ...message, signer: await signerOf(message.digest, each.signature) };
+    }),
+  );
+}
+
+function highest(ratios: Message[]): Ratio | undefined {
+  const measured = ratios.map(({ values }) => ({ value: Number(values["thousandths"]) / 1000, tokens: Number(values["tokens"]) }));
+  return measured.sort((a, b) => b.value - a.value || a.tokens - b.tokens)[0];
 }
 
 async function signatures(file: ReceiptFile, session: Message, request: Message, response: Message): Promise<Check[]> {

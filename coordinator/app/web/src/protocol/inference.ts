@@ -20,6 +20,7 @@ export const INFERENCE_TURN = new Struct(
     "bytes32 predecessor,uint64 run,uint96 runSpent)",
 );
 export const AUDIT_RESULT = new Struct("AuditResult(bytes32 request,bytes32 transcriptHash,uint8 outcome)");
+export const AUDIT_RATIO = new Struct("AuditRatio(bytes32 request,bytes32 transcriptHash,uint32 thousandths,uint32 tokens)");
 export const ENCLAVE = new Struct("Enclave(address device,bytes32 model,address signer,bytes32 sealKey)");
 export const SESSION_CLOSE = new Struct("SessionClose(bytes32 session)");
 

@@ -1,7 +1,5 @@
 package network.assay.oracle.tools;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,20 +20,27 @@ import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ManifestJson;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.manifest.RatioReading;
 import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /** What {@code assay verify} finds in an inference receipt, and how it says so. */
 final class InferenceVerdict {
-  private static final Pattern RULES_OUT = Pattern.compile("\"rulesOut\":\"([\\w ,-]{1,200})\"");
+  private static final Pattern PLAIN_TEXT = Pattern.compile("[\\w ,-]{1,200}");
 
   private final InferenceReceipt receipt;
   private Optional<String> rulesOut = Optional.empty();
+  private Optional<RatioLimits> limits = Optional.empty();
   private final List<Check> checks = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
 
@@ -46,34 +51,54 @@ final class InferenceVerdict {
     this.receipt = receipt;
   }
 
-  /** What the chain says about a receipt's session and request. */
+  /**
+   * What the chain says about a receipt's session, request and model.
+   *
+   * @param failure the {@link AuditFailure#kind} that was applied, or 0
+   */
   record ChainFacts(
-      boolean sessionOpened, List<Address> oracles, boolean failed, Optional<String> rulesOut) {
+      boolean sessionOpened, List<Address> oracles, int failure, Optional<Manifest> model) {
     static ChainFacts read(AssayContracts contracts, InferenceReceipt receipt) {
       InferenceState.Session session =
           contracts.inference().session(receipt.request().message().session());
       if (session.phase() == InferenceState.Phase.NONE) {
-        return new ChainFacts(false, List.of(), false, Optional.empty());
+        return new ChainFacts(false, List.of(), 0, Optional.empty());
       }
       return new ChainFacts(
           true,
           contracts.committee().committee(session.epoch()).keys(),
-          contracts.inference().failure(receipt.id()) != 0,
-          rulesOut(contracts, receipt.session().model()));
+          contracts.inference().failure(receipt.id()),
+          manifest(contracts, receipt.session().model()));
+    }
+
+    private static Optional<Manifest> manifest(AssayContracts contracts, Bytes32 model) {
+      return LongStream.range(0, contracts.catalog().count())
+          .mapToObj(contracts.catalog()::entry)
+          .filter(entry -> entry.id().equals(model))
+          .findFirst()
+          .flatMap(entry -> parse(entry.manifest()));
+    }
+
+    private static Optional<Manifest> parse(byte[] manifest) {
+      try {
+        return Optional.of(ManifestJson.parse(manifest));
+      } catch (ModelException _) {
+        return Optional.empty();
+      }
+    }
+
+    boolean failed() {
+      return failure != 0;
     }
 
     /**
      * What a checkpoint's manifest says about its band. Anyone can write one, so only plain text is
      * shown.
      */
-    private static Optional<String> rulesOut(AssayContracts contracts, Bytes32 model) {
-      return LongStream.range(0, contracts.catalog().count())
-          .mapToObj(contracts.catalog()::entry)
-          .filter(entry -> entry.id().equals(model))
-          .findFirst()
-          .flatMap(
-              entry -> RULES_OUT.matcher(new String(entry.manifest(), UTF_8)).results().findFirst())
-          .map(found -> found.group(1));
+    Optional<String> rulesOut() {
+      return model
+          .map(manifest -> manifest.calibration().get(Manifest.RULES_OUT))
+          .filter(PLAIN_TEXT.asMatchPredicate());
     }
   }
 
@@ -137,13 +162,47 @@ final class InferenceVerdict {
             "An audit result is signed by a key outside the session's committee.")) {
       return;
     }
-    rulesOut = facts.rulesOut();
+    rulesOut = facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty());
+    limits = facts.model().flatMap(RatioLimits::of);
     audit = facts.failed() ? Optional.of(AuditState.FAILED) : signedOutcome();
     if (facts.failed()) {
-      checks.add(new Check("audit", false, "The committee found this response wrong or withheld."));
+      checks.add(new Check("audit", false, cause(facts.failure())));
     } else if (receipt.audit().state() == AuditState.FAILED) {
       checks.add(new Check("audit", false, "The chain has no failure for this request."));
     }
+  }
+
+  private String cause(int failure) {
+    if (failure != AuditFailure.UNJUDGED) {
+      return "The committee found this response wrong or withheld.";
+    }
+    return ratio().filter(RatioReading::isLessPrecise).isPresent()
+        ? "The response was less precise than its tier promises."
+        : "The response was refunded: " + AuditFailure.reason(failure) + ".";
+  }
+
+  /** Empty unless the oracles that signed it are known to be the network's. */
+  private Optional<RatioReading> ratio() {
+    return audit.flatMap(state ->
+        receipt
+            .audit()
+            .highestRatio()
+            .map(ratio ->
+                new RatioReading(
+                    ratio,
+                    limits,
+                    receipt.tier(),
+                    state == AuditState.PASSED && receipt.audit().isPassedByAll())));
+  }
+
+  private static Map<String, Object> ratioJson(RatioReading reading) {
+    Map<String, Object> out = new LinkedHashMap<>();
+    out.put("value", reading.ratio().value());
+    out.put("tokens", reading.ratio().tokens());
+    reading.limits().ifPresent(known -> out.put("limit", known.of(reading.tier())));
+    reading.rulesOut().ifPresent(text -> out.put("rulesOut", text));
+    out.put("meaning", reading.describe());
+    return out;
   }
 
   /** A failure that a single oracle signed proves nothing until the chain has applied it. */
@@ -218,6 +277,7 @@ final class InferenceVerdict {
     out.put("audit", auditSentence());
     audit.ifPresent(state -> out.put("auditResult", state.jsonName()));
     rulesOut.ifPresent(text -> out.put("rulesOut", text));
+    ratio().ifPresent(reading -> out.put("ratio", ratioJson(reading)));
     out.put("checks", checks);
     return out;
   }
@@ -242,6 +302,7 @@ final class InferenceVerdict {
           tokens, Units.dollars(receipt.discount()));
     }
     out.println(auditSentence());
+    ratio().ifPresent(reading -> out.println(reading.describe()));
     rulesOut.ifPresent(text ->
         out.println("By its lister's calibration, an audit of this model rules out " + text + "."));
     out.println(

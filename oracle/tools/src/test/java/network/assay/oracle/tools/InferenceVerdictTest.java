@@ -20,18 +20,26 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.Audit;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.tools.InferenceVerdict.ChainFacts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.node.ObjectNode;
 
 class InferenceVerdictTest {
   private static final Secp256k1.PrivateKey SIGNER = key("signer");
@@ -39,7 +47,7 @@ class InferenceVerdictTest {
   private static final Secp256k1.PrivateKey ORACLE = key("oracle");
   private static final Address MARKET = key("market").address();
   private static final Eip712Domain DOMAIN = Eip712Domain.assay(1, MARKET);
-  private static final InferenceReceipt PENDING = receipt();
+  private static final InferenceReceipt PENDING = receipt(0);
 
   private final StringWriter out = new StringWriter();
   private final Path folder;
@@ -52,7 +60,7 @@ class InferenceVerdictTest {
     return Secp256k1.PrivateKey.of(Keccak.hashUtf8(name).toArray());
   }
 
-  private static InferenceReceipt receipt() {
+  private static InferenceReceipt receipt(int flags) {
     BigInteger ten = BigInteger.TEN;
     var payload = new Payload(Bytes32.ZERO, "{}".getBytes(UTF_8));
     byte[] output = "yes".getBytes(UTF_8);
@@ -68,7 +76,7 @@ class InferenceVerdictTest {
             1,
             9,
             0);
-    var request = new InferenceRequest(session.digest(DOMAIN), payload.hash(), ten, 0, 1);
+    var request = new InferenceRequest(session.digest(DOMAIN), payload.hash(), ten, flags, 1);
     var response =
         new InferenceResponse(
             request.digest(DOMAIN),
@@ -117,7 +125,9 @@ class InferenceVerdictTest {
 
   private static Map<String, Object> onChain(
       InferenceReceipt receipt, boolean opened, boolean failed) {
-    var facts = new ChainFacts(opened, List.of(ORACLE.address()), failed, Optional.empty());
+    var facts =
+        new ChainFacts(
+            opened, List.of(ORACLE.address()), failed ? AuditFailure.SAMPLED : 0, Optional.empty());
     return InferenceVerdict.of(receipt, Optional.of(book(MARKET)), Optional.of(_ -> facts))
         .toJson();
   }
@@ -160,5 +170,74 @@ class InferenceVerdictTest {
     assertThat(onChain(PENDING.withAudit(new Audit(AuditState.FAILED, List.of())), true, false))
         .containsEntry("failed", "audit")
         .containsEntry("audited", false);
+  }
+
+  private static InferenceReceipt measured(
+      int outcome, long thousandths, Secp256k1.PrivateKey measurer) {
+    var result = new AuditResult(PENDING.id(), Bytes32.ZERO, outcome);
+    var ratio = new AuditRatio(PENDING.id(), Bytes32.ZERO, thousandths, 80);
+    return PENDING.withAudit(
+        new Audit(
+            outcome == AuditResult.PASSED ? AuditState.PASSED : AuditState.FAILED,
+            List.of(new SignedMessage<>(result, result.sign(DOMAIN, ORACLE))),
+            List.of(new SignedMessage<>(ratio, ratio.sign(DOMAIN, measurer)))));
+  }
+
+  private static String withLimits(InferenceReceipt receipt, int failure) {
+    var model =
+        new Manifest(
+            "model",
+            ModelKind.CHECKPOINT.id(),
+            "bf16",
+            4_096,
+            new Manifest.Source("", "", List.of()),
+            Map.of(),
+            Map.of(),
+            new RatioLimits(0.1, 1.6, 5.5, true).toBands(),
+            Map.of());
+    var facts = new ChainFacts(true, List.of(ORACLE.address()), failure, Optional.of(model));
+    return InferenceVerdict.of(receipt, Optional.of(book(MARKET)), Optional.of(_ -> facts))
+        .toJson()
+        .toString();
+  }
+
+  @Test
+  void aRatioRulesSomethingOutOnlyWithTheModelsLimitsAndWithoutAFailure() throws IOException {
+    InferenceReceipt receipt = measured(AuditResult.PASSED, 1_040, ORACLE);
+
+    assertThat(verify(receipt.toJson(), MARKET)).isZero();
+    assertThat(out.toString()).contains("Over 80 tokens", "1.04 times").doesNotContain("bits");
+    assertThat(withLimits(receipt, 0)).contains("limit=1.6", "rulesOut=weights reduced to 8 bits");
+    assertThat(withLimits(receipt, AuditFailure.SAMPLED)).doesNotContain("rulesOut");
+  }
+
+  @Test
+  void aRefundForALessPreciseAnswerIsNamedSo() {
+    assertThat(withLimits(measured(AuditResult.FAILED, 3_000, ORACLE), AuditFailure.UNJUDGED))
+        .contains("The response was less precise")
+        .doesNotContain("wrong", "no clear result");
+  }
+
+  @Test
+  void aRatioThatNoAuditorSignedIsRefused() throws IOException {
+    assertThat(verify(measured(AuditResult.PASSED, 1_040, DEVICE).toJson(), MARKET)).isEqualTo(1);
+    assertThat(out.toString()).contains("A ratio is not signed").doesNotContain("1.04");
+
+    ObjectNode edited = measured(AuditResult.PASSED, 3_000, ORACLE).toTree();
+    edited.withObject("audit").put("ratio", "1.000");
+    assertThat(verify(edited.toString().getBytes(UTF_8), MARKET)).isEqualTo(3);
+    assertThat(out.toString()).contains("/audit/ratio");
+  }
+
+  @Test
+  void aCheckpointsTierIsNotWhereRelease040RejectsIt() {
+    ObjectNode tree =
+        receipt(new InferenceRules(InferenceRules.RATIOS, InferenceTier.REDUCED).flags()).toTree();
+
+    assertThat(tree.has("tier")).isFalse();
+    assertThat(tree.at("/audit/tier").asString()).isEqualTo("reduced");
+    assertThat(InferenceReceipt.parse(tree).tier()).isEqualTo(InferenceTier.REDUCED);
+    assertThat(receipt(InferenceRules.FULL.flags()).toTree().path("tier").asString())
+        .isEqualTo("full");
   }
 }

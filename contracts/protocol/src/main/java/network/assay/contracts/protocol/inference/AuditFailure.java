@@ -59,7 +59,8 @@ public record AuditFailure(Bytes32 window, Bytes32 request, int kind, long promp
       case SAMPLED -> "it failed a random audit, or was withheld from it";
       case REQUESTED -> "it failed the audit that its consumer paid for, or was withheld from it";
       case CONTRADICTION -> "its token counts contradict its transcript";
-      case UNJUDGED -> "the oracles could not judge it, so it was refunded without a penalty";
+      case UNJUDGED ->
+          "it was less precise than its tier promises, or its audit had no clear result, so there is no penalty";
       case INVALID -> "a complaint showed that it is invalid";
       case ROUNDED_UP -> "it failed an audit, and was drawn for the minimum penalty";
       default -> "a failure of kind " + kind;

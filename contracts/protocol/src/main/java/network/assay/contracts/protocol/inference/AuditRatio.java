@@ -1,5 +1,6 @@
 package network.assay.contracts.protocol.inference;
 
+import java.math.BigDecimal;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
@@ -26,6 +27,16 @@ public record AuditRatio(Bytes32 request, Bytes32 transcriptHash, long thousandt
   public static AuditRatio fromWords(byte[] words) {
     Object[] v = TYPE.decode(words);
     return new AuditRatio((Bytes32) v[0], (Bytes32) v[1], (long) v[2], (long) v[3]);
+  }
+
+  /** The ratio itself, with three decimals. */
+  public BigDecimal value() {
+    return BigDecimal.valueOf(thousandths, 3);
+  }
+
+  /** Whether it measures this very response. */
+  public boolean isAbout(InferenceResponse response) {
+    return request.equals(response.request()) && transcriptHash.equals(response.transcriptHash());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package network.assay.contracts.protocol.inference;
 
 import java.math.BigInteger;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -60,13 +61,41 @@ public record InferenceReceipt(
     }
   }
 
-  /** The state of the audit, and the results that oracles signed. */
-  public record Audit(AuditState state, List<SignedMessage<AuditResult>> results) {
+  /**
+   * The state of the audit, and the results that oracles signed.
+   *
+   * @param ratios measured by those of these oracles that use a reference server
+   */
+  public record Audit(
+      AuditState state,
+      List<SignedMessage<AuditResult>> results,
+      List<SignedMessage<AuditRatio>> ratios) {
     public static final Audit PENDING = new Audit(AuditState.PENDING, List.of());
     public static final int RESULTS_MAX = Committee.SIZE_MAX;
 
     public Audit {
       results = List.copyOf(results);
+      ratios = List.copyOf(ratios);
+    }
+
+    public Audit(AuditState state, List<SignedMessage<AuditResult>> results) {
+      this(state, results, List.of());
+    }
+
+    /** The ratio that proves the least about the provider's precision. */
+    public Optional<AuditRatio> highestRatio() {
+      return ratios.stream()
+          .map(SignedMessage::message)
+          .max(
+              Comparator.comparingLong(AuditRatio::thousandths)
+                  .thenComparingLong(ratio -> -ratio.tokens()));
+    }
+
+    /** Whether the audit passed, and no oracle signed another result. */
+    public boolean isPassedByAll() {
+      return state == AuditState.PASSED
+          && !results.isEmpty()
+          && results.stream().allMatch(result -> result.message().outcome() == AuditResult.PASSED);
     }
   }
 
@@ -110,6 +139,13 @@ public record InferenceReceipt(
   /** What the response costs, audit fee included, in token base units. */
   public BigInteger cost() {
     return response.message().total();
+  }
+
+  /** The tier that the request names. None if it names rules that this build does not know. */
+  public InferenceTier tier() {
+    return InferenceRules.ofFlags(request.message().flags())
+        .map(InferenceRules::tier)
+        .orElse(InferenceTier.NONE);
   }
 
   /** What the cached input has saved, in token base units. */

@@ -1,8 +1,10 @@
 package network.assay.contracts.protocol.inference;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Secp256k1;
@@ -49,6 +51,11 @@ public final class InferenceReceiptCheck {
   /** The key that signed an audit result, if the signature is well formed. */
   public static Optional<Address> auditor(Eip712Domain domain, SignedMessage<AuditResult> result) {
     return Secp256k1.recover(result.message().digest(domain), result.signature());
+  }
+
+  /** The key that signed a ratio, if the signature is well formed. */
+  public static Optional<Address> measurer(Eip712Domain domain, SignedMessage<AuditRatio> ratio) {
+    return Secp256k1.recover(ratio.message().digest(domain), ratio.signature());
   }
 
   private void checkSignatures() {
@@ -113,12 +120,21 @@ public final class InferenceReceiptCheck {
   }
 
   private void checkAudit() {
+    Set<Address> auditors = new HashSet<>();
     for (SignedMessage<AuditResult> result : receipt.audit().results()) {
       require(
           result.message().request().equals(response.request())
               && result.message().transcriptHash().equals(response.transcriptHash()),
           "An audit result is about another response.");
-      require(auditor(domain, result).isPresent(), "An audit result has an invalid signature.");
+      Optional<Address> auditor = auditor(domain, result);
+      require(auditor.isPresent(), "An audit result has an invalid signature.");
+      auditor.ifPresent(auditors::add);
+    }
+    for (SignedMessage<AuditRatio> ratio : receipt.audit().ratios()) {
+      require(ratio.message().isAbout(response), "A ratio is about another response.");
+      require(
+          measurer(domain, ratio).filter(auditors::contains).isPresent(),
+          "A ratio is not signed by an oracle that signed a result.");
     }
     require(
         receipt.audit().state() != AuditState.PASSED

@@ -4,10 +4,12 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.protocol.inference.InferenceReceipt.Audit;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceipt.Content;
@@ -36,7 +38,10 @@ final class InferenceReceiptJson {
           "/cachedPrice",
           "/discount",
           "/tier",
-          "/audit/audited");
+          "/audit/audited",
+          "/audit/tier",
+          "/audit/ratio",
+          "/audit/comparedTokens");
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
@@ -87,15 +92,21 @@ final class InferenceReceiptJson {
             .put("inputTokens", response.inputTokens())
             .put("outputTokens", response.outputTokens())
             .put("cost", receipt.cost().toString());
-    InferenceRules.ofFlags(receipt.request().message().flags())
-        .map(rules -> rules.tier().label())
-        .filter(tier -> !tier.isEmpty())
-        .ifPresent(tier -> out.put("tier", tier));
     receipt.request().message().turn().ifPresent(turn -> writeDiscount(receipt, turn, out));
-    writeAudit(receipt.audit(), out.putObject("audit"));
+    ObjectNode audit = out.putObject("audit");
+    writeAudit(receipt.audit(), audit);
+    InferenceRules.ofFlags(receipt.request().message().flags())
+        .filter(rules -> rules.tier() != InferenceTier.NONE)
+        .ifPresent(rules -> writeTier(rules, out, audit));
     receipt.countersignature().ifPresent(signed -> writeCountersignature(signed, out));
     receipt.content().ifPresent(content -> writeContent(content, out));
     return out;
+  }
+
+  /** Release 0.4.0 rejects a top-level tier under rules that it does not know. */
+  private static void writeTier(InferenceRules rules, ObjectNode receipt, ObjectNode audit) {
+    ObjectNode parent = rules.version() < InferenceRules.RATIOS ? receipt : audit;
+    parent.put("tier", rules.tier().label());
   }
 
   private static void writeDiscount(
@@ -130,6 +141,18 @@ final class InferenceReceiptJson {
           .addObject()
           .put("result", Hex.encode(result.message().words()))
           .put("signature", result.signature().hex());
+    }
+    audit.highestRatio().ifPresent(highest -> writeRatios(highest, audit.ratios(), out));
+  }
+
+  private static void writeRatios(
+      AuditRatio highest, List<SignedMessage<AuditRatio>> ratios, ObjectNode out) {
+    out.put("ratio", highest.value().toPlainString()).put("comparedTokens", highest.tokens());
+    ArrayNode list = out.putArray("ratios");
+    for (SignedMessage<AuditRatio> ratio : ratios) {
+      list.addObject()
+          .put("ratio", Hex.encode(ratio.message().words()))
+          .put("signature", ratio.signature().hex());
     }
   }
 
@@ -202,18 +225,24 @@ final class InferenceReceiptJson {
             .filter(each -> each.jsonName().equals(name))
             .findFirst()
             .orElseThrow(() -> malformed("a known audit state", "another one"));
-    JsonNode results = in.path("results");
-    if (!results.isArray() || results.size() > Audit.RESULTS_MAX) {
-      throw malformed("an array of at most " + Audit.RESULTS_MAX + " results", "something else");
-    }
     return new Audit(
         state,
-        results
-            .valueStream()
-            .map(each ->
-                new SignedMessage<>(
-                    AuditResult.fromWords(words(each, "result")), signature(each, "signature")))
-            .toList());
+        readSigned(in.path("results"), "result", AuditResult::fromWords),
+        in.has("ratios")
+            ? readSigned(in.path("ratios"), "ratio", AuditRatio::fromWords)
+            : List.of());
+  }
+
+  private static <T extends TypedStruct> List<SignedMessage<T>> readSigned(
+      JsonNode list, String field, Function<byte[], T> parser) {
+    if (!list.isArray() || list.size() > Audit.RESULTS_MAX) {
+      throw malformed(
+          "an array of at most " + Audit.RESULTS_MAX + " " + field + "s", "something else");
+    }
+    return list.valueStream()
+        .map(each ->
+            new SignedMessage<>(parser.apply(words(each, field)), signature(each, "signature")))
+        .toList();
   }
 
   private static byte[] words(JsonNode in, String field) {

@@ -26,7 +26,8 @@ public record Earnings(
     BigInteger lost,
     Sums jobs,
     List<WindowLine> windows,
-    List<AuditLine> audits) {
+    List<AuditLine> audits,
+    List<RecentRatios> ratios) {
 
   private static final int DEVICES_SHOWN = 50;
 
@@ -72,6 +73,7 @@ public record Earnings(
             sum.apply(SUM + "('RESPONSE_FAILED', 'BOND_SLASHED')"),
             Sums.runBy(tx, span, provider),
             WindowLine.ofProvider(tx, provider),
-            AuditLine.ofProvider(tx, provider)));
+            AuditLine.ofProvider(tx, provider),
+            RecentRatios.ofProvider(tx, provider)));
   }
 }

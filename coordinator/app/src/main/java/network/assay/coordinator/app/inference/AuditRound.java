@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.Audit;
@@ -62,7 +63,8 @@ final class AuditRound {
       SignedMessage<InferenceResponse> claimed,
       Optional<Bytes32> window,
       boolean selected,
-      Optional<SignedMessage<AuditResult>> result) {}
+      Optional<SignedMessage<AuditResult>> result,
+      Optional<SignedMessage<AuditRatio>> ratio) {}
 
   AuditRound(
       InferenceChain chain,
@@ -93,12 +95,23 @@ final class AuditRound {
                       state.getSelected(),
                       state.hasResult()
                           ? WireMessages.read(state.getResult(), AuditResult::fromWords)
-                          : Optional.empty())));
+                          : Optional.empty(),
+                      SignedRatios.read(state))));
     }
     return byRequest;
   }
 
   Outcome decide(Tracked tracked) {
+    Outcome outcome = decideState(tracked);
+    Stream<SignedMessage<AuditRatio>> ratios =
+        reportsByPin.values().stream()
+            .flatMap(reports -> Stream.ofNullable(reports.get(tracked.receipt().id())))
+            .flatMap(report -> report.ratio().stream());
+    return new Outcome(
+        SignedRatios.attach(tracked.receipt(), outcome.audit(), ratios), outcome.dueS());
+  }
+
+  private Outcome decideState(Tracked tracked) {
     InferenceReceipt receipt = tracked.receipt();
     Committee committee = committees.computeIfAbsent(tracked.epoch(), chain::committee);
     List<Map<Bytes32, Report>> answered =

@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.GroupCommit;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The table {@code inference_receipts}. */
+/** The table {@code inference_receipts}, and its index {@code inference_ratios}. */
 final class ReceiptStore {
   private static final String TRACKED =
       """
@@ -188,6 +189,9 @@ final class ReceiptStore {
       Map<Bytes32, Long> dueS,
       Map<Bytes32, Bytes32> windows,
       long checkedAtMs) {
+    // Written first, because a receipt that has become final is never updated again.
+    receipts.forEach(receipt ->
+        receipt.audit().highestRatio().ifPresent(ratio -> index(receipt, ratio, checkedAtMs)));
     jdbc.sql(
             """
             UPDATE inference_receipts r
@@ -210,6 +214,25 @@ final class ReceiptStore {
         .param(receipts.stream().map(InferenceReceipt::toJson).toArray(byte[][]::new))
         .param(receipts.stream().map(each -> each.audit().state().name()).toArray(String[]::new))
         .param(receipts.stream().mapToLong(each -> dueS.getOrDefault(each.id(), -1L)).toArray())
+        .update();
+  }
+
+  private void index(InferenceReceipt receipt, AuditRatio ratio, long seenMs) {
+    jdbc.sql(
+            """
+            INSERT INTO inference_ratios (request, device, model, tier, requested, thousandths, tokens, seen_ms)
+            SELECT id, ?, ?, ?, ?, ?, ?, ? FROM inference_receipts WHERE id = ? AND due_s IS NOT NULL
+            ON CONFLICT (request) DO UPDATE SET thousandths = excluded.thousandths, tokens = excluded.tokens
+            """)
+        .params(
+            receipt.session().device().toArray(),
+            receipt.session().model().toArray(),
+            receipt.tier().name(),
+            receipt.request().message().auditRequested(),
+            ratio.thousandths(),
+            ratio.tokens(),
+            seenMs,
+            receipt.id().toArray())
         .update();
   }
 

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.SignedMessage;
@@ -44,29 +46,25 @@ final class RequestedAudits {
         opening,
         () -> {
           Committee committee = chain.committee(epoch);
-          List<SignedMessage<AuditResult>> results = collect(receipt, committee, opening);
-          boolean passed = isPassed(results, committee);
-          receipts.addResults(
-              receipt.id(),
-              new InferenceReceipt.Audit(
-                  passed ? InferenceReceipt.AuditState.PASSED : InferenceReceipt.AuditState.PENDING,
-                  results));
-          if (passed) {
+          InferenceReceipt.Audit audit = collect(receipt, committee, opening);
+          receipts.addResults(receipt.id(), audit);
+          if (audit.state() == InferenceReceipt.AuditState.PASSED) {
             oracles.pass(
                 AuditPasses.newBuilder()
                     .setEntry(opening.getEntry())
-                    .addAllResults(results.stream().map(WireMessages::write).toList())
+                    .addAllResults(audit.results().stream().map(WireMessages::write).toList())
                     .build());
           }
         });
   }
 
-  private List<SignedMessage<AuditResult>> collect(
+  private InferenceReceipt.Audit collect(
       InferenceReceipt receipt, Committee committee, ResponseOpening opening) {
     List<Bytes32> unasked = new ArrayList<>(committee.pins());
     Collections.rotate(unasked, receipt.id().toArray()[0]);
     Set<Bytes32> working = new HashSet<>();
     List<SignedMessage<AuditResult>> results = List.of();
+    Set<SignedMessage<AuditRatio>> ratios = new LinkedHashSet<>();
     ResponseOpening poll = ResponseOpening.newBuilder().setEntry(opening.getEntry()).build();
     long startNs = System.nanoTime();
     for (long waitedNs = 0;
@@ -89,8 +87,16 @@ final class RequestedAudits {
                   answer -> WireMessages.read(answer.getResult(), AuditResult::fromWords).stream());
       results =
           AuditRound.validResults(receipt, Stream.concat(results.stream(), signed), committee);
+      answers.values().stream()
+          .filter(AuditState::hasResult)
+          .forEach(answer -> SignedRatios.read(answer).ifPresent(ratios::add));
     }
-    return results;
+    InferenceReceipt.AuditState state =
+        isPassed(results, committee)
+            ? InferenceReceipt.AuditState.PASSED
+            : InferenceReceipt.AuditState.PENDING;
+    return SignedRatios.attach(
+        receipt, new InferenceReceipt.Audit(state, results), ratios.stream());
   }
 
   /** How many results have the most frequent outcome. */

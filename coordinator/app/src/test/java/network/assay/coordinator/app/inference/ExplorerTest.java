@@ -3,14 +3,23 @@ package network.assay.coordinator.app.inference;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigInteger;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Locale;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.coordinator.app.figures.History;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.inference.InferenceRig.Reply;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -103,5 +112,89 @@ class ExplorerTest extends RigTest {
     assertThat(open("/explorer/receipts/" + id).raw().body())
         .contains("not decided yet")
         .doesNotContain("secret");
+  }
+
+  @Test
+  void ratiosAreShownBesideTheLimitsOfTheirModel() {
+    FakeDevice device = rig.device(false);
+    InferenceReceipt precise = rig.buyer(device).ask("one").receipt();
+    InferenceReceipt coarse = rig.buyer(device).ask("two").receipt();
+    Address provider = registerProviderOf(device);
+    list(withRatioLimits(EchoWorkload.MODEL));
+    try {
+      audit(precise, AuditResult.PASSED, 1_040);
+      audit(coarse, AuditResult.FAILED, 3_000);
+
+      assertThat(open("/explorer/receipts/" + precise.id()).raw().body())
+          .contains("1.04 times", "rules out weights reduced to 8 bits", ">1.040<");
+      assertThat(open("/explorer/receipts/" + coarse.id()).raw().body())
+          .contains("3.00 times", "less precise")
+          .doesNotContain("rules out");
+      assertThat(open("/explorer/accounts/" + provider).raw().body())
+          .containsSubsequence(
+              "Precision", EchoWorkload.NAME, ">full<", ">1.60<", "tag bad", ">3.00<", ">1.04<");
+      assertThat(open("/verify").raw().body())
+          .containsSubsequence(
+              EchoWorkload.MODEL.id().hex(), "full&quot;:1.6", "hasReducedTier&quot;:true");
+    } finally {
+      list(EchoWorkload.MODEL);
+    }
+  }
+
+  private void list(ListedModel model) {
+    rig.market.listed = List.of(model);
+    var _ = rig.module.models().reread();
+  }
+
+  private static ListedModel withRatioLimits(ListedModel model) {
+    Manifest old = model.manifest();
+    return new ListedModel(
+        model.id(),
+        model.registrar(),
+        new Manifest(
+            old.name(),
+            ModelKind.CHECKPOINT.id(),
+            old.precision(),
+            old.contextTokens(),
+            old.source(),
+            old.files(),
+            old.settings(),
+            new RatioLimits(0.1, 1.6, 5.5, true).toBands(),
+            old.calibration()),
+        true);
+  }
+
+  private Address registerProviderOf(FakeDevice device) {
+    Address provider = rig.newKey().address();
+    rig.database.transaction(tx ->
+        tx.sql(
+                "INSERT INTO network_devices (device, provider, device_class, registered_s, registered_tx, block) VALUES (?, ?, ?, 1, '', 1)",
+                device.key.address(),
+                provider,
+                Bytes32.ZERO)
+            .update());
+    return provider;
+  }
+
+  /** An empty reserve makes every oracle select the response. */
+  private void audit(InferenceReceipt receipt, int outcome, long thousandths) {
+    Bytes32 window = Keccak.hash(receipt.id().toArray());
+    long nowS = rig.market.nowS();
+    rig.market.windows.put(
+        window,
+        new InferenceState.Window(
+            InferenceState.Phase.OPEN,
+            nowS,
+            nowS + FakeMarket.HOLD_S,
+            BigInteger.TEN,
+            BigInteger.ZERO,
+            window));
+    for (FakeOracle oracle : rig.oracles) {
+      oracle.certify(receipt.response(), window);
+      oracle.audit(receipt, outcome);
+      oracle.measure(receipt, thousandths);
+    }
+    rig.clockMs.addAndGet(10_000);
+    var _ = rig.module.receipts().get(receipt.id());
   }
 }

@@ -65,6 +65,7 @@ final class FakeMarket implements InferenceChain {
   final Map<Address, BigInteger> balances = new ConcurrentHashMap<>();
   final Set<Address> suspended = ConcurrentHashMap.newKeySet();
   final Set<Bytes32> failures = ConcurrentHashMap.newKeySet();
+  volatile List<ListedModel> listed = List.of(EchoWorkload.MODEL);
   final Set<Bytes32> contradictions = ConcurrentHashMap.newKeySet();
   final Map<Bytes32, InferenceState.Window> windows = new ConcurrentHashMap<>();
 
@@ -137,7 +138,7 @@ final class FakeMarket implements InferenceChain {
   @Override
   public List<ListedModel> models() {
     requireChain();
-    return List.of(EchoWorkload.MODEL);
+    return listed;
   }
 
   @Override

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.inference.AuditRatio;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
@@ -100,6 +101,19 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
         WireMessages.write(new SignedMessage<>(result, result.sign(FakeMarket.DOMAIN, signer)));
     states.computeIfPresent(
         receipt.id(), (_, state) -> state.toBuilder().setSelected(true).setResult(signed).build());
+  }
+
+  void measure(InferenceReceipt receipt, long thousandths) {
+    measure(receipt, thousandths, key(index));
+  }
+
+  void measure(InferenceReceipt receipt, long thousandths, Secp256k1.PrivateKey signer) {
+    var ratio =
+        new AuditRatio(
+            receipt.id(), receipt.response().message().transcriptHash(), thousandths, 80);
+    SignedStruct signed =
+        WireMessages.write(new SignedMessage<>(ratio, ratio.sign(FakeMarket.DOMAIN, signer)));
+    states.computeIfPresent(receipt.id(), (_, state) -> state.toBuilder().setRatio(signed).build());
   }
 
   @Override

@@ -102,6 +102,25 @@ class ReceiptsTest extends RigTest {
   }
 
   @Test
+  void aReceiptKeepsOnlyTheRatiosOfItsAuditorsAndShowsTheHighest() {
+    InferenceReceipt receipt = buyer.ask("hello").receipt();
+    certifyAndCommit(receipt, EMPTY_RESERVE);
+    rig.oracles.subList(0, 3).forEach(oracle -> oracle.audit(receipt, AuditResult.PASSED));
+    liar.measure(receipt, 9_000, rig.newKey());
+    rig.oracles.get(1).measure(receipt, 980);
+    rig.oracles.get(2).measure(receipt, 1_040);
+    rig.oracles.get(3).measure(receipt, 8_000);
+    assertThat(read(receipt).ratios()).hasSize(2);
+
+    rig.oracles.get(2).states.clear();
+    endHold();
+    assertThat(read(receipt).ratios()).hasSize(2);
+    assertThat(
+            rig.get("/v1/inference/receipts/" + receipt.id()).json().at("/audit/ratio").asString())
+        .isEqualTo("1.040");
+  }
+
+  @Test
   void oneOracleCannotFakeFailed() {
     InferenceReceipt receipt = buyer.ask("hello").receipt();
     certifyAndCommit(receipt, EMPTY_RESERVE);

@@ -385,7 +385,7 @@ class InferenceClientTest {
       InferenceReceipt receipt = client.complete(WHOLE).receipt();
       assertThat(receipt.request().message().rules())
           .isEqualTo(new InferenceRules(InferenceRules.RATIOS, InferenceTier.REDUCED));
-      assertThat(receipt.toTree().path("tier").asString()).isEqualTo("reduced");
+      assertThat(receipt.toTree().at("/audit/tier").asString()).isEqualTo("reduced");
       assertThatThrownBy(() -> InferenceReceipt.parse(receipt.toTree().put("tier", "full")))
           .hasMessageContaining("/tier");
     }

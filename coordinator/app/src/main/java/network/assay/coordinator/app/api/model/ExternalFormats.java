@@ -59,7 +59,15 @@ public final class ExternalFormats {
               })
           String state,
       boolean audited,
-      List<AuditResult> results) {}
+      List<AuditResult> results,
+      @Schema(description = "The tier of a checkpoint that is judged by a ratio")
+          @Nullable String tier,
+      @Schema(description = "The highest of the ratios, with three decimals")
+          @Nullable String ratio,
+      @Nullable Long comparedTokens,
+      @Nullable List<AuditRatio> ratios) {}
+
+  public record AuditRatio(String ratio, Signature signature) {}
 
   public record AuditResult(String result, Signature signature) {}
 

@@ -3,6 +3,7 @@ package network.assay.coordinator.app.web.explorer;
 import java.util.Optional;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.web.FiguresPages;
+import network.assay.coordinator.app.web.VerifyPage;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.web.bind.annotation.ControllerAdvice;
@@ -19,8 +20,10 @@ import org.springframework.web.bind.annotation.ModelAttribute;
   ExplorerConfiguration.Names.class
 })
 public class ExplorerConfiguration {
-  /** Gives the models' names to each page that lists windows or audits. */
-  @ControllerAdvice(basePackageClasses = ChainPages.class, assignableTypes = FiguresPages.class)
+  /** Gives the listed models to each page that shows windows, audits or receipts. */
+  @ControllerAdvice(
+      basePackageClasses = ChainPages.class,
+      assignableTypes = {FiguresPages.class, VerifyPage.class})
   public static class Names {
     private final Optional<InferenceModule> inference;
 

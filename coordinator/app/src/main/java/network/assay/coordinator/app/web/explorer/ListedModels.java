@@ -1,18 +1,25 @@
 package network.assay.coordinator.app.web.explorer;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.web.PageFormats;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.RatioLimits;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The listed models, for pages. A deployment without an inference market has none. */
 public record ListedModels(List<ListedModel> listed) {
   private static final int SHOWN = 50;
+  private static final int LIMITS_SHOWN = 200;
 
   /** Names are only labels, so a page is still shown while the chain is unavailable. */
   public static ListedModels of(Optional<InferenceModule> inference) {
@@ -37,6 +44,29 @@ public record ListedModels(List<ListedModel> listed) {
 
   private boolean ownsName(Bytes32 id, String name) {
     return ModelCatalog.resolve(listed, name).filter(owner -> owner.id().equals(id)).isPresent();
+  }
+
+  /** Empty unless the model is listed and judged by a ratio. */
+  public Optional<RatioLimits> ratioLimits(Bytes32 id) {
+    return find(id).flatMap(model -> RatioLimits.of(model.manifest()));
+  }
+
+  /** Null if the model has no such limit. */
+  public @Nullable Double ratioLimit(Bytes32 id, InferenceTier tier) {
+    return ratioLimits(id).map(limits -> limits.of(tier)).orElse(null);
+  }
+
+  /** The ratio limits by model id, for the Verify page, which sends no request of its own. */
+  public String ratioLimitsJson() {
+    Map<String, RatioLimits> byId = new LinkedHashMap<>();
+    listed.stream()
+        .flatMap(model ->
+            RatioLimits.of(model.manifest())
+                .map(limits -> Map.entry(model.id().hex(), limits))
+                .stream())
+        .limit(LIMITS_SHOWN)
+        .forEach(each -> byId.put(each.getKey(), each.getValue()));
+    return JsonMapper.shared().writeValueAsString(byId);
   }
 
   /** As many models as one page shows. */

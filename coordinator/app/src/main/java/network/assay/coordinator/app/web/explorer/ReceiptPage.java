@@ -14,6 +14,7 @@ import network.assay.coordinator.app.explorer.ResponseTrail;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.figures.MarketEventKind;
 import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.oracle.inference.manifest.RatioReading;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -47,7 +48,15 @@ public class ReceiptPage {
       model.addAttribute("r", receipt.orElseThrow());
       model.addAttribute("window", trail.get().window());
       model.addAttribute("votes", Vote.of(receipt.get()));
-      model.addAttribute("steps", steps(receipt.get(), trail.get()));
+      Optional<RatioReading> ratio =
+          RatioReading.of(
+              receipt.get(),
+              ListedModels.of(inference).ratioLimits(receipt.get().session().model()));
+      List<TimelineStep> steps = steps(receipt.get(), trail.get());
+      boolean lessPrecise = ratio.filter(RatioReading::isLessPrecise).isPresent();
+      model.addAttribute("ratio", ratio.map(RatioReading::describe).orElse(null));
+      model.addAttribute(
+          "steps", lessPrecise ? steps.stream().map(TimelineStep::asLessPrecise).toList() : steps);
     }
     return "explorer/receipt";
   }

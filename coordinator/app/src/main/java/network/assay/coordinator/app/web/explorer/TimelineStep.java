@@ -8,6 +8,7 @@ import network.assay.contracts.bindings.abi.InferenceMarketAbi.WindowReleased;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.coordinator.app.explorer.MarketEvent;
+import network.assay.coordinator.app.figures.MarketEventKind;
 import network.assay.coordinator.app.web.PageFormats;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,19 @@ public record TimelineStep(
     return events.stream()
         .map(event -> new TimelineStep(event.atS(), text(event), event, ""))
         .toList();
+  }
+
+  /** The chain has one kind of failure for two causes. Only a receipt's ratio tells them apart. */
+  TimelineStep asLessPrecise() {
+    if (event == null
+        || event.kind() != MarketEventKind.RESPONSE_FAILED
+        || event.as(ResponseFailed.TYPE).kind() != AuditFailure.UNJUDGED) {
+      return this;
+    }
+    String refunded =
+        "The response was refunded with %s, because it was less precise than its tier promises. There is no penalty."
+            .formatted(Units.dollars(event.refund()));
+    return new TimelineStep(atS, refunded, event, source);
   }
 
   private static String text(MarketEvent event) {
