@@ -16,6 +16,8 @@ record Characters(List<Range> ranges, boolean negated) {
   /** Few tokens consist of fewer different letters than this. */
   private static final int LETTERS_MIN = 7;
 
+  private static final int DELIMITERS_MAX = 4;
+
   record Range(int first, int last) {}
 
   /** How much of a vocabulary xgrammar must try at such a step. */
@@ -85,6 +87,15 @@ record Characters(List<Range> ranges, boolean negated) {
     return IntStream.concat(
         IntStream.of(0),
         ranges.stream().flatMapToInt(range -> IntStream.of(range.first, range.last + 1)));
+  }
+
+  /** Whether these are only a few punctuation marks or spaces. */
+  boolean isDelimiter() {
+    return !negated
+        && ranges.stream().mapToLong(range -> 1L + range.last - range.first).sum() <= DELIMITERS_MAX
+        && ranges.stream()
+            .flatMapToInt(range -> IntStream.rangeClosed(range.first, range.last))
+            .noneMatch(Character::isLetterOrDigit);
   }
 
   Breadth breadth() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.grammar.Steps;
 import network.assay.oracle.inference.workload.Fields;
@@ -29,7 +30,11 @@ import tools.jackson.databind.node.BooleanNode;
 final class MaskCost {
   static final String URI_TEMPLATE = "uri-template";
 
-  private static final int MASK_MAX_MS = 100;
+  private static final int USUAL_MASK_MAX_MS = 100;
+
+  /** Less than the time that the renderer has left when it stops following an answer. */
+  private static final int WORST_MASK_MAX_MS = 5_000;
+
   private static final long STEPS_MAX = 1_000_000;
   private static final double ALTERNATIVE_US = 5;
   private static final double VALUE_US = 250;
@@ -59,16 +64,22 @@ final class MaskCost {
       List<JsonNode> schemas = open.remove();
       if (seen.add(schemas.stream().map(this::id).sorted().distinct().toList())) {
         List<JsonNode> readings = resolve(document, schemas);
-        slowestUs = Math.max(slowestUs, maskUs(readings));
-        if (slowestUs > MASK_MAX_MS * 1e3) {
-          throw SchemaCost.refusal(
-              document.path(),
-              "is too ambiguous. One token may take an estimated %d ms to check. Remove alternatives or repetitions that match the same text"
-                  .formatted(MASK_MAX_MS));
-        }
+        double worstUs = maskUs(readings, PatternCost::worstMaskUs);
+        requireFast(document.path(), maskUs(readings, PatternCost::usualMaskUs), worstUs);
+        slowestUs = Math.max(slowestUs, worstUs);
         open.addAll(values(readings));
         open.addAll(items(readings));
       }
+    }
+  }
+
+  static void requireFast(String field, double usualUs, double worstUs) {
+    if (usualUs > USUAL_MASK_MAX_MS * 1e3 || worstUs > WORST_MASK_MAX_MS * 1e3) {
+      throw SchemaCost.refusal(
+          field,
+          ("is too ambiguous. One token may take an estimated %d ms to check, or %d ms in a text that repeats a delimiter."
+                  + " Remove alternatives or repetitions that match the same text")
+              .formatted(USUAL_MASK_MAX_MS, WORST_MASK_MAX_MS));
     }
   }
 
@@ -114,7 +125,7 @@ final class MaskCost {
         pointer.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
   }
 
-  private double maskUs(List<JsonNode> readings) {
+  private double maskUs(List<JsonNode> readings, ToDoubleFunction<PatternCost> patternUs) {
     Set<List<JsonNode>> strings = new HashSet<>();
     double sumUs = 0;
     for (JsonNode schema : readings) {
@@ -122,10 +133,10 @@ final class MaskCost {
       sumUs += isLiteral ? ALTERNATIVE_US * Math.max(1, schema.path("enum").size()) : VALUE_US;
       // Equal strings share one rule.
       if ((schema.has("pattern") || schema.has("format")) && strings.add(constraints(schema))) {
-        sumUs += stringUs(schema);
+        sumUs += stringUs(schema, patternUs);
       }
       for (String pattern : schema.path("patternProperties").propertyNames()) {
-        sumUs += patterns.apply(pattern).maskUs();
+        sumUs += patternUs.applyAsDouble(patterns.apply(pattern));
       }
     }
     return sumUs;
@@ -140,13 +151,13 @@ final class MaskCost {
         .toList();
   }
 
-  private double stringUs(JsonNode schema) {
+  private double stringUs(JsonNode schema, ToDoubleFunction<PatternCost> patternUs) {
     String format = schema.path("format").stringValue("");
     return (format.isEmpty() ? 0 : format.equals(URI_TEMPLATE) ? URI_TEMPLATE_US : FORMAT_US)
         + schema
             .path("pattern")
             .stringValueOpt()
-            .map(pattern -> patterns.apply(pattern).maskUs())
+            .map(pattern -> patternUs.applyAsDouble(patterns.apply(pattern)))
             .orElse(0.0);
   }
 

@@ -5,9 +5,10 @@ import java.util.List;
 /**
  * What one pattern costs.
  *
- * @param maskUs for each token of an answer that lies inside the pattern
+ * @param usualMaskUs for each token of an ordinary answer that lies inside the pattern
+ * @param worstMaskUs the same for any answer
  */
-record PatternCost(double compileUs, double maskUs) {
+record PatternCost(double compileUs, double usualMaskUs, double worstMaskUs) {
   static final int CHARS_MAX = 4_096;
 
   /** Also bounds the text that a pattern can force. */
@@ -22,6 +23,12 @@ record PatternCost(double compileUs, double maskUs) {
   /** A further reading shares most of its work with the first. */
   private static final double FURTHER_READING_SHARE = 0.25;
 
+  /** Few tokens hold several delimiters, so the readings that these start add little work. */
+  private static final int DELIMITED_READINGS_MAX = 8;
+
+  /** What an automaton prepares for a step whose repetition it counts. */
+  private static final int COUNTED_COPIES = 4;
+
   static PatternCost of(String pattern, String field, PatternWidth widths) {
     if (pattern.length() > CHARS_MAX) {
       throw SchemaCost.refusal(field, "has a pattern of more than " + CHARS_MAX + " characters");
@@ -35,22 +42,36 @@ record PatternCost(double compileUs, double maskUs) {
               .formatted(SIZE_MAX));
     }
     PatternWidth.Width width = widths.of(parsed);
+    MaskCost.requireFast(field, width.usual().maskUs(), width.worst().maskUs());
+    double readings =
+        Math.max(
+            width.usual().readings(), Math.min(width.worst().readings(), DELIMITED_READINGS_MAX));
     return new PatternCost(
         SIZE_SQUARED_US * size * size
-            + preparingUs(parsed.regex())
-                * (1 + FURTHER_READING_SHARE * Math.max(0, width.readings() - 1)),
-        width.maskUs());
+            + preparingUs(parsed.regex(), parsed.isAutomaton())
+                * (1 + FURTHER_READING_SHARE * Math.max(0, readings - 1)),
+        width.usual().maskUs(),
+        width.worst().maskUs());
   }
 
-  private static double preparingUs(Regex regex) {
+  private static double preparingUs(Regex regex, boolean isAutomaton) {
     return switch (regex) {
       case Regex.Step step -> step.characters().breadth().compileUs;
       case Regex.Sequence(List<Regex> parts) ->
-          1 + parts.stream().mapToDouble(PatternCost::preparingUs).sum();
+          1 + parts.stream().mapToDouble(part -> preparingUs(part, isAutomaton)).sum();
       case Regex.Choice(List<Regex> options) ->
-          options.stream().mapToDouble(PatternCost::preparingUs).sum();
+          options.stream().mapToDouble(option -> preparingUs(option, isAutomaton)).sum();
       case Regex.Repeat repeat ->
-          Math.min(repeat.copies(), UNROLLED_COPIES_MAX) * preparingUs(repeat.body());
+          preparedCopies(repeat, isAutomaton) * preparingUs(repeat.body(), isAutomaton);
     };
+  }
+
+  private static int preparedCopies(Regex.Repeat repeat, boolean isAutomaton) {
+    if (repeat.copies() <= UNROLLED_COPIES_MAX) {
+      return repeat.copies();
+    }
+    return isAutomaton && repeat.body() instanceof Regex.Step
+        ? COUNTED_COPIES
+        : UNROLLED_COPIES_MAX;
   }
 }

@@ -2,17 +2,25 @@ package network.assay.oracle.inference.chat.cost;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds how many readings of a text a pattern can have at once, by a subset construction on its
  * Glushkov automaton. The patterns of one request share one allowance of work.
+ *
+ * <p>A long bounded repetition of one step, such as {@code .{1,255}}, is a single position that
+ * counts its readings. Unrolling it would give exponentially many subsets.
  */
 final class PatternWidth {
   private static final long STEPS_MAX = 2_000_000;
@@ -23,10 +31,40 @@ final class PatternWidth {
   /** No pattern with more readings is within the limits. */
   private static final int WIDTH_MAX = 1_000;
 
-  private final List<Characters> positions = new ArrayList<>();
+  /** A repetition with at least this many optional copies is not unrolled. */
+  private static final int COUNTED_COPIES_MIN = 16;
+
+  /** This many readings of a counted position stand for any larger number. */
+  private static final int MANY = 3;
+
+  private final List<Position> positions = new ArrayList<>();
   private final List<List<Integer>> successors = new ArrayList<>();
-  private final List<Long> masksUs = new ArrayList<>();
+
+  /** The positions that can follow something other than a delimiter. */
+  private final BitSet undelimited = new BitSet();
+
   private long stepsLeft = STEPS_MAX;
+
+  /**
+   * One step of the pattern.
+   *
+   * @param maskUs for each reading
+   * @param isCounted whether it stands for a whole repetition
+   * @param readingsMax of a counted position
+   */
+  private record Position(Characters characters, long maskUs, boolean isCounted, int readingsMax) {}
+
+  /**
+   * Where a part of the pattern lies.
+   *
+   * @param isPrepared whether xgrammar computes the masks of this part in advance
+   * @param startSpread how far apart the first and the last place are at which it can start
+   */
+  private record Context(boolean isPrepared, double startSpread) {
+    Context after(Regex part) {
+      return new Context(isPrepared, startSpread + part.lengthSpread());
+    }
+  }
 
   /** The positions at which a part of the pattern can start and end. */
   private record Fragment(List<Integer> first, List<Integer> last, boolean matchesEmpty) {
@@ -40,15 +78,34 @@ final class PatternWidth {
   }
 
   /**
-   * The worst case over all texts.
+   * Simultaneous readings.
    *
-   * @param maskUs what the readings cost together, for one token of an answer
+   * @param maskUs what they cost together, for one token of an answer
    */
-  record Width(double readings, double maskUs) {
-    static final Width UNBOUNDED = new Width(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+  record Load(double readings, double maskUs) {
+    static final Load NONE = new Load(0, 0);
+    static final Load UNBOUNDED = new Load(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
+
+    Load plus(double more, long eachUs) {
+      return new Load(readings + more, maskUs + more * eachUs);
+    }
+
+    Load max(Load other) {
+      return new Load(Math.max(readings, other.readings), Math.max(maskUs, other.maskUs));
+    }
+  }
+
+  /**
+   * The highest load that a text can cause.
+   *
+   * @param usual if the text does not start a repetition again and again by repeating its delimiter
+   * @param worst over all texts
+   */
+  record Width(Load usual, Load worst) {
+    static final Width UNBOUNDED = new Width(Load.UNBOUNDED, Load.UNBOUNDED);
 
     Width max(Width other) {
-      return new Width(Math.max(readings, other.readings), Math.max(maskUs, other.maskUs));
+      return new Width(usual.max(other.usual), worst.max(other.worst));
     }
   }
 
@@ -59,19 +116,27 @@ final class PatternWidth {
   Width of(RegexReader.Parsed pattern) {
     positions.clear();
     successors.clear();
-    masksUs.clear();
-    List<Integer> start = build(pattern.regex(), pattern.isAutomaton()).first();
-    Width all = widthOf(IntStream.range(0, positions.size()).boxed().toList());
+    undelimited.clear();
+    List<Integer> start = build(pattern.regex(), new Context(pattern.isAutomaton(), 0)).first();
     return search(start, pattern.isAutomaton())
-        .orElse(pattern.isAutomaton() ? all : Width.UNBOUNDED);
+        .orElseGet(() -> pattern.isAutomaton() ? widthOfAllPositions() : Width.UNBOUNDED);
+  }
+
+  /** Ignores delimiters, because {@link #link} records nothing once the allowance is spent. */
+  private Width widthOfAllPositions() {
+    Load all = Load.NONE;
+    for (Position position : positions) {
+      all = all.plus(position.readingsMax, position.maskUs);
+    }
+    return new Width(all, all);
   }
 
   /** Empty if the search does not end within its bounds. */
   private Optional<Width> search(List<Integer> start, boolean merges) {
     Set<List<Integer>> seen = new HashSet<>();
     Deque<List<Integer>> open = new ArrayDeque<>(List.of(start));
-    Width width = new Width(1, 0);
-    while (!open.isEmpty() && width.readings <= WIDTH_MAX && stepsLeft > 0) {
+    Width width = new Width(Load.NONE, Load.NONE);
+    while (!open.isEmpty() && width.usual.readings <= WIDTH_MAX && stepsLeft > 0) {
       for (List<Integer> readings : afterOneCharacter(open.remove())) {
         if (seen.add(readings)) {
           width = width.max(widthOf(readings));
@@ -83,30 +148,57 @@ final class PatternWidth {
   }
 
   private Width widthOf(List<Integer> readings) {
-    return new Width(readings.size(), readings.stream().mapToLong(masksUs::get).sum());
+    Load usual = Load.NONE;
+    Load worst = Load.NONE;
+    for (Map.Entry<Integer, Integer> count : counts(readings.stream()).entrySet()) {
+      Position position = positions.get(count.getKey());
+      int most =
+          position.isCounted && count.getValue() == MANY ? position.readingsMax : count.getValue();
+      boolean isDelimited = position.isCounted && !undelimited.get(count.getKey());
+      usual = usual.plus(isDelimited ? 1 : most, position.maskUs);
+      worst = worst.plus(most, position.maskUs);
+    }
+    return new Width(usual, worst);
+  }
+
+  private static SortedMap<Integer, Integer> counts(Stream<Integer> readings) {
+    return readings.collect(Collectors.toMap(at -> at, _ -> 1, Integer::sum, TreeMap::new));
   }
 
   private List<List<Integer>> afterOneCharacter(List<Integer> candidates) {
-    long ranges = candidates.stream().mapToLong(at -> 1 + positions.get(at).ranges().size()).sum();
+    long ranges = candidates.stream().mapToLong(at -> 1 + charactersAt(at).ranges().size()).sum();
     if (!spend(ranges)) {
       return List.of();
     }
     return candidates.stream()
-        .flatMapToInt(at -> positions.get(at).boundaries())
+        .flatMapToInt(at -> charactersAt(at).boundaries())
         .distinct()
         .takeWhile(_ -> spend(SYMBOL_STEPS + ranges / 2))
         .mapToObj(
-            symbol -> candidates.stream().filter(at -> positions.get(at).contains(symbol)).toList())
+            symbol -> candidates.stream().filter(at -> charactersAt(at).contains(symbol)).toList())
         .toList();
   }
 
+  private Characters charactersAt(int position) {
+    return positions.get(position).characters;
+  }
+
   private List<Integer> next(List<Integer> readings, boolean merges) {
-    Stream<Integer> all =
+    Stream<Integer> moved =
         readings.stream()
             .map(successors::get)
             .takeWhile(each -> spend(each.size()))
             .flatMap(List::stream);
-    return (merges ? all.distinct() : all).sorted().toList();
+    Stream<Integer> staying = readings.stream().filter(at -> positions.get(at).isCounted);
+    List<Integer> next = new ArrayList<>();
+    counts(Stream.concat(merges ? moved.distinct() : moved, staying))
+        .forEach((at, count) -> next.addAll(Collections.nCopies(saturated(at, count), at)));
+    return next;
+  }
+
+  private int saturated(int at, int count) {
+    Position position = positions.get(at);
+    return position.isCounted ? Math.min(count, Math.min(MANY, position.readingsMax)) : count;
   }
 
   private boolean spend(long steps) {
@@ -114,37 +206,59 @@ final class PatternWidth {
     return stepsLeft > 0;
   }
 
-  /** {@code isPrepared} says whether xgrammar computes the masks of this part in advance. */
-  private Fragment build(Regex regex, boolean isPrepared) {
+  private Fragment build(Regex regex, Context context) {
     return switch (regex) {
-      case Regex.Step step -> position(step.characters(), isPrepared);
-      case Regex.Sequence sequence -> sequence(sequence.parts(), isPrepared);
-      case Regex.Choice choice -> choice(choice.options(), isPrepared);
-      case Regex.Repeat repeat ->
-          unroll(repeat, isPrepared && repeat.copies() <= PatternCost.UNROLLED_COPIES_MAX);
+      case Regex.Step(Characters characters) ->
+          add(new Position(characters, maskUs(characters, context.isPrepared), false, 1));
+      case Regex.Sequence sequence -> sequence(sequence.parts(), context);
+      case Regex.Choice choice -> choice(choice.options(), context);
+      case Regex.Repeat repeat -> repetition(repeat, context);
     };
   }
 
-  private Fragment position(Characters characters, boolean isPrepared) {
+  private static long maskUs(Characters characters, boolean isPrepared) {
+    return isPrepared ? PREPARED_MASK_US : characters.breadth().maskUs;
+  }
+
+  private Fragment add(Position position) {
     List<Integer> only = List.of(positions.size());
-    positions.add(characters);
-    masksUs.add(isPrepared ? PREPARED_MASK_US : characters.breadth().maskUs);
+    positions.add(position);
     successors.add(new ArrayList<>());
     return new Fragment(new ArrayList<>(only), new ArrayList<>(only), false);
   }
 
-  private Fragment sequence(List<Regex> parts, boolean isPrepared) {
+  private Fragment sequence(List<Regex> parts, Context context) {
+    Deque<Context> contexts = new ArrayDeque<>();
+    Context next = context;
+    for (Regex part : parts) {
+      contexts.push(next);
+      next = next.after(part);
+    }
     Fragment rest = Fragment.none(true);
     for (Regex part : parts.reversed()) {
-      rest = join(build(part, isPrepared), rest);
+      rest = join(build(part, contexts.pop()), rest);
     }
     return rest;
   }
 
-  private Fragment choice(List<Regex> options, boolean isPrepared) {
+  /** The readings of a counted position have all started at different places of the text. */
+  private Fragment repetition(Regex.Repeat repeat, Context context) {
+    boolean isPrepared = context.isPrepared && repeat.copies() <= PatternCost.UNROLLED_COPIES_MAX;
+    if (repeat.body() instanceof Regex.Step(Characters characters)
+        && repeat.copies() - repeat.min() >= COUNTED_COPIES_MIN) {
+      int readingsMax = (int) Math.min(repeat.copies(), context.startSpread + 1);
+      Fragment counted =
+          add(new Position(characters, maskUs(characters, isPrepared), true, readingsMax));
+      return repeat.min() == 0 ? counted.optional() : counted;
+    }
+    Context first = new Context(isPrepared, context.startSpread);
+    return unroll(repeat, repeat.copies() > 1 || repeat.loops() ? first.after(repeat) : first);
+  }
+
+  private Fragment choice(List<Regex> options, Context context) {
     Fragment all = Fragment.none(false);
     for (Regex option : options) {
-      Fragment one = build(option, isPrepared);
+      Fragment one = build(option, context);
       all.first.addAll(one.first);
       all.last.addAll(one.last);
       all = one.matchesEmpty ? all.optional() : all;
@@ -153,10 +267,10 @@ final class PatternWidth {
   }
 
   /** Nests the optional copies, as in x(x(x)?)?, which adds no readings of its own. */
-  private Fragment unroll(Regex.Repeat repeat, boolean isPrepared) {
+  private Fragment unroll(Regex.Repeat repeat, Context context) {
     Fragment rest = Fragment.none(true);
     for (int copy = repeat.copies(); copy > 0; copy--) {
-      Fragment body = build(repeat.body(), isPrepared);
+      Fragment body = build(repeat.body(), context);
       if (repeat.loops() && copy == repeat.copies()) {
         link(body, body);
       }
@@ -183,6 +297,10 @@ final class PatternWidth {
   private void link(Fragment from, Fragment to) {
     if (spend((long) from.last.size() * to.first.size())) {
       from.last.forEach(at -> successors.get(at).addAll(to.first));
+      if (!to.first.isEmpty()
+          && !from.last.stream().allMatch(at -> charactersAt(at).isDelimiter())) {
+        to.first.forEach(undelimited::set);
+      }
     }
   }
 }

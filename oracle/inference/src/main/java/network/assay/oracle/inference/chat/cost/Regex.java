@@ -12,6 +12,32 @@ sealed interface Regex {
   /** Whether it matches some text that JSON does not escape. */
   boolean hasPlainMatch();
 
+  /** The length of the longest match minus that of the shortest. It can be infinite. */
+  default double lengthSpread() {
+    return longest() - shortest();
+  }
+
+  private double shortest() {
+    return switch (this) {
+      case Step _ -> 1;
+      case Sequence(List<Regex> parts) -> parts.stream().mapToDouble(Regex::shortest).sum();
+      case Choice(List<Regex> options) ->
+          options.stream().mapToDouble(Regex::shortest).min().orElse(0);
+      case Repeat repeat -> repeat.min() * repeat.body().shortest();
+    };
+  }
+
+  private double longest() {
+    return switch (this) {
+      case Step _ -> 1;
+      case Sequence(List<Regex> parts) -> parts.stream().mapToDouble(Regex::longest).sum();
+      case Choice(List<Regex> options) ->
+          options.stream().mapToDouble(Regex::longest).max().orElse(0);
+      case Repeat repeat ->
+          repeat.loops() ? Double.POSITIVE_INFINITY : repeat.copies() * repeat.body().longest();
+    };
+  }
+
   record Step(Characters characters) implements Regex {
     @Override
     public double size() {

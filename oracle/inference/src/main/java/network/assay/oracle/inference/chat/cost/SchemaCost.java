@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -39,14 +40,15 @@ public final class SchemaCost {
   private final Map<String, PatternCost> patterns = new HashMap<>();
   private final Set<JsonNode> strings = new HashSet<>();
   private final MaskCost masks = new MaskCost(this::pattern);
-  private String field = "";
+  private String schemaPath = "";
+  private String partPath = "";
   private double compileUs;
   private long nodes;
 
   /** Throws {@link RequestRefused} if this schema and the earlier ones exceed a limit. */
   public void add(Fields schema) {
-    field = schema.path();
-    addAll(schema.node());
+    schemaPath = schema.path();
+    addAll(schema);
     masks.requireBounded(schema);
   }
 
@@ -60,16 +62,20 @@ public final class SchemaCost {
   }
 
   /** A $ref can point at any object, so each counts as a schema. */
-  private void addAll(JsonNode node) {
+  private void addAll(Fields part) {
+    JsonNode node = part.node();
     if (node.isObject()) {
+      partPath = part.path();
       spend(NODE_US + NODES_SQUARED_US * 2 * nodes++, "subschemas");
       addLiterals(node);
       addProperties(node);
       spend(RANGES.stream().anyMatch(node::has) ? RANGE_US : 0, "numeric ranges");
       spend(node.has("multipleOf") ? MULTIPLE_US : 0, "numeric ranges");
       addString((ObjectNode) node);
+      node.propertyNames().forEach(name -> addAll(part.get(name)));
+    } else {
+      IntStream.range(0, node.size()).forEach(at -> addAll(part.get(at)));
     }
-    node.forEach(this::addAll);
   }
 
   private void addLiterals(JsonNode schema) {
@@ -125,14 +131,15 @@ public final class SchemaCost {
   }
 
   private PatternCost pattern(String text) {
-    return patterns.computeIfAbsent(text, _ -> PatternCost.of(text, field, widths));
+    return patterns.computeIfAbsent(text, _ -> PatternCost.of(text, partPath, widths));
   }
 
+  /** A refusal names the current part if that alone is too costly, and otherwise its schema. */
   private void spend(double costUs, String cause) {
     compileUs += costUs;
     if (compileUs > COMPILE_MAX_S * 1e6) {
       throw refusal(
-          field,
+          costUs > COMPILE_MAX_S * 1e6 ? partPath : schemaPath,
           "has too many or too complex %s. The schemas of a request may take an estimated %d s to compile"
               .formatted(cause, COMPILE_MAX_S));
     }

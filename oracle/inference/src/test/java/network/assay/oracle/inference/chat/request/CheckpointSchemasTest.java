@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import network.assay.oracle.inference.chat.cost.SchemaCost;
+import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +29,12 @@ class CheckpointSchemasTest {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final Map<String, Object> TEXT = Map.of("type", "string");
   private static final String FORCED_TEXT = "^zebra walrus((ing){1000}){1000}$";
+
+  private static final String URL =
+      "^https?://(www\\.)?[-a-zA-Z0-9@:%._+~#=]{1,256}\\.[a-zA-Z0-9()]{1,6}([-a-zA-Z0-9()@:%_+.~#?&/=]*)$";
+  private static final String EMAIL =
+      "^[a-zA-Z0-9._%+-]{1,64}@[a-zA-Z0-9.-]{1,255}\\.[a-zA-Z]{2,63}$";
+  private static final String ARN = "^arn:aws:[a-z0-9-]{1,63}:.{0,63}:.{0,63}:.{1,1024}$";
 
   private static void parse(Map<String, Object> fields) {
     ObjectNode body = JSON.valueToTree(fields);
@@ -99,7 +108,30 @@ class CheckpointSchemasTest {
         "^(да|нет)+$",
         "^[\\u4e00-\\u9fa5]{2,4}$",
         "^\\p{L}+$",
-        "^\\{\\{.*}}$"
+        "^\\{\\{.*}}$",
+        URL,
+        EMAIL,
+        ARN,
+        "^arn:[^:\\n]{1,64}:[^:\\n]{0,63}:[^:\\n]{0,63}:[^:\\n]{0,63}:.{1,2048}$",
+        "^(([0-9a-fA-F]{1,4}:){7}[0-9a-fA-F]{1,4}|([0-9a-fA-F]{1,4}:){1,7}:|([0-9a-fA-F]{1,4}:){1,6}:[0-9a-fA-F]{1,4}|([0-9a-fA-F]{1,4}:){1,5}(:[0-9a-fA-F]{1,4}){1,2}|([0-9a-fA-F]{1,4}:){1,4}(:[0-9a-fA-F]{1,4}){1,3}|([0-9a-fA-F]{1,4}:){1,3}(:[0-9a-fA-F]{1,4}){1,4}|([0-9a-fA-F]{1,4}:){1,2}(:[0-9a-fA-F]{1,4}){1,5}|[0-9a-fA-F]{1,4}:(:[0-9a-fA-F]{1,4}){1,6}|:((:[0-9a-fA-F]{1,4}){1,7}|:))$",
+        "^([a-zA-Z0-9-]{1,63}\\.){1,10}[a-zA-Z]{2,63}$",
+        "^[a-zA-Z0-9.!#$%&'*+/=?^_`{|}~-]+@[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$",
+        "^(/[\\w.-]{1,255})+/?$",
+        "^[\\w\\-. ]{1,255}\\.[a-zA-Z0-9]{1,10}$",
+        "^.{1,255}\\.(jpg|png|pdf)$",
+        "^.{1,64}@.{1,255}$",
+        "^.{1,64}@.{1,255}\\..{2,63}$",
+        "^\\S{1,64}@\\S{1,255}\\.\\S{2,24}$",
+        "^s3://[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]/.{1,1024}$",
+        "^([a-z0-9.-]{1,253}(:\\d{1,5})?/)?[a-z0-9._/-]{1,255}(:[\\w][\\w.-]{0,127})?(@sha256:[a-f0-9]{64})?$",
+        "^[A-Za-z0-9_-]{2,512}\\.[A-Za-z0-9_-]{2,2048}\\.[A-Za-z0-9_-]{0,1024}$",
+        "^(feat|fix|docs)(\\(.{1,30}\\))?!?: .{1,100}$",
+        "^[A-Za-zÀ-ÿ' -]{1,50} [A-Za-zÀ-ÿ' -]{1,50}$",
+        "^[A-Za-z ,.'-]{1,100} [A-Za-z ,.'-]{1,100}$",
+        "^\\d{4}-\\d{2}-\\d{2}T\\d{2}:\\d{2}:\\d{2}(\\.\\d{1,9})?(Z|[+-]\\d{2}:\\d{2})$",
+        "^\\+?\\d{1,4}?[-. ]?\\(?\\d{1,3}?\\)?[-. ]?\\d{1,4}[-. ]?\\d{1,4}[-. ]?\\d{1,9}$",
+        "^((25[0-5]|2[0-4]\\d|1?\\d?\\d)\\.){3}(25[0-5]|2[0-4]\\d|1?\\d?\\d)(/\\d{1,2})?$",
+        "^[a-z0-9]{1,64}(-[a-z0-9]{1,64}){0,5}$"
       })
   void aCommonPatternPasses(String text) {
     assertThatCode(() -> parseFormat(pattern(text))).doesNotThrowAnyException();
@@ -112,10 +144,48 @@ class CheckpointSchemasTest {
         "^(.{1,300})*$",
         "^(é|\\w+\\s?)*$",
         "^(\\w+\\s?)*]$",
-        "^([a-z]{1,20}){1,20}$"
+        "^([a-z]{1,20}){1,20}$",
+        "^.{1,300}.{1,300}$",
+        "^.{1,100}.{1,100}.{1,100}$",
+        "^.{1,1000}:.{1,1000}$",
+        "^(.{1,300},)*$",
+        "^(.{0,20}-){1,30}$"
       })
   void anAmbiguousRepetitionIsRefused(String text) {
     assertTooCostly(() -> parseFormat(pattern(text)), "estimated");
+  }
+
+  @Test
+  void commonPatternsPassTogether() {
+    List<String> texts = List.of(URL, EMAIL, ARN);
+    IntFunction<Object> field = at -> pattern(texts.get(at % 3).replace("$", at + "?$"));
+
+    assertThatCode(() -> parseFormat(Map.of("properties", properties(6, field))))
+        .doesNotThrowAnyException();
+  }
+
+  private static Duration slowestMask(String text) {
+    SchemaCost cost = new SchemaCost();
+    cost.add(new Fields(JSON.valueToTree(pattern(text)), "schema"));
+    return cost.slowestMask();
+  }
+
+  /** xgrammar was measured at 2.3 s for one token of an ARN after 200 colons. */
+  @Test
+  void theSlowestMaskCoversATextThatRepeatsADelimiter() {
+    assertThat(slowestMask(ARN)).isGreaterThan(Duration.ofMillis(2_300));
+    assertThat(slowestMask(EMAIL)).isLessThan(Duration.ofMillis(30));
+    assertThat(slowestMask(URL)).isLessThan(Duration.ofMillis(30));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {FORCED_TEXT, "^(.{1,300})*$", "^([a-z]{1,20}){1,20}$"})
+  void aRefusalNamesThePathOfTheCostlyPattern(String text) {
+    Object schema =
+        Map.of("properties", Map.of("id", Map.of("anyOf", List.of(TEXT, pattern(text)))));
+
+    assertTooCostly(
+        () -> parseFormat(schema), "\"response_format.json_schema.schema.properties.id.anyOf[1]\"");
   }
 
   static Stream<Object> ordinary() {
