@@ -372,6 +372,19 @@ class SmartWalletsTest {
   }
 
   @Test
+  void onlyTheWalletThatGetsAKeylessPriceIsDeployed() throws Exception {
+    KeylessPrice price = KeylessPrice.ask(network, node);
+    Wallet first = funded(wallets.undeployed(factory, key("first keyless owner")));
+    Wallet second = funded(wallets.undeployed(factory, key("second keyless owner")));
+
+    assertOrdered(KeylessPrice.pay(node, price.sign(first)));
+    assertUnpaid(KeylessPrice.pay(node, price.sign(second)), "price_taken");
+
+    assertThat(isDeployed(first)).isTrue();
+    assertThat(isDeployed(second)).isFalse();
+  }
+
+  @Test
   void aSafePaysAMaximumThroughPermit2() throws Exception {
     TxIntent approval = network.contracts.money().approve("-", UptoPayment.PERMIT2, FUNDS);
     network.anvil.as(safe.address(), network.at.token(), approval.data());

@@ -167,11 +167,13 @@ public final class Purchases {
    */
   private ForwardedPayments.Admission admit(
       StoredSession session, ExactPayment transfer, long nowS) {
-    Optional<Fault> revert = simulate(transfer);
     Optional<ForwardedPayments.Purchase> keyless = quotes.forwarded(session, market);
     if (keyless.isPresent()) {
-      return forwarded.admit(keyless.get(), revert, nowS);
+      boolean needsDeployment =
+          chain.signatures().needsDeployment(transfer.payer(), transfer.signature());
+      return forwarded.admit(keyless.get(), needsDeployment, () -> simulate(transfer), () -> nowS);
     }
+    Optional<Fault> revert = simulate(transfer);
     TransferAuthorization paid = transfer.authorization();
     if (revert.isPresent() && chain.tokenBalance(paid.to()).compareTo(paid.value()) < 0) {
       throw new Unpaid(transfer.payer(), revert.get());

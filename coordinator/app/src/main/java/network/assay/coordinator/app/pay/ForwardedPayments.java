@@ -2,6 +2,8 @@ package network.assay.coordinator.app.pay;
 
 import java.math.BigInteger;
 import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -70,25 +72,43 @@ public final class ForwardedPayments {
    * Sends only one payer's transfer to an address. An onward transfer stays valid after a
    * reorganisation has undone the payment behind it, and would then move a second payer's money.
    *
-   * @param revert why the transfer failed in a simulation just before this call
+   * @param needsDeployment whether the simulation first deploys the payer's wallet. The coordinator
+   *     pays for that, so such a payer must claim the address before
+   * @param simulation why the token would refuse the transfer
    * @throws Unpaid if the payer has not paid and cannot pay
    */
-  public Admission admit(Purchase purchase, Optional<Fault> revert, long nowS) {
+  public Admission admit(
+      Purchase purchase,
+      boolean needsDeployment,
+      Supplier<Optional<Fault>> simulation,
+      LongSupplier clockS) {
     Address address = purchase.forwarding().address();
+    if (needsDeployment) {
+      requireUnexpired(purchase, clockS.getAsLong());
+      if (!claims.claim(address, purchase.payer())) {
+        return Admission.TAKEN;
+      }
+    }
+    Optional<Fault> revert = simulation.get();
+    long nowS = clockS.getAsLong();
     // The time limit also bounds the logs that a request can make the coordinator read.
     if (nowS <= purchase.refundableAt() + SIGNATURE_S && isWaiting(purchase)) {
       // Another wallet's claim must not lock money that is there already.
       var _ = claims.claim(address, purchase.payer());
       return Admission.ARRIVED;
     }
-    if (nowS > purchase.refundableAt()) {
-      throw new Unpaid(
-          purchase.payer(), new Fault("invalid_payment_requirements", "The quote has expired."));
-    }
+    requireUnexpired(purchase, nowS);
     if (revert.isPresent()) {
       throw new Unpaid(purchase.payer(), revert.get());
     }
     return claims.claim(address, purchase.payer()) ? Admission.SEND : Admission.TAKEN;
+  }
+
+  private static void requireUnexpired(Purchase purchase, long nowS) {
+    if (nowS > purchase.refundableAt()) {
+      throw new Unpaid(
+          purchase.payer(), new Fault("invalid_payment_requirements", "The quote has expired."));
+    }
   }
 
   /** Its 402 has a new price for this payer alone. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.MarketCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -26,6 +27,7 @@ import network.assay.coordinator.app.store.Outbox;
 import network.assay.coordinator.app.store.Payments;
 import network.assay.coordinator.app.store.Payments.Payment;
 import network.assay.coordinator.app.store.Payments.State;
+import network.assay.coordinator.app.store.Transaction;
 import network.assay.coordinator.match.HardwareAsk;
 
 /**
@@ -244,14 +246,20 @@ public final class PaymentFollower {
       var _ = look(payment.orderHash());
     }
     long nowS = chain.nowS();
-    for (Payment payment : database.transaction(tx -> Payments.refundable(tx, nowS, AT_ONCE_MAX))) {
-      boolean mayStillArrive =
-          PaymentService.wasTaken(payment)
-              && nowS < payment.refundableAt() + ForwardedPayments.SIGNATURE_S;
-      if (!mayStillArrive) {
-        giveBack(payment);
-      }
-    }
+    database.transaction(tx -> dueForRefund(tx, nowS)).forEach(this::giveBack);
+  }
+
+  /**
+   * Payments whose price was taken cost their payers nothing, so they have their own batch. Their
+   * transfers can arrive until their signatures expire.
+   */
+  static List<Payment> dueForRefund(Transaction tx, long nowS) {
+    return Stream.concat(
+            Payments.refundableExcept(tx, ForwardedPayments.TAKEN, nowS, AT_ONCE_MAX).stream(),
+            Payments.refundableRefused(
+                tx, ForwardedPayments.TAKEN, nowS - ForwardedPayments.SIGNATURE_S, AT_ONCE_MAX)
+                .stream())
+        .toList();
   }
 
   private void giveBack(Payment payment) {

@@ -301,8 +301,13 @@ public final class PaymentService {
   /** Like {@link #transfer}, for a price that any wallet could pay. */
   private Optional<Call> transferToForward(Payment payment, WalletPayment wallet) {
     Order order = payment.order();
-    Optional<Fault> revert = simulate(wallet, order.amount());
-    return switch (forwarded.admit(purchase(order), revert, chain.nowS())) {
+    ForwardedPayments.Admission admission =
+        forwarded.admit(
+            purchase(order),
+            needsDeployment(wallet),
+            () -> simulate(wallet, order.amount()),
+            chain::nowS);
+    return switch (admission) {
       case SEND -> Optional.of(call(wallet, order.amount()));
       case ARRIVED -> Optional.empty();
       case TAKEN -> {
@@ -316,7 +321,7 @@ public final class PaymentService {
   /**
    * Whether the payment is stored only for its refund, because another wallet claimed its price.
    */
-  static boolean wasTaken(Payment payment) {
+  private static boolean wasTaken(Payment payment) {
     return payment.state() == State.REFUSED && ForwardedPayments.TAKEN.equals(payment.reason());
   }
 

@@ -129,11 +129,26 @@ public final class Payments {
         .list();
   }
 
-  /** Those whose money may go back by now. */
-  public static List<Payment> refundable(Transaction tx, long nowS, int max) {
+  /** Those whose money may go back by now, except those that were refused for this reason. */
+  public static List<Payment> refundableExcept(Transaction tx, String reason, long nowS, int max) {
+    return refundable(tx, "(state<>'REFUSED' OR reason IS DISTINCT FROM ?)", reason, nowS, max);
+  }
+
+  /** Those that were refused for this reason, and became refundable before this time. */
+  public static List<Payment> refundableRefused(
+      Transaction tx, String reason, long beforeS, int max) {
+    return refundable(tx, "state='REFUSED' AND reason=?", reason, beforeS, max);
+  }
+
+  private static List<Payment> refundable(
+      Transaction tx, String condition, String reason, long beforeS, int max) {
     return tx.sql(
-            ROW + "WHERE state<>'CLOSED' AND refundable_at_s<? ORDER BY refundable_at_s LIMIT ?",
-            nowS,
+            ROW
+                + "WHERE state<>'CLOSED' AND "
+                + condition
+                + " AND refundable_at_s<? ORDER BY refundable_at_s LIMIT ?",
+            reason,
+            beforeS,
             max)
         .query((row, _) -> read(row))
         .list();

@@ -46,6 +46,11 @@ class SmartWalletSessionsTest extends RigTest {
           }
 
           @Override
+          public boolean needsDeployment(Address account, AccountSignature signature) {
+            return true;
+          }
+
+          @Override
           public void deploy(Address account, AccountSignature signature) {
             rig.market.steps.add("deploy");
           }
@@ -95,26 +100,47 @@ class SmartWalletSessionsTest extends RigTest {
     assertThat(rig.market.steps).containsExactly("deploy", "open " + SIGNATURE);
   }
 
-  @Test
-  void anX402PaymentBuysAResponse() {
-    HttpRequest.Builder request =
-        rig.to(EchoWorkload.ROUTE)
-            .header("Authorization", "Bearer " + wallet)
-            .POST(HttpRequest.BodyPublishers.ofByteArray(EchoWorkload.body("one two", false)));
+  private HttpRequest.Builder request() {
+    return rig.to(EchoWorkload.ROUTE)
+        .POST(HttpRequest.BodyPublishers.ofByteArray(EchoWorkload.body("one two", false)));
+  }
+
+  private JsonNode quote(HttpRequest.Builder request) {
     byte[] required = Base64.getDecoder().decode(rig.send(request).header(X402.REQUIRED));
-    JsonNode quote = JsonMapper.shared().readTree(required).at("/accepts/0");
+    return JsonMapper.shared().readTree(required).at("/accepts/0");
+  }
+
+  private Reply pay(HttpRequest.Builder request, JsonNode quote, Address payer) {
     Requirements terms = Requirements.read(quote);
     BigInteger before = BigInteger.valueOf(rig.market.nowS() + terms.maxTimeoutSeconds());
     var transfer =
         new TransferAuthorization(
-            wallet, terms.payTo(), terms.amount(), BigInteger.ZERO, before, Bytes32.ZERO);
+            payer, terms.payTo(), terms.amount(), BigInteger.ZERO, before, Bytes32.ZERO);
     var payload = Map.of("authorization", transfer.toText(), "signature", SIGNATURE);
     byte[] payment =
         JsonMapper.shared()
             .writeValueAsBytes(Map.of("x402Version", 2, "accepted", quote, "payload", payload));
+    return rig.send(request.header(X402.SIGNATURE, Base64.getEncoder().encodeToString(payment)));
+  }
 
-    Reply reply =
-        rig.send(request.header(X402.SIGNATURE, Base64.getEncoder().encodeToString(payment)));
+  @Test
+  void onlyTheWalletThatGetsAKeylessPriceIsDeployed() {
+    JsonNode quote = quote(request());
+    assertThat(pay(request(), quote, wallet).status()).isEqualTo(200);
+
+    Reply refused = pay(request(), quote, rig.newKey().address());
+
+    assertThat(Base64.getDecoder().decode(refused.header(X402.RESPONSE)))
+        .asString()
+        .contains("price_taken");
+    assertThat(rig.market.steps).containsOnlyOnce("deploy");
+  }
+
+  @Test
+  void anX402PaymentBuysAResponse() {
+    HttpRequest.Builder request = request().header("Authorization", "Bearer " + wallet);
+
+    Reply reply = pay(request, quote(request), wallet);
 
     assertThat(reply.json().path("text").asString()).as(reply.raw().body()).isEqualTo("one two");
     assertThat(rig.market.steps).startsWith("deploy", "transfer " + SIGNATURE);
