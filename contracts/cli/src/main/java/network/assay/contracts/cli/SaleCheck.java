@@ -58,8 +58,30 @@ final class SaleCheck {
           obstacle(model, status.answering(), committee)
               .map(cause -> missing(check, name.isPresent(), cause))
               .orElseGet(() -> new CheckResult.Accepted(check, "on sale")));
+      missingSpare(model, committee).ifPresent(results::add);
     }
     return results;
+  }
+
+  /** For a model without an offer, {@link #whyNoOffer} says this. */
+  private static Optional<CheckResult> missingSpare(
+      SaleStatus.ModelStatus model, Committee committee) {
+    List<Address> lacking = others(committee, model.auditors());
+    int auditors = committee.n() - lacking.size();
+    if (model.offer() == SaleStatus.OfferState.NONE
+        || lacking.isEmpty()
+        || auditors > committee.quorum()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new CheckResult.Noted(
+            "spare oracle for " + NetworkDescription.printable(model.name()),
+            ("only %d oracles have the model. With fewer than %d, a new agent waits, and a provider that sells it takes the risk in"
+                    + " docs/trust/THREATS.md#remaining-attacks-on-inference. %s")
+                .formatted(
+                    auditors,
+                    committee.quorum() + 1,
+                    oracleRemedy(lacking, model.checkpoint().orElse(false)))));
   }
 
   /** The chain shows which keys may sign, but only a call shows which nodes are running. */

@@ -315,6 +315,8 @@ class DoctorTest {
         "4, 4, NONE, must start vLLM",
         "4, 4, NO_TOKENIZER, coordinator's operator must",
         "4, 4, PAUSED, agent qualify",
+        "4, 3, PAUSED, spare oracle for tiny: only 3 oracles have the model",
+        "4, 3, ON_SALE, spare oracle for tiny: only 3 oracles have the model",
         "4, 4, ON_SALE, tiny: on sale"
       })
   void aModelThatIsNotOnSaleNamesWhoMustAct(
@@ -360,7 +362,11 @@ class DoctorTest {
           .contains(offer == null ? "not listed" : answering + " of 4 answer the coordinator")
           .endsWith(offer == SaleStatus.OfferState.ON_SALE ? "exit 0" : "exit 1");
       if (offer == SaleStatus.OfferState.ON_SALE) {
-        assertThat(run("doctor", "--network=" + file, "--model=tiny")).contains(expected);
+        assertThat(run("doctor", "--network=" + file, "--model=tiny"))
+            .contains(expected)
+            .matches(
+                text -> text.contains("spare oracle") == (loaded < 4),
+                "notes only a missing spare");
       }
     } finally {
       coordinator.stop(0);

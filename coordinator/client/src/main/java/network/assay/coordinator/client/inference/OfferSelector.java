@@ -110,9 +110,16 @@ final class OfferSelector {
               .distinct()
               .collect(
                   Collectors.joining(
-                      "", "There is no acceptable offer for \"" + model + "\".", "")));
+                      "",
+                      "There is no acceptable offer for \"" + model + "\".",
+                      doctorHint(model))));
     }
     return offers;
+  }
+
+  /** The sentence that ends a message about a missing offer. */
+  static String doctorHint(String model) {
+    return " Run assay doctor --model " + model + " to check whether it is on sale.";
   }
 
   /** The next request reads the model's offers again. */

@@ -153,7 +153,11 @@ final class ProxyRoutes {
   private ObjectNode model(String name) {
     return Optional.ofNullable(models().get(name))
         .orElseThrow(() ->
-            Errors.modelNotFound("There is no acceptable offer for the model \"" + name + "\"."));
+            Errors.modelNotFound(
+                "There is no acceptable offer for the model \""
+                    + name
+                    + "\"."
+                    + OfferSelector.doctorHint(name)));
   }
 
   /** Each model with the prices of its cheapest offer, and the longest context of any. */

@@ -203,6 +203,7 @@ class InferenceClientTest {
                   .path("offers")
                   .forEach(offer -> ((ObjectNode) offer).put("signature", Signature.NONE.hex()));
       assertRefused(() -> client.complete(WHOLE), "NO_OFFER", "not signed by its device");
+      assertRefused(() -> client.complete(WHOLE), "NO_OFFER", "assay doctor --model ");
     }
     market.listingEdit = _ -> {};
     try (InferenceClient client = market.client(folder).priceMax(999_999).open()) {
