@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -215,6 +219,45 @@ class RealRendererTest {
     assertThatThrownBy(() -> masks(grammar, "a", 50_000, Duration.ofSeconds(30)))
         .isInstanceOf(RequestRefused.class)
         .hasMessageContaining("takes too long");
+    assertThat(granite.rendering()).isEqualTo(GRANITE_RENDERING);
+  }
+
+  private static HttpResponse<String> post(String route, String body) throws Exception {
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(
+          HttpRequest.newBuilder(URI.create(process.url() + route))
+              .timeout(START_TIMEOUT)
+              .POST(HttpRequest.BodyPublishers.ofString(body))
+              .build(),
+          HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  private static void assertError(HttpResponse<String> response, int status, String cause) {
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    assertThat(JsonMapper.shared().readTree(response.body()).at("/error/message").asString())
+        .contains(cause);
+  }
+
+  @Test
+  void anInvalidRequestGets400() throws Exception {
+    Map<String, ?> unclosedGroup =
+        Map.of("structured_outputs", Map.of("regex", "(a"), "strict", false, "in_reasoning", false);
+
+    assertError(post("/assay/grammar", "{"), 400, "Expecting");
+    assertError(
+        post("/assay/grammar", JsonMapper.shared().writeValueAsString(unclosedGroup)),
+        400,
+        "/cpp/");
+    assertError(post("/assay/masks", "{\"tag\": \"{}\"}"), 400, "structural tag");
+  }
+
+  /** Python's stack overflows, which depends on the machine like a lack of memory does. */
+  @Test
+  void theRenderersOwnErrorGets500() throws Exception {
+    String nested = "[".repeat(1_000_000) + "]".repeat(1_000_000);
+
+    assertError(post("/assay/grammar", nested), 500, "while decoding a JSON array");
     assertThat(granite.rendering()).isEqualTo(GRANITE_RENDERING);
   }
 
