@@ -24,7 +24,7 @@ public record AuditFailure(Bytes32 window, Bytes32 request, int kind, long promp
   /** The signed token counts contradict the signed transcript. */
   public static final int CONTRADICTION = 3;
 
-  /** The reference cannot judge the response. It is refunded without a penalty. */
+  /** A refund without a penalty: the response cannot be judged, or is only less precise. */
   public static final int UNJUDGED = 4;
 
   /** A complaint showed that the response fails the exact checks. */

@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.FailedAudit;
+import network.assay.oracle.inference.workload.Assessment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +72,8 @@ final class AuditFailures {
   private Map<Bytes32, String> ask(Committee committee, Address oracle) {
     Map<Bytes32, String> given = new HashMap<>();
     try {
-      for (FailedAudit failure : context.oracles().failures(committee, oracle, context.device())) {
+      for (FailedAudit failure :
+          context.oracles().failures(committee, oracle, context.device()).getFailuresList()) {
         if (given.size() < PER_ORACLE_MAX
             && failure.getRequest().size() == Bytes32.SIZE
             && REASON.matcher(failure.getReason()).matches()) {
@@ -96,10 +98,17 @@ final class AuditFailures {
     if (served.isPresent()) {
       remember(request, reason);
       onModel.accept(served.get().session().model());
-      tell(
-          "The response to %s failed its audit with %s. That costs its price of %s, and a penalty of at least half as much."
-              .formatted(request, reason, Units.dollars(served.get().response().amount())));
+      tell(explain(request, reason, Units.dollars(served.get().response().amount())));
     }
+  }
+
+  private String explain(Bytes32 request, String reason, String price) {
+    return reason.equals(Assessment.LESS_PRECISE) && context.params().clears()
+        ? ("The response to %s was less precise than the tier \"full\" promises. That refunds its price of %s."
+                + " It costs a penalty only if the provider sells on at that tier after a warning.")
+            .formatted(request, price)
+        : "The response to %s failed its audit with %s. That costs its price of %s, and a penalty of at least half as much."
+            .formatted(request, reason, price);
   }
 
   /** Reports a failure on chain, unless it is known. */
@@ -122,7 +131,7 @@ final class AuditFailures {
 
   private static String describe(int kind) {
     return switch (kind) {
-      case AuditFailure.UNJUDGED -> "the oracles could not judge it";
+      case AuditFailure.UNJUDGED -> "it was less precise, or the oracles could not judge it";
       case AuditFailure.CONTRADICTION -> "the device signed two responses";
       case AuditFailure.INVALID -> "it failed the exact checks";
       default -> "it failed its re-run, or was not opened in time";

@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.AuditedModels;
-import network.assay.contracts.wire.FailedAudit;
+import network.assay.contracts.wire.FailedAudits;
 import network.assay.contracts.wire.FailureQuery;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
@@ -52,12 +52,10 @@ final class AuditOracles {
         committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listModels(Accepted.getDefaultInstance()));
   }
 
-  List<FailedAudit> failures(Committee committee, Address oracle, Address device)
-      throws PortException {
+  FailedAudits failures(Committee committee, Address oracle, Address device) throws PortException {
     FailureQuery query =
         FailureQuery.newBuilder().setDevice(ByteString.copyFrom(device.toArray())).build();
-    return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listFailures(query))
-        .getFailuresList();
+    return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listFailures(query));
   }
 
   SignedMessage<WindowAck> certify(Committee committee, Address oracle, WindowProposal proposal)
@@ -82,6 +80,11 @@ final class AuditOracles {
       case UNAVAILABLE, DEADLINE_EXCEEDED, UNKNOWN -> true;
       default -> false;
     };
+  }
+
+  /** Whether the oracle's release lacks the call. */
+  static boolean isUnimplemented(Throwable failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
   }
 
   /** Whether the oracle's hardware policy is the reason for a refusal. */

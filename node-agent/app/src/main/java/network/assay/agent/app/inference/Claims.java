@@ -2,9 +2,12 @@ package network.assay.agent.app.inference;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceWindow;
@@ -104,6 +107,19 @@ final class Claims {
         .flatMap(claim -> claim.refusalFor(model).stream())
         .findAny()
         .map(why -> "Sales are paused until a window is certified. " + why);
+  }
+
+  /** The weight of a model's responses in windows that an oracle may still sample. */
+  BigInteger atRisk(Bytes32 model, Function<List<ServedResponse>, BigInteger> weigh) {
+    return context.journal().windows().stream()
+        .filter(window -> window.model().equals(model))
+        .map(window -> window.digest(context.domain()))
+        .map(id ->
+            Optional.ofNullable(running.get(id))
+                .flatMap(WindowClaim::openings)
+                .map(openings -> openings.atRisk(weigh))
+                .orElseGet(() -> weigh.apply(context.journal().responses(id))))
+        .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
   int count() {

@@ -71,6 +71,11 @@ public final class ContractMarket implements Market {
   }
 
   @Override
+  public Address provider() {
+    return provider;
+  }
+
+  @Override
   public long timeS() {
     return rpc.heads().latest().timestampS();
   }

@@ -7,12 +7,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.Engine;
+import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.inference.workload.Usage;
 
@@ -70,6 +72,10 @@ final class HostedModel implements AutoCloseable {
   /** Present for a checkpoint that oracles with a reference server judge by its ratio. */
   Optional<RatioLimits> ratioLimits() {
     return RatioLimits.of(listing.manifest());
+  }
+
+  InferenceTier engineTier() {
+    return engine.profile().map(EngineProfile::tier).orElse(InferenceTier.NONE);
   }
 
   boolean readsImages() {

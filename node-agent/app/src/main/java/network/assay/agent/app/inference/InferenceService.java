@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import network.assay.agent.app.inference.journal.InferenceJournal;
 import network.assay.agent.app.link.GrpcOracles;
 import network.assay.agent.app.schedule.TaskGroup;
@@ -56,6 +57,7 @@ public final class InferenceService implements AutoCloseable {
   private final Membership membership;
   private final HostedModels models;
   private final OracleCoverage coverage;
+  private final PrecisionGuard guard;
   private final Offers offers;
   private final SessionBudgets budgets;
   private final AuditFailures failures;
@@ -92,7 +94,9 @@ public final class InferenceService implements AutoCloseable {
     this.membership = new Membership(context, config.reserve());
     this.models = new HostedModels(context, config, source, host.tee());
     this.coverage = new OracleCoverage(context, tasks, config.spareOracles());
-    this.offers = new Offers(context, slots, models, coverage, this::obstacle, this::claimObstacle);
+    this.guard = new PrecisionGuard(context, models);
+    this.offers =
+        new Offers(context, slots, models, coverage, guard, this::obstacle, this::claimObstacle);
     this.budgets = new SessionBudgets(context);
     WindowBuilder builder =
         new WindowBuilder(context, budgets, coverage, config.windowS(market.params()));
@@ -100,7 +104,7 @@ public final class InferenceService implements AutoCloseable {
         new AuditFailures(
             context, id -> models.find(id).ifPresent(model -> model.engine().requalify()));
     this.claims = new Claims(context, builder, tasks, failures, offers::pauseEnclaves);
-    this.server = new RequestServer(context, offers, budgets, builder);
+    this.server = new RequestServer(context, offers, budgets, builder, guard);
     this.payments = new CoordinatorTerms(context, budgets);
     this.link =
         new CoordinatorLink(
@@ -133,6 +137,10 @@ public final class InferenceService implements AutoCloseable {
         "ask the oracles for their models", RETRY_MAX, every(WAITING_POLL, this::askOracles));
     tasks.repeat(
         "ask the oracles for failed audits", RETRY_MAX, polled(() -> false, this::askForFailures));
+    tasks.repeat(
+        "ask the oracles for warnings",
+        RETRY_MAX,
+        polled(guard::isUrgent, () -> guard.refresh(claims)));
     tasks.repeat("log the sales", RETRY_MAX, every(TICK, new SalesLog(models, offers)::update));
     tasks.repeat("reach the coordinator", RETRY_MAX, link::maintain);
     tasks.repeat(
@@ -197,7 +205,7 @@ public final class InferenceService implements AutoCloseable {
   }
 
   private void closeWindows() {
-    claims.closeWindows(obstacle().isPresent());
+    claims.closeWindows(guard.takeFlush() || obstacle().isPresent());
     budgets.maintain();
   }
 
@@ -265,9 +273,9 @@ public final class InferenceService implements AutoCloseable {
       problems.add("The model catalog has not been read yet.");
     }
     for (HostedModels.Wanted wanted : models.wanted()) {
-      offers
-          .obstacle(wanted.listing().id())
-          .ifPresent(why -> problems.add(wanted.listing().manifest().name() + ": " + why));
+      Bytes32 id = wanted.listing().id();
+      Stream.concat(models.find(id).flatMap(guard::problem).stream(), offers.obstacle(id).stream())
+          .forEach(why -> problems.add(wanted.listing().manifest().name() + ": " + why));
     }
     if (offers.areEnclavesPaused()) {
       problems.add(

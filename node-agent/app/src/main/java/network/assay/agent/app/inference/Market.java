@@ -35,6 +35,8 @@ interface Market {
 
   InferenceParams params();
 
+  Address provider();
+
   /** The timestamp of the latest block. */
   long timeS();
 

@@ -37,6 +37,7 @@ final class Offers {
   private final int slots;
   private final HostedModels models;
   private final OracleCoverage coverage;
+  private final PrecisionGuard guard;
   private final Supplier<Optional<String>> providerObstacle;
   private final Function<Bytes32, Optional<String>> claimObstacle;
   private volatile long enclavesPausedUntilMs = Long.MIN_VALUE;
@@ -46,6 +47,7 @@ final class Offers {
       int slots,
       HostedModels models,
       OracleCoverage coverage,
+      PrecisionGuard guard,
       Supplier<Optional<String>> providerObstacle,
       Function<Bytes32, Optional<String>> claimObstacle) {
     this.claimObstacle = claimObstacle;
@@ -53,6 +55,7 @@ final class Offers {
     this.slots = slots;
     this.models = models;
     this.coverage = coverage;
+    this.guard = guard;
     this.providerObstacle = providerObstacle;
   }
 
@@ -69,6 +72,7 @@ final class Offers {
     return coverage
         .obstacle(id)
         .or(() -> claimObstacle.apply(id))
+        .or(() -> guard.obstacle(model.get()))
         .or(() -> rulesObstacle(model.get()));
   }
 
@@ -86,11 +90,7 @@ final class Offers {
 
   /** An oracle without a reference server would fail an honest answer at {@code reduced}. */
   private boolean needsRatios(HostedModel model) {
-    return model.ratioLimits().isPresent() && tier(model) == InferenceTier.REDUCED;
-  }
-
-  private InferenceTier tier(HostedModel model) {
-    return model.engine().profile().map(EngineProfile::tier).orElse(InferenceTier.NONE);
+    return model.ratioLimits().isPresent() && guard.tier(model) == InferenceTier.REDUCED;
   }
 
   /** Whether a request that names these rules may be served. */
@@ -101,7 +101,7 @@ final class Offers {
 
   /** The newest rules and the best tier that this model is sold under. */
   InferenceRules rules(HostedModel model) {
-    return InferenceRules.agreed(coverage.rules(model.id()), tier(model));
+    return InferenceRules.agreed(coverage.rules(model.id()), guard.tier(model));
   }
 
   /** The longest prompt and answer that the oracles can audit. */

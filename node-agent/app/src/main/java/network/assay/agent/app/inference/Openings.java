@@ -1,6 +1,7 @@
 package network.assay.agent.app.inference;
 
 import com.google.protobuf.ByteString;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,6 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
@@ -33,6 +36,12 @@ import org.slf4j.LoggerFactory;
 final class Openings {
   private static final Logger LOG = LoggerFactory.getLogger(Openings.class);
   private static final long RETRY_MIN_MS = 250;
+
+  /** After this time, a certifier that has not revealed its seed counts as silent. */
+  private static final long REVEAL_MS = 300_000;
+
+  /** A tenth is over three times the share that all certifiers together are expected to sample. */
+  private static final BigInteger SILENT_PARTS = BigInteger.TEN;
 
   /** What one oracle has received. Used by one task at a time. */
   private static final class Recipient {
@@ -61,6 +70,7 @@ final class Openings {
   private final long retryMaxMs;
   private final List<Recipient> recipients = new ArrayList<>();
   private final Map<Bytes32, List<Bytes32>> selections = new ConcurrentHashMap<>();
+  private final long startedMs;
   private volatile boolean stopped;
 
   Openings(
@@ -76,6 +86,7 @@ final class Openings {
     this.committee = committee;
     this.sampling = sampling;
     this.retryMaxMs = retryMax.toMillis();
+    this.startedMs = context.monotonicMs();
     Map<Address, SignedMessage<WindowAck>> acks = context.journal().acks(window);
     for (Address oracle : committee.keys()) {
       Optional<Bytes32> seedHash =
@@ -101,6 +112,31 @@ final class Openings {
 
   boolean isDone() {
     return recipients.stream().allMatch(Recipient::isDone);
+  }
+
+  /**
+   * The weight of the responses that certifiers audit, or still may. A silent certifier's sample is
+   * estimated, because one faulty oracle could otherwise stop the sales of every provider.
+   */
+  BigInteger atRisk(Function<List<ServedResponse>, BigInteger> weigh) {
+    Map<Bytes32, List<Bytes32>> known = Map.copyOf(selections);
+    BigInteger selected =
+        weigh.apply(
+            known.values().stream()
+                .flatMap(List::stream)
+                .distinct()
+                .flatMap(request -> context.journal().unpaid(request).stream())
+                .toList());
+    if (known.keySet().stream()
+        .map(AuditSampling::seedHash)
+        .toList()
+        .containsAll(sampling.seedHashes())) {
+      return selected;
+    }
+    BigInteger all = weigh.apply(context.journal().responses(window));
+    return context.monotonicMs() - startedMs < REVEAL_MS
+        ? all
+        : selected.add(all.divide(SILENT_PARTS));
   }
 
   void stop() {

@@ -46,6 +46,7 @@ final class RequestServer {
   private final Offers offers;
   private final SessionBudgets budgets;
   private final WindowBuilder windows;
+  private final PrecisionGuard guard;
   private final UnpaidWork unpaid = new UnpaidWork();
   private final SecureRandom random = new SecureRandom();
 
@@ -54,7 +55,13 @@ final class RequestServer {
 
   private final Map<Bytes32, CountDownLatch> running = new ConcurrentHashMap<>();
 
-  RequestServer(Context context, Offers offers, SessionBudgets budgets, WindowBuilder windows) {
+  RequestServer(
+      Context context,
+      Offers offers,
+      SessionBudgets budgets,
+      WindowBuilder windows,
+      PrecisionGuard guard) {
+    this.guard = guard;
     this.context = context;
     this.offers = offers;
     this.budgets = budgets;
@@ -180,7 +187,8 @@ final class RequestServer {
             .turn()
             .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
     try (SessionBudgets.Reservation reservation =
-        budgets.reserve(call.request().session(), call.session().budget(), priced.costMax())) {
+            budgets.reserve(call.request().session(), call.session().budget(), priced.costMax());
+        SalesAtRisk.Hold risk = guard.hold(model, call.request().rules(), priced.costMax())) {
       Answer generated =
           confidential(
               call,
@@ -216,6 +224,7 @@ final class RequestServer {
               context.clock().wallMs());
       windows.add(new InferenceJournal.Addition(served, content, turn.flatMap(TurnBilling::base)));
       reservation.charge(response.total());
+      risk.sold(response.amount());
       model.countServed();
       turn.ifPresent(each -> each.remember(billed.orElseThrow(), content, context.monotonicMs()));
       return content;

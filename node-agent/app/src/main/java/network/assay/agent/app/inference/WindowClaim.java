@@ -83,6 +83,11 @@ final class WindowClaim {
     return refusal.filter(_ -> window.model().equals(model));
   }
 
+  /** Empty until the window is committed. */
+  Optional<Openings> openings() {
+    return Optional.ofNullable(openings);
+  }
+
   /** Whether the window is committed and every oracle has received what it selected. */
   boolean isOpened() {
     Openings current = openings;

@@ -29,6 +29,7 @@ import network.assay.contracts.wire.FailureQuery;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.SignedWarning;
 import network.assay.contracts.wire.WindowEntry;
 import network.assay.contracts.wire.WindowProposal;
 import network.assay.contracts.wire.WindowQuery;
@@ -102,7 +103,9 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .flatMap(market -> market.reruns.failures().of(device).stream())
             .limit(RecentFailures.PER_DEVICE_MAX)
             .toList();
-    return FailedAudits.newBuilder().addAllFailures(failures).build();
+    List<SignedWarning> warnings =
+        markets.stream().flatMap(market -> market.warnings.of(device).stream()).toList();
+    return FailedAudits.newBuilder().addAllFailures(failures).addAllWarnings(warnings).build();
   }
 
   @Override

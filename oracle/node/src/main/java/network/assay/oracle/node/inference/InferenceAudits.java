@@ -98,6 +98,7 @@ public final class InferenceAudits implements AutoCloseable {
       market.windows.onBlock(head.timestampS());
       market.clearances.onHead(head);
       market.debts.onBlock(head.timestampS());
+      market.warningVotes.onBlock(head.timestampS());
     }
   }
 

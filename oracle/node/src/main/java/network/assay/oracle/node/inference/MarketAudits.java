@@ -19,6 +19,8 @@ final class MarketAudits {
   final Certifier certifier;
   final OpeningIntake intake;
   final Passes passes;
+  final Warnings warnings;
+  final WarningVotes warningVotes;
   final Voter voter;
   final Debts debts;
   final ClearanceVoter clearanceVoter;
@@ -32,12 +34,14 @@ final class MarketAudits {
     openings = new Openings(context);
     reruns = new Reruns(context, openings);
     passes = new Passes(context);
+    warnings = new Warnings(context, clock);
+    warningVotes = new WarningVotes(context, warnings, peers);
     Ballot.Voters voters =
         (oracle, accusation) ->
             peers.ask(oracle, () -> vote(accusation), stub -> stub.accuse(accusation));
     windows =
         new FollowedWindows(
-            new WindowAudit.Tools(context, openings, reruns, passes, rations, voters));
+            new WindowAudit.Tools(context, openings, reruns, passes, rations, warnings, voters));
     debts = new Debts(context);
     voter =
         new Voter(
@@ -47,6 +51,7 @@ final class MarketAudits {
             windows,
             debts,
             new SplitVotes(context, voters),
+            warnings,
             () -> (clock.millis() - startedMs) / 1_000);
     certifier =
         new Certifier(context, windows, rations, new Enclaves(context.domain(), hardware, clock));

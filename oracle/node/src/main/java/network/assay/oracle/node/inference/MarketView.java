@@ -76,6 +76,14 @@ final class MarketView {
     return providers.get(new Stamped<>(device, nowS() / ACCOUNT_AGE_MAX_S));
   }
 
+  Optional<Address> findProvider(Address device) {
+    try {
+      return Optional.of(provider(device));
+    } catch (Refusal _) {
+      return Optional.empty();
+    }
+  }
+
   private Address readProvider(Address device) {
     return market
         .provider(device)

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.PeerPin;
 import network.assay.contracts.wire.Accusation;
@@ -12,7 +13,9 @@ import network.assay.contracts.wire.AnswerProposal;
 import network.assay.contracts.wire.AnswerVerdict;
 import network.assay.contracts.wire.OracleAuditsGrpc;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.SignedWarning;
 import network.assay.contracts.wire.WindowReports;
+import network.assay.oracle.node.error.Refusal;
 
 /** The OracleAudits service of the peer port. */
 final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
@@ -47,6 +50,21 @@ final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
         () ->
             AuditService.require(questions)
                 .endorse(proposal, PeerPin.current().orElse(Bytes32.ZERO)));
+  }
+
+  @Override
+  public void warn(SignedWarning warning, StreamObserver<SignedWarning> reply) {
+    AuditService.respond(reply, () -> marketOf(warning).warningVotes.answer(warning));
+  }
+
+  private MarketAudits marketOf(SignedWarning warning) {
+    Address named = Address.of(warning.getMarket().toByteArray());
+    return markets.stream()
+        .filter(market -> market.context.domain().verifyingContract().equals(named))
+        .findFirst()
+        .orElseThrow(() ->
+            Refusal.invalid(
+                "UNKNOWN_MARKET", "This oracle does not serve the market " + named + "."));
   }
 
   /** After an upgrade, the replaced market may still have windows to clear. */

@@ -23,6 +23,8 @@ import network.assay.oracle.verify.Finding;
 final class Voter {
   private static final String NO_ENGINE = "This oracle is waiting for its engine.";
 
+  private static final String NO_WARNING = "The committee has not signed the warning yet.";
+
   private final AuditContext context;
   private final Openings openings;
   private final Reruns reruns;
@@ -30,6 +32,7 @@ final class Voter {
   private final LongSupplier uptimeS;
   private final Debts debts;
   private final SplitVotes splits;
+  private final Warnings warnings;
 
   Voter(
       AuditContext context,
@@ -38,9 +41,11 @@ final class Voter {
       FollowedWindows windows,
       Debts debts,
       SplitVotes splits,
+      Warnings warnings,
       LongSupplier uptimeS) {
     this.debts = debts;
     this.splits = splits;
+    this.warnings = warnings;
     this.windows = windows;
     this.context = context;
     this.openings = openings;
@@ -153,10 +158,16 @@ final class Voter {
     if (verdict.equals(Verdict.PENDING)) {
       return awaitRerun(window, claim);
     }
-    return failures(window, claim)
-        .ofVerdict(sampling, seed, verdict)
-        .map(this::signed)
-        .orElseGet(() -> declined("The response did not fail this oracle's re-run."));
+    Optional<AuditFailure> failure = failures(window, claim).ofVerdict(sampling, seed, verdict);
+    if (failure.isEmpty()) {
+      return declined("The response did not fail this oracle's re-run.");
+    }
+    return switch (warnings.judge(
+        claim, verdict, sampling.samples(seed, claim.request(), claim.response()))) {
+      case PENALTY -> signed(failure.get());
+      case REFUND -> signed(failures(window, claim).refundOnly());
+      case WAIT -> willRerun(NO_WARNING);
+    };
   }
 
   private AccusationAnswer awaitRerun(Bytes32 window, Claim claim) {
@@ -201,9 +212,32 @@ final class Voter {
       }
       return awaitRerun(window, claim);
     }
-    boolean objects = !own.equals(Verdict.PENDING) && own.outcome() != AuditResult.FAILED;
+    Strikes.Consequence consequence =
+        warnings.judge(
+            claim, own, warnings.concerns(claim, own) && isSampled(claim, accusation, supported));
+    if (consequence == Strikes.Consequence.WAIT) {
+      return willRerun(NO_WARNING);
+    }
+    boolean objects =
+        consequence == Strikes.Consequence.REFUND
+            || (!own.equals(Verdict.PENDING) && own.outcome() != AuditResult.FAILED);
     boolean refunds = objects || splits.isFinal(claim, withOpening(accusation, leaf), supported);
     return signed(refunds ? failures(window, claim).refundOnly() : supported);
+  }
+
+  /** The votes count too, so that a faulty accuser gets no refund by leaving out the seed. */
+  private boolean isSampled(Claim claim, Accusation accusation, AuditFailure supported) {
+    if (supported.kind() == AuditFailure.SAMPLED || supported.kind() == AuditFailure.ROUNDED_UP) {
+      return true;
+    }
+    InferenceWindow terms = InferenceWindow.fromWords(accusation.getWindow().toByteArray());
+    InferenceState.Window state = context.view().window(supported.window());
+    boolean _ = context.view().learn(state, Messages.hashes(accusation.getSeedHashesList()));
+    return !accusation.getSeed().isEmpty()
+        && context
+            .view()
+            .sampling(supported.window(), state, terms)
+            .samples(Wire.bytes32(accusation.getSeed()), claim.request(), claim.response());
   }
 
   private Accusation withOpening(Accusation accusation, Bytes32 leaf) {

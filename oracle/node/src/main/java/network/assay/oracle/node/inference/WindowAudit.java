@@ -15,6 +15,7 @@ import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.wire.Accusation;
 import network.assay.oracle.node.chain.Chain;
@@ -48,6 +49,7 @@ final class WindowAudit {
       Reruns reruns,
       Passes passes,
       GasRations rations,
+      Warnings warnings,
       Ballot.Voters voters) {}
 
   private final Tools tools;
@@ -152,10 +154,18 @@ final class WindowAudit {
         .ofVerdict(sampling, seed, verdict)
         .map(failure ->
             duty.selected()
-                ? failure
+                ? lenient(duty, verdict, failure)
                 : failures(duty).ofComplaint(verdict.contradiction(), verdict.promptTag()))
         .map(failure -> accuse(leaf, duty, failure, state))
         .orElse(true);
+  }
+
+  private AuditFailure lenient(Duty duty, Verdict verdict, AuditFailure failure) {
+    Claim claim = duty.claim();
+    boolean sampled = sampling.samples(seed, claim.request(), claim.response());
+    return tools.warnings().judge(claim, verdict, sampled) == Strikes.Consequence.PENALTY
+        ? failure
+        : failures(duty).refundOnly();
   }
 
   /** Others' passes cover only the transcript, so the counts and the text are still checked. */
@@ -233,12 +243,16 @@ final class WindowAudit {
 
   /** Returns whether the accusation is over. */
   private boolean accuse(Bytes32 leaf, Duty duty, AuditFailure own, InferenceState.Window state) {
-    if (!tools.rations().allows(provider, duty.claim().id())) {
-      AuditFailure failure =
-          Optional.ofNullable(ballots.get(leaf))
-              .flatMap(Ballot::quorum)
-              .map(Ballot.Quorum::failure)
-              .orElse(own);
+    Verdict verdict = tools.openings().find(leaf).map(Held::verdict).orElse(Verdict.PENDING);
+    Optional<AuditFailure> agreed =
+        Optional.ofNullable(ballots.get(leaf)).flatMap(Ballot::quorum).map(Ballot.Quorum::failure);
+    // The others must count a strike even if its failure is never sent.
+    boolean needsVotes =
+        agreed.isEmpty()
+            && !duty.claim().request().auditRequested()
+            && tools.warnings().concerns(duty.claim(), verdict);
+    if (!needsVotes && !tools.rations().allows(provider, duty.claim().id())) {
+      AuditFailure failure = agreed.orElse(own);
       // An insolvent provider's larger failures wait for the next day, and so does all its pay.
       if (isSmall(duty, failure) || !context.view().isSolvent(provider)) {
         return isSmall(duty, failure);
@@ -254,6 +268,11 @@ final class WindowAudit {
         && !(applied == AuditFailure.REQUESTED && own.kind() == AuditFailure.ROUNDED_UP)) {
       return true;
     }
+    return vote(leaf, duty, verdict, state);
+  }
+
+  /** Returns whether the committee has rejected the failure. */
+  private boolean vote(Bytes32 leaf, Duty duty, Verdict verdict, InferenceState.Window state) {
     Ballot ballot =
         ballots.computeIfAbsent(
             leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
@@ -262,7 +281,7 @@ final class WindowAudit {
     if (quorum.isPresent()) {
       sendInTurn(leaf, duty, quorum.get(), state);
     } else if (ballot.isLost(overdue)
-        || (overdue && !ballot.isRecent() && own.kind() == AuditFailure.UNJUDGED)) {
+        || (overdue && !ballot.isRecent() && verdict.outcome() == AuditResult.INCONCLUSIVE)) {
       LOG.warn("The committee does not confirm the failure of {}.", duty.claim().id());
       return true;
     } else {

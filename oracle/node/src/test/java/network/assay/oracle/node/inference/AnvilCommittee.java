@@ -226,8 +226,19 @@ final class AnvilCommittee {
 
   /** The provider is its own consumer. It first pays the debt of earlier tests. */
   TestDevice openSession() throws Exception {
+    return openSession(1, 1_000_000);
+  }
+
+  /** The same with multiplied prices. */
+  TestDevice openSession(long scale, long budget) throws Exception {
     TestDevice seller =
-        new TestDevice(calls.domain(), provider.address(), 1_000_000, anvil.nowS() + 3_000);
+        new TestDevice(
+            calls.domain(),
+            provider.address(),
+            FakeAuditor.MODEL,
+            budget,
+            anvil.nowS() + 3_000,
+            scale);
     send(
         List.of(
             id -> calls.fundReserve(id, calls.account(provider.address()).debt()),

@@ -117,7 +117,12 @@ final class AuditCommittee implements AutoCloseable {
   TestDevice device(Bytes32 model, long budget, long lifeS) {
     TestDevice device =
         new TestDevice(
-            FakeMarket.DOMAIN, TestDevice.SIGNER.address(), model, budget, market.nowS() + lifeS);
+            FakeMarket.DOMAIN,
+            TestDevice.SIGNER.address(),
+            model,
+            budget,
+            market.nowS() + lifeS,
+            1);
     market.sessionEpochs.put(device.session.digest(FakeMarket.DOMAIN), 1L);
     return device;
   }

@@ -31,6 +31,10 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   static final String HONEST = "honest";
   static final String OTHER_WEIGHTS = "other weights";
   static final String EIGHT_BITS = "eight bits";
+
+  /** Rejected by an oracle that {@link #isStrict}, and less precise for the others. */
+  static final String SIX_BITS = "six bits";
+
   static final String OTHER_TEXT = "other text";
   static final String INFLATED_COUNTS = "inflated counts";
 
@@ -68,7 +72,10 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   /** Whether each request has another prompt. */
   volatile boolean distinctPrompts;
 
+  volatile boolean isStrict;
+
   void reset() {
+    isStrict = false;
     measuresRatios = false;
     distinctPrompts = false;
     gate.countDown();
@@ -117,7 +124,11 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
     if (!measuresRatios) {
       return Assessment.of(found);
     }
-    boolean coarse = new String(answer.output(), UTF_8).equals(EIGHT_BITS);
+    String output = new String(answer.output(), UTF_8);
+    if (isStrict && output.equals(SIX_BITS)) {
+      found = Finding.rejected("WRONG_LOGITS", 5.6, 5.5);
+    }
+    boolean coarse = output.equals(EIGHT_BITS) || output.equals(SIX_BITS);
     boolean lessPrecise = coarse && found.holds() && call.rules().tier() != InferenceTier.REDUCED;
     return new Assessment(
         lessPrecise ? Finding.rejected(Assessment.LESS_PRECISE, 3.0, 1.6) : found,

@@ -50,6 +50,10 @@ final class TestDevice {
 
   final InferenceSession session;
   long issuedAt = 1;
+
+  /** Multiplies the prices. */
+  private final long scale;
+
   private final Eip712Domain domain;
 
   TestDevice(long budget, long expiry) {
@@ -57,10 +61,12 @@ final class TestDevice {
   }
 
   TestDevice(Eip712Domain domain, Address consumer, long budget, long expiry) {
-    this(domain, consumer, FakeAuditor.MODEL, budget, expiry);
+    this(domain, consumer, FakeAuditor.MODEL, budget, expiry, 1);
   }
 
-  TestDevice(Eip712Domain domain, Address consumer, Bytes32 model, long budget, long expiry) {
+  TestDevice(
+      Eip712Domain domain, Address consumer, Bytes32 model, long budget, long expiry, long scale) {
+    this.scale = scale;
     this.domain = domain;
     session =
         new InferenceSession(
@@ -68,8 +74,8 @@ final class TestDevice {
             SIGNER.address(),
             KEY.address(),
             model,
-            1_000_000,
-            2_000_000,
+            1_000_000 * scale,
+            2_000_000 * scale,
             BigInteger.valueOf(budget),
             PaymentMethods.PRIOR_BALANCE,
             expiry,
@@ -89,7 +95,13 @@ final class TestDevice {
   }
 
   Opening serve(String output, int flags, byte[] transcript) {
-    return serve(payload(), output, flags, transcript, Optional.empty(), AMOUNT);
+    return serve(
+        payload(),
+        output,
+        flags,
+        transcript,
+        Optional.empty(),
+        AMOUNT.multiply(BigInteger.valueOf(scale)));
   }
 
   /** A turn whose 16 prompt tokens are all cached and free. The device bills so many as cached. */
@@ -127,7 +139,12 @@ final class TestDevice {
       BigInteger amount) {
     InferenceRequest request =
         new InferenceRequest(
-            session.digest(domain), payload.hash(), BigInteger.valueOf(150), flags, issuedAt, turn);
+            session.digest(domain),
+            payload.hash(),
+            BigInteger.valueOf(150 * scale),
+            flags,
+            issuedAt,
+            turn);
     InferenceResponse response =
         new InferenceResponse(
             request.digest(domain),

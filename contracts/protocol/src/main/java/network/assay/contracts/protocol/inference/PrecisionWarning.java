@@ -1,0 +1,67 @@
+package network.assay.contracts.protocol.inference;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.StructType;
+import network.assay.contracts.protocol.TypedStruct;
+
+/**
+ * Says that a provider has sold a model at {@code full}, but less precisely. It is in force once
+ * 2f+1 oracles have signed it. No contract reads it.
+ *
+ * @param epoch of the committee that signs
+ * @param untilS the chain time at which it expires
+ */
+public record PrecisionWarning(Address provider, Bytes32 model, long epoch, long untilS)
+    implements TypedStruct {
+  public static final StructType TYPE =
+      StructType.of("PrecisionWarning(address provider,bytes32 model,uint64 epoch,uint64 untilS)");
+
+  public PrecisionWarning {
+    var _ = TYPE.encode(provider, model, epoch, untilS);
+  }
+
+  /** Parses the canonical encoding. Rejects a wrong length and values out of range. */
+  public static PrecisionWarning fromWords(byte[] words) {
+    Object[] v = TYPE.decode(words);
+    return new PrecisionWarning((Address) v[0], (Bytes32) v[1], (long) v[2], (long) v[3]);
+  }
+
+  /** A warning outlasts one rotation of the committee, but not two. */
+  public boolean isCurrent(long nowS, long currentEpoch) {
+    return nowS < untilS && (epoch == currentEpoch || epoch == currentEpoch - 1);
+  }
+
+  /** The valid ones among these signatures, by member of the warning's committee. */
+  public Map<Address, Signature> signers(
+      Committee committee, Eip712Domain domain, Stream<byte[]> signatures) {
+    Bytes32 digest = digest(domain);
+    Map<Address, Signature> valid = new HashMap<>();
+    signatures
+        .limit(committee.n())
+        .filter(bytes -> bytes.length == Signature.SIZE)
+        .map(Signature::of)
+        .forEach(signature ->
+            Secp256k1.recover(digest, signature)
+                .filter(key -> committee.indexOf(key) >= 0)
+                .ifPresent(key -> valid.put(key, signature)));
+    return valid;
+  }
+
+  @Override
+  public StructType type() {
+    return TYPE;
+  }
+
+  @Override
+  public Object[] values() {
+    return new Object[] {provider, model, epoch, untilS};
+  }
+}

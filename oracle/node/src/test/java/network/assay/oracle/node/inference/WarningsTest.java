@@ -1,0 +1,142 @@
+package network.assay.oracle.node.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.WarningRules;
+import network.assay.contracts.wire.FailureQuery;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Less precise answers before three real oracles on the real contracts. The fourth is silent. */
+@Tag("integration")
+@Tag("deep")
+class WarningsTest {
+  /** Such an answer costs $35, so every certifier samples it. */
+  private static final long ALWAYS_SAMPLED = 700_000;
+
+  private AnvilCommittee committee;
+  private InferenceParams params;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws Exception {
+    committee = new AnvilCommittee(folder);
+    params = committee.calls.params();
+    committee.auditors.forEach(auditor -> {
+      auditor.measuresRatios = true;
+      auditor.distinctPrompts = true;
+    });
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    committee.close();
+  }
+
+  private List<Opening> sell(String output, int count) throws Exception {
+    TestDevice device = committee.openSession(ALWAYS_SAMPLED, count * 50 * ALWAYS_SAMPLED);
+    device.issuedAt = committee.anvil.nowS();
+    return commit(Stream.generate(() -> device.serve(output)).limit(count).toList());
+  }
+
+  private List<Opening> commit(List<Opening> served) throws Exception {
+    committee.openSamples(committee.commit(AuditCommittee.CERTIFIERS, served), served);
+    return served;
+  }
+
+  private List<Integer> kinds(List<Opening> served) {
+    return served.stream().map(each -> committee.calls.failure(each.claim().id())).toList();
+  }
+
+  private List<Integer> awaitKinds(List<Opening> served) {
+    return AuditCommittee.await("the failures")
+        .until(() -> kinds(served), kinds -> !kinds.contains(0));
+  }
+
+  private long warnedOracles() {
+    FailureQuery query =
+        FailureQuery.newBuilder()
+            .setDevice(ByteString.copyFrom(TestDevice.KEY.address().toArray()))
+            .build();
+    return AuditCommittee.CERTIFIERS.stream()
+        .flatMap(oracle -> committee.ingress(oracle).listFailures(query).getWarningsList().stream())
+        .filter(warning -> warning.getSignaturesCount() == 3)
+        .count();
+  }
+
+  private void awaitWarning() {
+    AuditCommittee.await("the warning at every oracle").until(() -> warnedOracles() == 3);
+  }
+
+  @Test
+  void aWarningSurvivesARestartPenalisesLaterSalesAndExpires() throws Exception {
+    assertThat(awaitKinds(sell(FakeAuditor.EIGHT_BITS, 2))).containsOnly(AuditFailure.UNJUDGED);
+    assertThat(warnedOracles()).isZero();
+    committee.stopOracles();
+    committee.startOracles();
+    assertThat(awaitKinds(sell(FakeAuditor.EIGHT_BITS, 1))).containsOnly(AuditFailure.UNJUDGED);
+    awaitWarning();
+
+    committee.stopOracles();
+    committee.anvil.pass(WarningRules.GRACE_S + 1);
+    committee.startOracles();
+    assertThat(warnedOracles()).isEqualTo(3);
+    assertThat(awaitKinds(sell(FakeAuditor.EIGHT_BITS, 1))).containsOnly(AuditFailure.SAMPLED);
+
+    committee.anvil.pass(params.suspensionS());
+    AuditCommittee.await("the expiry").until(() -> warnedOracles() == 0);
+    assertThat(awaitKinds(sell(FakeAuditor.EIGHT_BITS, 1))).containsOnly(AuditFailure.UNJUDGED);
+  }
+
+  @Test
+  void aVoteThatIsSplitBetweenWrongAndLessPreciseRefundsAndWarns() throws Exception {
+    committee.auditors.subList(0, 2).forEach(auditor -> auditor.isStrict = true);
+    List<Opening> served = sell(FakeAuditor.SIX_BITS, 3);
+    awaitWarning();
+    assertThat(kinds(served)).containsOnly(0);
+    committee.anvil.pass(params.holdS() + params.voteS());
+    committee.passUntil(
+        "the refunds",
+        () -> {
+          committee.anvil.pass(params.voteS() / 8);
+          return !kinds(served).contains(0);
+        });
+    assertThat(kinds(served)).containsOnly(AuditFailure.UNJUDGED);
+  }
+
+  /** Each refund is below penaltyMin, so each oracle sends at most 20 of the about 108. */
+  @Test
+  void everyOracleCountsEveryStrikeBeyondTheGasRation() throws Exception {
+    TestDevice device = committee.openSession(180, 40_000_000);
+    List<Opening> served =
+        Stream.generate(() -> device.serve(FakeAuditor.EIGHT_BITS)).limit(3_600).toList();
+    Bytes32 window = committee.commit(AuditCommittee.CERTIFIERS, served);
+    committee.openSamples(window, served);
+    AuditSampling sampling = committee.sampling(window);
+    List<Bytes32> sampled =
+        served.stream()
+            .map(Opening::claim)
+            .filter(claim ->
+                AuditCommittee.CERTIFIERS.stream()
+                    .anyMatch(oracle ->
+                        sampling.samples(
+                            committee.seed(oracle, window), claim.request(), claim.response())))
+            .map(Claim::id)
+            .toList();
+    assertThat(sampled).hasSizeGreaterThan(3 * GasRations.FAILURES_MAX);
+    awaitWarning();
+    AuditCommittee.await("every re-run at every oracle")
+        .until(() ->
+            committee.auditors.stream().allMatch(auditor -> auditor.reruns.containsAll(sampled)));
+  }
+}

@@ -1,0 +1,242 @@
+package network.assay.testchain.acceptance;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.PrintWriter;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+import network.assay.agent.app.inference.StandInSeller;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceSession;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.service.Tls;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelFile;
+import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Assessment;
+import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.inference.workload.Call;
+import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.Usage;
+import network.assay.oracle.node.app.OracleNode;
+import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.verify.Finding;
+import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.devnet.ProviderSetup;
+import network.assay.testchain.devnet.TestChain;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * A provider sells 8-bit answers as {@code full} to four real oracles. Each answer costs almost the
+ * cover, so all are sampled: three bring a warning, and it excuses four more.
+ */
+@Tag("integration")
+@Tag("deep")
+class LessPreciseTest {
+  private static final String PROVIDER = "seller";
+  private static final String MODEL = "stand-in";
+
+  private final Map<Address, ManagedChannel> ingresses = new HashMap<>();
+  private final List<OracleNode> oracles = new ArrayList<>();
+  private Devnet devnet;
+  private StandInSeller seller;
+
+  /** Finds every answer between the two limits. */
+  private static final class ReferenceServer implements Auditor, RequestCodec {
+    @Override
+    public Finding audit(Call call, Answer answer) {
+      return call.rules().tier() == InferenceTier.REDUCED
+          ? Finding.accepted("the ratio")
+          : Finding.rejected(Assessment.LESS_PRECISE, 3.0, 1.6);
+    }
+
+    @Override
+    public Assessment assess(Call call, Answer answer) {
+      return new Assessment(audit(call, answer), Optional.of(new Assessment.Ratio(3, 5)));
+    }
+
+    @Override
+    public int rules() {
+      return InferenceRules.RATIOS;
+    }
+
+    @Override
+    public OptionalInt auditsInOnePass() {
+      return OptionalInt.of(8);
+    }
+
+    @Override
+    public long promptTag(Call call) {
+      return Integer.toUnsignedLong(Arrays.hashCode(call.body()));
+    }
+
+    @Override
+    public RequestCodec codec() {
+      return this;
+    }
+
+    @Override
+    public Finding check(Call call, Answer answer) {
+      return Finding.accepted("the exact checks");
+    }
+
+    @Override
+    public Usage usageMax(byte[] requestBody) {
+      throw new AssertionError("An oracle never prices a request.");
+    }
+
+    @Override
+    public void testEngine() {}
+
+    @Override
+    public void close() {}
+  }
+
+  private static Manifest manifest(Map<String, Double> limits) {
+    Map<String, Double> bands = new HashMap<>(limits);
+    bands.put(Manifest.DISTANCE, 0.1);
+    ModelFile file = new ModelFile("none", "1".repeat(64), 1);
+    return new Manifest(
+        MODEL,
+        "checkpoint",
+        "BF16",
+        20,
+        new Manifest.Source("", "", List.of()),
+        Map.of(Manifest.WEIGHTS, file, Manifest.TOKENIZER, file),
+        Map.of(),
+        bands,
+        Map.of());
+  }
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws Exception {
+    devnet =
+        Devnet.prepare(
+            TestChain.Kind.ANVIL,
+            folder,
+            List.of(ProviderSetup.honest(PROVIDER, "cpu/seller", BigInteger.ONE, 1)),
+            new Progress(new PrintWriter(System.out, true, UTF_8)),
+            plan ->
+                plan.withInference(
+                    new InferenceParams(
+                        BigInteger.valueOf(1_000_000),
+                        9,
+                        30,
+                        20,
+                        30,
+                        plan.inference().sessionMaxS(),
+                        3_600,
+                        100,
+                        2)));
+    devnet.list(manifest(new RatioLimits(0.1, 1.6, 5.5, true).toBands()));
+    for (int i = 0; i < devnet.oracleCount(); i++) {
+      startOracle(devnet.layout().oracleConfig(i));
+    }
+    seller =
+        new StandInSeller(
+            devnet, PROVIDER, oracle -> Objects.requireNonNull(ingresses.get(oracle)));
+  }
+
+  private void startOracle(Path file) {
+    ObjectNode config = (ObjectNode) JsonMapper.shared().readTree(file);
+    JsonMapper.shared()
+        .writeValue(file, config.putPOJO("inference", Map.of("models", List.of(MODEL))));
+    OracleNode node =
+        OracleNode.start(
+            OracleConfig.read(file, Map.of()), judge -> judge, (_, _) -> new ReferenceServer());
+    oracles.add(node);
+    Committee committee = devnet.contracts().committee().committee(1);
+    ingresses.put(
+        committee.keys().get(committee.pins().indexOf(node.pin())),
+        NettyChannelBuilder.forAddress("127.0.0.1", node.ingressPort())
+            .sslContext(Tls.anonymousClientTo(node.pin()))
+            .build());
+  }
+
+  @AfterEach
+  void stop() {
+    seller.close();
+    ingresses.values().forEach(ManagedChannel::shutdownNow);
+    oracles.forEach(OracleNode::close);
+    devnet.close();
+  }
+
+  private static ConditionFactory await(String what) {
+    return Awaitility.await(what)
+        .pollInterval(Duration.ofMillis(250))
+        .atMost(Duration.ofMinutes(2));
+  }
+
+  /** Buys so many answers, and returns their kinds of failure on chain. */
+  private List<Integer> failures(InferenceSession session, int count) {
+    List<Bytes32> requests =
+        Stream.generate(() ->
+                await("an answer")
+                    .until(() -> seller.buy(session, InferenceTier.FULL), Optional::isPresent)
+                    .orElseThrow())
+            .limit(count)
+            .toList();
+    return await("the failures on chain")
+        .until(
+            () -> requests.stream().map(devnet.contracts().inference()::failure).toList(),
+            kinds -> !kinds.contains(0));
+  }
+
+  @Test
+  void refundsThenAWarningThenTheReducedTierOrThePenalty() {
+    ListedModel listing = new ModelCatalog(devnet.contracts()).find(MODEL).orElseThrow();
+    seller.restart(listing);
+    assertThat(seller.offeredTier()).isEqualTo("full");
+    InferenceSession session = seller.openSession(listing.id());
+    assertThat(failures(session, 3)).containsOnly(AuditFailure.UNJUDGED);
+
+    await("the change of tier").until(() -> seller.offeredTier().equals("reduced"));
+    seller.restart(listing);
+    assertThat(seller.offeredTier()).isEqualTo("reduced");
+    assertThat(seller.health().reason()).contains("The oracles have warned this provider");
+    assertThat(seller.buy(session, InferenceTier.FULL)).isEmpty();
+    Bytes32 reduced = seller.buy(session, InferenceTier.REDUCED).orElseThrow();
+    await("the pay")
+        .until(() -> seller.status().windows() == 0 && seller.status().unclaimed().signum() == 0);
+    assertThat(devnet.contracts().inference().failure(reduced)).isZero();
+    assertThat(seller.status().debt()).isZero();
+
+    // An agent that sees no ratio limits ignores the warning.
+    seller.restart(new ListedModel(listing.id(), listing.registrar(), manifest(Map.of())));
+    assertThat(seller.offeredTier()).isEqualTo("full");
+    InferenceSession next = seller.openSession(listing.id());
+    assertThat(failures(next, 4)).containsOnly(AuditFailure.UNJUDGED);
+    assertThat(failures(next, 1)).containsOnly(AuditFailure.SAMPLED);
+    await("the debt").until(() -> seller.status().debt().signum() > 0);
+  }
+}
