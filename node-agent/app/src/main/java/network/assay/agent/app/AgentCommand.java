@@ -93,6 +93,7 @@ public final class AgentCommand {
         ControlCommands.Faults.class,
         InferenceCommands.class,
         QualifyCommand.class,
+        TrialCommand.class,
         TryCommand.class,
         CheckProgramCommand.class,
         MeasureLoraCommand.class,

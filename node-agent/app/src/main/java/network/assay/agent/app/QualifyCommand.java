@@ -1,8 +1,6 @@
 package network.assay.agent.app;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -10,21 +8,19 @@ import java.util.function.Consumer;
 import network.assay.agent.engines.Engines;
 import network.assay.agent.engines.chat.ChatEngine;
 import network.assay.agent.engines.chat.Qualification;
-import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
-import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.listing.CheckpointListing;
 import network.assay.oracle.models.listing.ListingOptions;
 import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.json.JsonMapper;
@@ -48,49 +44,7 @@ final class QualifyCommand implements Callable<Integer> {
   @Parameters(paramLabel = "MODEL", description = "HUB_ID[@REVISION], a folder or a GGUF file.")
   private String source = "";
 
-  @Option(
-      names = "--vllm",
-      paramLabel = "URL",
-      description =
-          "Test this running vLLM server instead of llama.cpp. Its API key is $VLLM_API_KEY.")
-  private Optional<String> vllm = Optional.empty();
-
-  @Option(
-      names = "--vllm-model",
-      paramLabel = "NAME",
-      description = "The model's name in vLLM, if it serves several.")
-  private Optional<String> vllmModel = Optional.empty();
-
-  @Option(
-      names = "--gpus",
-      split = ",",
-      paramLabel = "GPU",
-      description = "GPUs for llama.cpp, such as 0,1 or CUDA0. Default: all.")
-  private List<String> gpus = new ArrayList<>();
-
-  @Option(
-      names = "--quant",
-      paramLabel = "TYPE",
-      description = "Weights for llama.cpp. Default: Q8_0.")
-  private Optional<String> quant = Optional.empty();
-
-  @Option(
-      names = "--context",
-      paramLabel = "TOKENS",
-      description = "Context of each request. Default: as much as fits.")
-  private Optional<Integer> context = Optional.empty();
-
-  @Option(
-      names = "--tier",
-      paramLabel = "TIER",
-      description = "full or reduced. Default: ${DEFAULT-VALUE}.")
-  private String tier = "full";
-
-  @Option(
-      names = "--threads",
-      paramLabel = "N",
-      description = "CPU threads. Default: the engine's choice.")
-  private int threads;
+  @Mixin private EngineChoices engine = new EngineChoices();
 
   @Option(
       names = "--calibration",
@@ -103,7 +57,7 @@ final class QualifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    EngineOptions options = options();
+    EngineOptions options = engine.options(spec.commandLine(), EngineChoices.DEFAULTS);
     ObjectNode report =
         JsonMapper.shared()
             .createObjectNode()
@@ -125,24 +79,6 @@ final class QualifyCommand implements Callable<Integer> {
     return report.path("qualifies").asBoolean() ? 0 : 1;
   }
 
-  private EngineOptions options() {
-    try {
-      return new EngineOptions(
-          4,
-          Math.max(0, threads),
-          new ChatServing(
-              vllm.map(
-                  url -> new ChatServing.Vllm(url, Optional.empty(), vllmModel, Optional.empty())),
-              Optional.empty(),
-              gpus,
-              context,
-              quant,
-              InferenceTier.ofLabel(tier).orElse(InferenceTier.NONE)));
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-    }
-  }
-
   private Qualification qualify(EngineOptions options, Consumer<String> progress) {
     ModelStore store = ModelStore.standard();
     Manifest manifest =
@@ -160,9 +96,9 @@ final class QualifyCommand implements Callable<Integer> {
               + ".");
     }
     progress.accept("Starting the engine and identifying its sampler");
-    try (ChatEngine engine = Engines.chat(model, options)) {
+    try (ChatEngine chat = Engines.chat(model, options)) {
       progress.accept("Generating answers and checking them");
-      return Qualification.run(model, engine, threads, Qualification.LONG);
+      return Qualification.run(model, chat, options.threads(), Qualification.LONG);
     }
   }
 

@@ -1,0 +1,48 @@
+package network.assay.agent.app.trial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AnswerResultsTest {
+  @ParameterizedTest
+  @CsvSource({
+    "FULL FULL FULL NONE, FULL",
+    "FULL FULL REDUCED NONE, REDUCED",
+    "FULL FULL NONE NONE, NONE",
+    "FULL FULL FULL -, FULL",
+    "FULL FULL NONE -, NONE",
+    "FULL FULL - -, -"
+  })
+  void anAnswerIsAllowedTheBestTierOfAQuorum(String votes, String expected) {
+    var response =
+        new InferenceResponse(
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            Bytes32.ZERO,
+            1,
+            1,
+            BigInteger.ONE,
+            BigInteger.ZERO);
+    List<OracleResult> oracles =
+        Stream.of(votes.split(" "))
+            .map(vote -> new OracleResult(Address.ZERO, parse(vote), Optional.empty(), ""))
+            .toList();
+
+    assertThat(new AnswerResults("prose", response, 3, oracles).allowed())
+        .isEqualTo(parse(expected));
+  }
+
+  private static Optional<Allowed> parse(String vote) {
+    return vote.equals("-") ? Optional.empty() : Optional.of(Allowed.valueOf(vote));
+  }
+}
