@@ -38,6 +38,17 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
       description = "Committee sizes. The goals apply to the first.")
   private List<Integer> sizes = List.of();
 
+  @Mixin private AuditHardware hardware = new AuditHardware();
+
+  @Option(
+      names = "--models",
+      split = ",",
+      paramLabel = "SIZE",
+      defaultValue = "30:3:48:2:0.1,120:12:46:2:0.3,700:40:78:1:1",
+      description =
+          "Assumed checkpoints, each as billions of parameters:billions active:layers:bytes a parameter:dollars a million tokens.")
+  private List<String> models = List.of();
+
   private final PartResults results = new PartResults();
   private final Map<String, String> notes = new LinkedHashMap<>();
 
@@ -48,6 +59,7 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
       throw usage(
           "Use no negative price, a revenue above 0, 1 to 128 sessions, at least 2 windows, and committees of 3f+1 from 4 to 31.");
     }
+    List<LargeModel> checkpoints = checkpoints();
     DevnetLogging.to(folder.resolve("assay.log"));
     Optional<String> noHardhat = TestChain.Kind.HARDHAT.unavailable();
     noHardhat.ifPresent(reason -> notes.put("amsterdam", "not measured: " + reason));
@@ -60,6 +72,7 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
         var _ = add("amsterdam", HardhatChain::startInstant, folder, oracles);
       }
     }
+    checkpoints.forEach(this::addCoverage);
     notes.put(
         "method",
         "Gas is measured. All other figures are derived from it and the options. A break-even of 0 means never.");
@@ -101,6 +114,42 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
         prefix + "conversations_oracles_break_even_gpus",
         conversations.breakEven(DailyAccounts.Role.ORACLES));
     return day;
+  }
+
+  private List<LargeModel> checkpoints() {
+    if (!hardware.isValid()) {
+      throw usage("Use hardware figures above 0, and a share of memory of at most 1.");
+    }
+    try {
+      return models.stream().map(LargeModel::parse).toList();
+    } catch (IllegalArgumentException e) {
+      throw usage("--models is invalid. " + e.getMessage());
+    }
+  }
+
+  private void addCoverage(LargeModel model) {
+    String prefix = "model_" + model.billions() + "b_";
+    results.figure(prefix + "layer_mb", Math.round(1_000 * model.layerGb()));
+    hardware
+        .fromDisk(model, prices.gpuCost)
+        .ifPresentOrElse(
+            machine -> addCoverage(prefix + "disk_", model, machine),
+            () -> notes.put(prefix + "disk", "not possible: one layer fits neither GPU"));
+    addCoverage(prefix + "vllm_", model, hardware.inMemory(model));
+  }
+
+  private void addCoverage(String prefix, LargeModel model, AuditHardware.Machine machine) {
+    results.figure(prefix + "gpus", machine.gpus());
+    results.figure(prefix + "machine_cost_cents", cents(machine.cost()));
+    results.figure(prefix + "tokens_per_s", Math.round(machine.tokensPerS()));
+    for (int oracles : sizes) {
+      var coverage = new ModelCoverage(model, machine, oracles, prices.oracleCost);
+      results.figure(prefix + "price_min_microdollars", Math.round(1e6 * coverage.priceMin()));
+      results.figure(
+          prefix + "n" + oracles + "_break_even_dollars",
+          Math.round(coverage.breakEven().orElse(0)));
+      results.figure(prefix + "n" + oracles + "_busy_at_dollars", Math.round(coverage.salesMax()));
+    }
   }
 
   private void addGoals(DailyAccounts day) {

@@ -1,0 +1,44 @@
+package network.assay.testchain.bench.economics;
+
+import java.util.OptionalDouble;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.client.assay.MarketParams;
+import network.assay.contracts.protocol.inference.AuditSampling;
+
+/**
+ * Derives the sales of one model at which the oracles' fee pays for auditing it. Every oracle has
+ * its own machines. Gas and the oracles' part of the network's fee are left out.
+ *
+ * @param oracleCost dollars a day for each oracle, besides those machines
+ */
+record ModelCoverage(
+    LargeModel model, AuditHardware.Machine machine, int oracles, double oracleCost) {
+  private static final double FEE =
+      InferenceParams.defaults(MarketParams.testnet(), 4).feesOrDefaults().oracleBps() / 1e4;
+  private static final double SAMPLE = AuditSampling.BASE_RATE_PPM / 1e6;
+  private static final long DAY_S = 86_400;
+
+  /** The dollars of daily sales whose sample keeps one machine of each oracle busy. */
+  double salesMax() {
+    return machine.tokensPerS() * DAY_S * oracles / SAMPLE * model.price() / 1e6;
+  }
+
+  /** The dollars for a million tokens below which even a busy machine earns less than it costs. */
+  double priceMin() {
+    return model.price() * machine.cost() / busyIncome();
+  }
+
+  /** The lowest daily sales in dollars that cover every oracle's cost. Empty if none do. */
+  OptionalDouble breakEven() {
+    double margin = busyIncome() - machine.cost();
+    if (margin <= 0) {
+      return OptionalDouble.empty();
+    }
+    double machines = Math.max(1, Math.ceil(oracleCost / margin));
+    return OptionalDouble.of(oracles * (oracleCost + machines * machine.cost()) / FEE);
+  }
+
+  private double busyIncome() {
+    return salesMax() * FEE / oracles;
+  }
+}
