@@ -5,6 +5,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.protocol.ProtocolException;
@@ -92,21 +93,21 @@ final class InferenceReceiptJson {
             .put("inputTokens", response.inputTokens())
             .put("outputTokens", response.outputTokens())
             .put("cost", receipt.cost().toString());
+    // Release 0.4.0 rejects a top-level tier under rules that it does not know.
+    writeTier(receipt, version -> version < InferenceRules.RATIOS, out);
     receipt.request().message().turn().ifPresent(turn -> writeDiscount(receipt, turn, out));
     ObjectNode audit = out.putObject("audit");
     writeAudit(receipt.audit(), audit);
-    InferenceRules.ofFlags(receipt.request().message().flags())
-        .filter(rules -> rules.tier() != InferenceTier.NONE)
-        .ifPresent(rules -> writeTier(rules, out, audit));
+    writeTier(receipt, version -> version >= InferenceRules.RATIOS, audit);
     receipt.countersignature().ifPresent(signed -> writeCountersignature(signed, out));
     receipt.content().ifPresent(content -> writeContent(content, out));
     return out;
   }
 
-  /** Release 0.4.0 rejects a top-level tier under rules that it does not know. */
-  private static void writeTier(InferenceRules rules, ObjectNode receipt, ObjectNode audit) {
-    ObjectNode parent = rules.version() < InferenceRules.RATIOS ? receipt : audit;
-    parent.put("tier", rules.tier().label());
+  private static void writeTier(InferenceReceipt receipt, IntPredicate versions, ObjectNode out) {
+    InferenceRules.ofFlags(receipt.request().message().flags())
+        .filter(rules -> versions.test(rules.version()) && rules.tier() != InferenceTier.NONE)
+        .ifPresent(rules -> out.put("tier", rules.tier().label()));
   }
 
   private static void writeDiscount(
