@@ -2,6 +2,7 @@ package network.assay.agent.engines;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import network.assay.agent.engines.chat.ChatBackend;
 import network.assay.agent.engines.chat.ChatEngine;
@@ -11,6 +12,7 @@ import network.assay.agent.engines.llama.LlamaBackend;
 import network.assay.agent.engines.onnx.EmbeddingEngine;
 import network.assay.agent.engines.vllm.CheckpointBackend;
 import network.assay.agent.engines.vllm.VllmBackend;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -38,14 +40,23 @@ public final class Engines {
   public static Engine qualified(LocalModel model, EngineOptions options) {
     Engine engine = open(model, options);
     return engine instanceof ChatEngine chat
-        ? new QualifiedEngine(
-            chat,
-            () ->
-                damage(model)
-                    .or(() ->
-                        Qualification.run(model, chat, options.threads(), Qualification.SHORT)
-                            .refusal()))
+        ? new QualifiedEngine(chat, () -> damage(model).or(() -> qualify(model, chat, options)))
         : engine;
+  }
+
+  /** Returns the cause of a refusal. A checkpoint's engine may qualify only for a lower tier. */
+  private static Optional<String> qualify(
+      LocalModel model, ChatEngine engine, EngineOptions options) {
+    Qualification result = Qualification.run(model, engine, options.threads(), Qualification.SHORT);
+    if (result.refusal().isEmpty() && result.ratio().isPresent()) {
+      engine.sellAt(InferenceTier.ofLabel(result.tier()).orElseThrow());
+      LOG.info(
+          "The engine of {} has a ratio of {}, and qualifies for the tier {}.",
+          result.model(),
+          String.format(Locale.ROOT, "%.2f", result.ratio().get()),
+          result.tier());
+    }
+    return result.refusal();
   }
 
   /** The engine and its reference read the same files, so a comparison would not show damage. */

@@ -1,5 +1,6 @@
 package network.assay.oracle.audit;
 
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import network.assay.oracle.audit.chat.ChatAuditor;
@@ -14,6 +15,10 @@ import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.Workloads;
 import network.assay.oracle.models.embeddings.EmbeddingsWorkload;
 import network.assay.oracle.models.llama.RerunOptions;
+import network.assay.oracle.models.reference.ReferenceOptions;
+import network.assay.oracle.models.reference.ReferenceServer;
+import network.assay.oracle.models.store.ModelStore;
+import network.assay.oracle.models.vllm.VllmProcess;
 
 /** Opens the auditor for a kind of model. Each method returns when the model has run once. */
 public final class AuditorFactory {
@@ -22,8 +27,11 @@ public final class AuditorFactory {
     /** Opens a copy of a model for each of the oracle's workers. */
     Auditor onWorkers(Function<RerunOptions, Auditor> copy);
 
-    /** The server of a model that needs its own engine. Throws if the operator named none. */
-    ChatServing.Vllm serverOf(Manifest manifest);
+    /** The server that the operator named for a model that needs its own engine. */
+    Optional<ChatServing.Vllm> serverOf(Manifest manifest);
+
+    /** For the reference server that the oracle starts for any other such model. */
+    ReferenceOptions reference();
 
     Consumer<String> progress();
   }
@@ -33,8 +41,26 @@ public final class AuditorFactory {
   public static Auditor open(LocalModel model, Engines engines) {
     Manifest manifest = model.manifest();
     return manifest.modelKind().needsOwnEngine()
-        ? new CheckpointAuditor(model, engines.serverOf(manifest), engines.progress())
+        ? checkpoint(model, engines)
         : engines.onWorkers(options -> open(model, options));
+  }
+
+  private static Auditor checkpoint(LocalModel model, Engines engines) {
+    Manifest manifest = model.manifest();
+    Optional<ChatServing.Vllm> attached = engines.serverOf(manifest);
+    if (attached.isPresent()) {
+      return new CheckpointAuditor(model, attached.get(), engines.progress());
+    }
+    ReferenceServer own =
+        ModelStore.standard()
+            .startReference(
+                manifest, engines.reference(), VllmProcess.ANY_PORT, engines.progress());
+    try {
+      return new CheckpointAuditor(model, own, engines.progress());
+    } catch (RuntimeException e) {
+      own.close();
+      throw e;
+    }
   }
 
   /** Opens one copy of a model that Assay runs itself. */

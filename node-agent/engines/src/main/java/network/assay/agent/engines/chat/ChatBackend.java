@@ -2,6 +2,7 @@ package network.assay.agent.engines.chat;
 
 import java.util.OptionalLong;
 import network.assay.oracle.inference.workload.EngineProfile;
+import network.assay.oracle.models.checkpoint.LongSample;
 
 /**
  * Generates tokens and their logits. Assay itself does the template, the text and the tool calls.
@@ -20,6 +21,11 @@ public interface ChatBackend extends AutoCloseable {
   /** How far a checkpoint's engine lies from the manifest's reference logits. */
   default double referenceDistance() {
     throw new IllegalStateException("Only a checkpoint has reference logits.");
+  }
+
+  /** How far it lies from the manifest's long sample, while it generates that answer. */
+  default double generatedDistance(LongSample sample) {
+    throw new IllegalStateException("Only a checkpoint has a long sample.");
   }
 
   /** The engine and the weights, for people. */

@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
@@ -91,6 +92,11 @@ public final class ChatEngine implements Engine {
     } finally {
       asking.set(false);
     }
+  }
+
+  /** Offers the engine at the tier that its qualification found. */
+  public void sellAt(InferenceTier tier) {
+    profile = new EngineProfile(profile.sampler(), tier, profile.slots(), profile.contextTokens());
   }
 
   /** A restarted engine may be another version. */

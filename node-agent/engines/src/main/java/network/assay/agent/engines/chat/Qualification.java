@@ -17,11 +17,14 @@ import network.assay.oracle.audit.chat.Judge;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
+import network.assay.oracle.models.checkpoint.LongSample;
 import network.assay.oracle.models.checkpoint.ServeCommand;
+import network.assay.oracle.models.checkpoint.Yardstick;
 import network.assay.oracle.models.llama.RerunOptions;
 import network.assay.oracle.verify.Finding;
 
@@ -33,6 +36,8 @@ import network.assay.oracle.verify.Finding;
  * @param shareOfBand that distance over the tier's band
  * @param worstScore how close any answer came to its limit, which is 1
  * @param tokensPerSecond generated, with up to four requests at once
+ * @param ratio for a checkpoint with ratio limits; the band is then the distance at the tier's
+ *     limit
  */
 public record Qualification(
     String model,
@@ -48,7 +53,8 @@ public record Qualification(
     double shareOfBand,
     double worstScore,
     double tokensPerSecond,
-    Optional<String> refusal) {
+    Optional<String> refusal,
+    Optional<Double> ratio) {
   /** The length of the answers before an offer. */
   public static final int SHORT = 16;
 
@@ -95,29 +101,76 @@ public record Qualification(
         1e9
             * answers.stream().mapToDouble(answer -> (double) answer.usage().outputTokens()).sum()
             / (double) (System.nanoTime() - startNs);
-    List<Judge.Result> results =
-        model.manifest().modelKind().needsOwnEngine()
-            ? checkExactly(engine, calls, answers, engine.backend().referenceDistance())
-            : audit(model, calls, answers, threads);
-    double distance = results.stream().mapToDouble(Judge.Result::distance).average().orElseThrow();
-    double band = Bands.of(model.manifest(), profile.tier()).distance();
+    Optional<RatioLimits> limits = RatioLimits.of(model.manifest());
+    Measured measured =
+        limits.isPresent()
+            ? byRatio(
+                model.manifest(), limits.get(), engine, checkExactly(engine, calls, answers, 0))
+            : byBand(
+                model.manifest(),
+                profile,
+                model.manifest().modelKind().needsOwnEngine()
+                    ? checkExactly(engine, calls, answers, engine.backend().referenceDistance())
+                    : audit(model, calls, answers, threads));
     return new Qualification(
         model.manifest().name(),
         engine.backend().description(),
         engine.hardware(),
         profile.sampler().label(),
-        profile.tier().label(),
+        measured.tier().label(),
         profile.slots(),
         profile.contextTokens(),
         answers.size(),
+        measured.distance(),
+        measured.band(),
+        measured.distance() / measured.band(),
+        measured.worstScore(),
+        speed,
+        measured.refusal(),
+        measured.ratio());
+  }
+
+  private record Measured(
+      InferenceTier tier,
+      double distance,
+      double band,
+      double worstScore,
+      Optional<String> refusal,
+      Optional<Double> ratio) {}
+
+  private static Measured byBand(
+      Manifest manifest, EngineProfile profile, List<Judge.Result> results) {
+    double distance = results.stream().mapToDouble(Judge.Result::distance).average().orElseThrow();
+    double band = Bands.of(manifest, profile.tier()).distance();
+    return new Measured(
+        profile.tier(),
         distance,
         band,
-        distance / band,
         results.stream().mapToDouble(Judge.Result::score).max().orElseThrow(),
-        speed,
         distance > SHARE_MAX * band
-            ? Optional.of(tooFar(model.manifest(), profile, distance / band))
-            : cause(results));
+            ? Optional.of(tooFar(manifest, profile, distance / band))
+            : cause(results),
+        Optional.empty());
+  }
+
+  private static Measured byRatio(
+      Manifest manifest, RatioLimits limits, ChatEngine engine, List<Judge.Result> exactChecks) {
+    LongSample sample = LongSample.of(manifest);
+    double distance = engine.backend().generatedDistance(sample);
+    TierChoice choice =
+        TierChoice.of(limits, sample, distance, engine.profile().orElseThrow().tier());
+    return new Measured(
+        choice.tier(),
+        distance,
+        choice.limit() * Yardstick.atLeastFloor(sample.noise(), limits.noise()),
+        choice.ratio() / choice.limit(),
+        choice.refusal(manifest).or(() -> cause(exactChecks)),
+        Optional.of(choice.ratio()));
+  }
+
+  /** The share of the band up to which this engine qualifies. */
+  public double shareMax() {
+    return ratio.isPresent() ? TierChoice.SHARE_MAX : SHARE_MAX;
   }
 
   private static Call call(List<String> request, int tokens, InferenceTier tier) {

@@ -3,14 +3,18 @@ package network.assay.agent.engines.vllm;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.agent.engines.chat.Draft;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.audit.chat.GumbelReplay;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
 import network.assay.oracle.models.checkpoint.CheckpointCodec;
+import network.assay.oracle.models.checkpoint.LongSample;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.vllm.Generation;
@@ -21,6 +25,8 @@ import network.assay.oracle.models.vllm.TokenEngine;
  * may be any version.
  */
 public final class CheckpointBackend extends VllmServer {
+  private static final Bytes32 QUALIFICATION_CACHE = Keccak.hashUtf8("qualification");
+
   private final RenderingCodec codec;
   private volatile TokenEngine engine;
 
@@ -49,6 +55,18 @@ public final class CheckpointBackend extends VllmServer {
   public double referenceDistance() {
     codec.requireListedRenderer();
     return ReferenceLogits.of(manifest).compare(codec, engine, Sampling.TOP_K).distance();
+  }
+
+  @Override
+  public double generatedDistance(LongSample sample) {
+    codec.requireListedRenderer();
+    int needed = codec.prompt(sample.call()).tokens().length + LongSample.POSITIONS;
+    if (needed > engine.model().contextTokens()) {
+      throw new ModelException(
+          "Qualification uses a long prompt. Start vLLM with a --max-model-len of at least %d."
+              .formatted(needed));
+    }
+    return sample.distanceOf(sample.generatedBy(engine, codec, QUALIFICATION_CACHE));
   }
 
   @Override

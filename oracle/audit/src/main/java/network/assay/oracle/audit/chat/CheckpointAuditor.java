@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.chat.Prompt;
@@ -19,7 +21,9 @@ import network.assay.oracle.inference.chat.request.CheckpointRequest;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.Answer;
+import network.assay.oracle.inference.workload.Assessment;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.ChatServing;
@@ -29,17 +33,27 @@ import network.assay.oracle.models.checkpoint.CheckpointCodec;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.checkpoint.ServeCommand;
+import network.assay.oracle.models.llama.LogitDistance;
 import network.assay.oracle.models.llama.Prediction;
+import network.assay.oracle.models.reference.ReferenceServer;
 import network.assay.oracle.models.vllm.EnginePrompt;
 import network.assay.oracle.models.vllm.Renderer;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.oracle.verify.Finding;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/** Audits a checkpoint's responses with one prefill on the oracle's own vLLM. */
+/**
+ * Audits a checkpoint's responses with one prefill, on the oracle's reference server or its vLLM. A
+ * reference server judges by the ratio if the listing has limits for it.
+ */
 public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   /** An engine that returns the prompt's rows too sends 4 kB for each token. */
   private static final int CONTEXT_WITH_PROMPT_ROWS = 16_384;
+
+  /** For a listing whose calibration has not compared the reference server on any long text. */
+  private static final int CONTEXT_UNCOMPARED = 4_096;
+
+  private static final int AUDITS_IN_ONE_PASS = 128;
 
   /** Ten times what an agent allows, so that what it could render can be rendered here. */
   private static final Duration RENDER_TIMEOUT = Duration.ofMinutes(10);
@@ -51,23 +65,55 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   private final TokenEngine engine;
   private final boolean skipsPromptRows;
   private final Bands bands;
+  private final Optional<RatioJudge> ratios;
+  private final Optional<ReferenceServer> ownServer;
   private long testedAtNs;
 
   /** Returns only if the renderer is the manifest's, and the engine gives its reference logits. */
   public CheckpointAuditor(LocalModel model, ChatServing.Vllm server, Consumer<String> progress) {
+    this(model, server, Optional.empty(), progress);
+  }
+
+  /** The same with a server that this auditor restarts and closes. */
+  public CheckpointAuditor(LocalModel model, ReferenceServer own, Consumer<String> progress) {
+    this(model, ChatServing.Vllm.at(own.url()), Optional.of(own), progress);
+  }
+
+  private CheckpointAuditor(
+      LocalModel model,
+      ChatServing.Vllm server,
+      Optional<ReferenceServer> own,
+      Consumer<String> progress) {
     this.manifest = model.manifest();
+    this.ownServer = own;
     this.engine = new TokenEngine(server, manifest.name());
+    if (isReference()) {
+      ReferenceServer.requireText(manifest);
+    }
+    Optional<RatioLimits> limits = RatioLimits.of(manifest).filter(_ -> isReference());
+    this.ratios = limits.map(_ -> new RatioJudge(manifest));
     this.codec = new RenderingCodec(model, server.renderer(), RENDER_TIMEOUT, progress);
     this.bands = Bands.of(manifest, InferenceTier.NONE).routed(codec.settings().experts() > 0);
     try {
-      progress.accept("Comparing vLLM with the manifest's reference logits");
+      progress.accept("Comparing " + engineName() + " with the manifest's reference logits");
       requireListedModel();
-      this.skipsPromptRows = engine.skipsPromptRows();
+      limits.ifPresent(listed -> LongSelfTest.require(manifest, listed, codec, engine));
+      this.skipsPromptRows = isReference() || engine.skipsPromptRows();
     } catch (ModelException e) {
       close();
-      throw new ModelException(
-          e.getMessage() + " Start it with: " + ServeCommand.forOracle(manifest), e);
+      throw isReference()
+          ? e
+          : new ModelException(
+              e.getMessage() + " Start it with: " + ServeCommand.forOracle(manifest), e);
     }
+  }
+
+  private boolean isReference() {
+    return engine.model().isReference();
+  }
+
+  private String engineName() {
+    return isReference() ? "the reference server" : "vLLM";
   }
 
   private synchronized void requireListedModel() {
@@ -77,7 +123,8 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
       throw new ModelException(
           String.format(
               Locale.ROOT,
-              "vLLM lies %.3f from the manifest's reference logits, but at most %.3f is allowed.",
+              "%s lies %.3f from the manifest's reference logits, but at most %.3f is allowed.",
+              isReference() ? "The reference server" : "vLLM",
               found.distance(),
               Bands.SHARE_MAX * bands.distance()));
     }
@@ -101,10 +148,27 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   /** The engine needs room for one more token than it evaluates. */
   @Override
   public OptionalInt contextTokens() {
+    int withVllm = skipsPromptRows ? Integer.MAX_VALUE : CONTEXT_WITH_PROMPT_ROWS;
+    int compared = manifest.bands().getOrDefault(RatioLimits.CONTEXT, 0.0).intValue();
+    int withReference = compared > 0 ? compared : CONTEXT_UNCOMPARED;
     return OptionalInt.of(
-        Math.min(
-            engine.model().contextTokens() - 1,
-            skipsPromptRows ? Integer.MAX_VALUE : CONTEXT_WITH_PROMPT_ROWS));
+        Math.min(engine.model().contextTokens() - 1, isReference() ? withReference : withVllm));
+  }
+
+  @Override
+  public int rules() {
+    return ratios.isPresent() ? InferenceRules.RATIOS : InferenceRules.VERSION;
+  }
+
+  @Override
+  public OptionalInt auditsInOnePass() {
+    return isReference() ? OptionalInt.of(AUDITS_IN_ONE_PASS) : OptionalInt.empty();
+  }
+
+  @Override
+  public Assessment assess(Call call, Answer answer) {
+    Judge.Result result = measure(call, answer);
+    return new Assessment(result.finding(), result.shares().flatMap(RatioJudge.Shares::ratio));
   }
 
   @Override
@@ -119,6 +183,7 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
 
   @Override
   public void testEngine() {
+    ownServer.ifPresent(ReferenceServer::restartIfEnded);
     codec.requireListedRenderer();
     requireListedModel();
   }
@@ -160,7 +225,10 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
 
   /** No answer is rejected on cached state. */
   private Judge.Result rerun(Call call, Transcript transcript) {
-    Bytes32 cacheKey = skipsPromptRows ? call.serving().cacheKey() : Bytes32.ZERO;
+    if (ratios.isPresent()) {
+      return byRatio(ratios.get(), call, transcript);
+    }
+    Bytes32 cacheKey = skipsPromptRows && !isReference() ? call.serving().cacheKey() : Bytes32.ZERO;
     Judge.Result first = rerun(call, transcript, cacheKey);
     return first.finding().holds() || cacheKey.isZero()
         ? first
@@ -168,10 +236,43 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   }
 
   private Judge.Result rerun(Call call, Transcript transcript, Bytes32 cacheKey) {
+    List<TokenEngine.Row> rows =
+        engine.prefill(
+            codec.enginePrompt(call),
+            transcript.answer(),
+            Prediction.TOKENS,
+            skipsPromptRows,
+            cacheKey);
+    return Judge.ofOneRun(bands, deviations(call, transcript, rows));
+  }
+
+  /**
+   * The request's rules version has no say, or a consumer could choose the band for an unlucky
+   * prompt.
+   */
+  private Judge.Result byRatio(RatioJudge judge, Call call, Transcript transcript) {
+    TokenEngine.Passes passes =
+        engine.bothPasses(codec.enginePrompt(call), transcript.answer(), Prediction.TOKENS);
+    Deviations deviations = deviations(call, transcript, passes.exact());
+    RatioJudge.Shares shares = judge.measure(deviations, passes.noise());
+    return new Judge.Result(
+        judge.decide(shares, call.rules().tier(), isSteered(call, transcript)),
+        LogitDistance.mean(Arrays.stream(deviations.distances())),
+        Math.max(shares.second(), shares.sampling()),
+        false,
+        Optional.of(shares));
+  }
+
+  /** A bias on end tokens only decides the answer's length. */
+  private boolean isSteered(Call call, Transcript transcript) {
+    Sampling sampling = Sampling.of(codec.prompt(call), call.nonce(), transcript.sampler());
+    return !sampling.grammar().isEmpty()
+        || !codec.settings().endTokens().containsAll(sampling.penalties().bias().keySet());
+  }
+
+  private Deviations deviations(Call call, Transcript transcript, List<TokenEngine.Row> rows) {
     Prompt prompt = codec.prompt(call);
     EnginePrompt input = codec.enginePrompt(call);
-    List<TokenEngine.Row> rows =
-        engine.prefill(input, transcript.answer(), Prediction.TOKENS, skipsPromptRows, cacheKey);
     List<KnownLogits> known =
         prompt.grammar().isEmpty()
             ? rows.stream().map(KnownLogits::free).toList()
@@ -185,10 +286,9 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
                         Arrays.copyOf(transcript.answer(), position),
                         tokens,
                         Keccak.hash(call.nonce().toArray())));
-    return Judge.ofOneRun(
-        bands,
-        new PartialDeviations(Sampling.of(prompt, call.nonce(), transcript.sampler()), transcript)
-            .of(known));
+    return new PartialDeviations(
+            Sampling.of(prompt, call.nonce(), transcript.sampler()), transcript)
+        .of(known);
   }
 
   @Override
@@ -239,5 +339,6 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   @Override
   public void close() {
     codec.close();
+    ownServer.ifPresent(ReferenceServer::close);
   }
 }

@@ -3,6 +3,7 @@ package network.assay.oracle.audit.chat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.Transcript;
@@ -30,8 +31,18 @@ public final class Judge {
    *
    * @param distance the mean, in logits
    * @param score the larger of the two sums as a share of its limit
+   * @param shares present if the answer was judged by its ratio
    */
-  public record Result(Finding finding, double distance, double score, boolean ranTwice) {
+  public record Result(
+      Finding finding,
+      double distance,
+      double score,
+      boolean ranTwice,
+      Optional<RatioJudge.Shares> shares) {
+    public Result(Finding finding, double distance, double score, boolean ranTwice) {
+      this(finding, distance, score, ranTwice, Optional.empty());
+    }
+
     static Result of(Finding finding) {
       return new Result(finding, 0, 0, false);
     }

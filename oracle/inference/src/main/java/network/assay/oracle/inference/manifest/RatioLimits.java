@@ -14,6 +14,12 @@ import network.assay.contracts.protocol.inference.InferenceTier;
  * @param hasReducedTier false if calibration found no room for weights of 6 to 8 bits
  */
 public record RatioLimits(double noise, double full, double reduced, boolean hasReducedTier) {
+  /** The band that limits an answer's running sum of the excess over {@code full}. */
+  public static final String EXCESS = "ratioExcess";
+
+  /** The entry of the bands with the longest text that calibration has compared. */
+  public static final String CONTEXT = "ratioContext";
+
   private static final String NOISE = "noise";
   private static final String FULL = "ratioFull";
   private static final String REDUCED = "ratioReduced";

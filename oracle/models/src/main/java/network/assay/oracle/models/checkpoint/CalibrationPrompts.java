@@ -42,6 +42,17 @@ public final class CalibrationPrompts {
           "List five uses of copper, with one sentence for each.",
           "Write an SQL query that finds each customer's latest order.");
 
+  /** Rounding noise depends on the text, and is highest in scripts that a model hardly knows. */
+  private static final List<String> IN_OTHER_SCRIPTS =
+      List.of(
+          "Расскажи, как пекут хлеб.",
+          "请解释潮汐是怎样形成的。",
+          "اشرح كيف تعمل البوصلة.",
+          "ዝናብ እንዴት ይፈጠራል?",
+          "ಮಳೆ ಹೇಗೆ ಬರುತ್ತದೆ?");
+
+  private static final String FOR_A_LONG_ANSWER = "Write a long history of map making.";
+
   /** Replaces a long default system prompt, which every node would evaluate at each start. */
   private static final String SYSTEM = "Be helpful.";
 
@@ -54,8 +65,7 @@ public final class CalibrationPrompts {
 
   /** Ten questions, and for a model that reads images two more about a picture. */
   public static List<Call> all(PromptCodec codec, boolean readsImages, int answerTokens) {
-    Optional<String> system =
-        Optional.of(SYSTEM).filter(text -> accepts(codec, call(Optional.of(text), "Hi", 1)));
+    Optional<String> system = system(codec);
     Stream<Call> pictures =
         readsImages
             ? IntStream.of(1, 2).mapToObj(seed -> aboutPicture(seed, answerTokens))
@@ -63,6 +73,23 @@ public final class CalibrationPrompts {
     return Stream.concat(
             QUESTIONS.stream().map(question -> call(system, question, answerTokens)), pictures)
         .toList();
+  }
+
+  public static List<Call> inOtherScripts(PromptCodec codec, int answerTokens) {
+    Optional<String> system = system(codec);
+    return IN_OTHER_SCRIPTS.stream().map(text -> call(system, text, answerTokens)).toList();
+  }
+
+  public static Call forALongAnswer(PromptCodec codec, int answerTokens) {
+    return call(system(codec), FOR_A_LONG_ANSWER, answerTokens);
+  }
+
+  private static Optional<String> system(PromptCodec codec) {
+    return Optional.of(SYSTEM).filter(text -> accepts(codec, call(Optional.of(text), "Hi", 1)));
+  }
+
+  static Call greedy(String text, int answerTokens) {
+    return call(Optional.empty(), text, answerTokens, 0);
   }
 
   public static Call question(String text, int answerTokens) {
@@ -85,11 +112,16 @@ public final class CalibrationPrompts {
   }
 
   private static Call call(Optional<String> system, Object content, int answerTokens) {
+    return call(system, content, answerTokens, 1);
+  }
+
+  private static Call call(
+      Optional<String> system, Object content, int answerTokens, int temperature) {
     ObjectNode body =
         JsonNodeFactory.instance
             .objectNode()
             .put("max_tokens", answerTokens)
-            .put("temperature", 1)
+            .put("temperature", temperature)
             .put("seed", 1);
     ArrayNode messages = body.putArray("messages");
     system.ifPresent(text -> messages.addObject().put("role", "system").put("content", text));

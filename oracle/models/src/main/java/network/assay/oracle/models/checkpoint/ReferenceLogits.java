@@ -3,9 +3,9 @@ package network.assay.oracle.models.checkpoint;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.Sampling;
@@ -50,11 +50,17 @@ public record ReferenceLogits(List<Sample> samples) {
     List<TokenEngine.Row> rows =
         IntStream.range(0, samples.size())
             .boxed()
-            .flatMap(i ->
-                engine
-                    .prefill(
-                        codec.enginePrompt(calls.get(i)), samples.get(i).answer(), count, false)
-                    .stream())
+            // A reference server then needs one pass for all.
+            .gather(
+                Gatherers.mapConcurrent(
+                    engine.model().isReference() ? SAMPLES : 1,
+                    i ->
+                        engine.prefill(
+                            codec.enginePrompt(calls.get(i)),
+                            samples.get(i).answer(),
+                            count,
+                            false)))
+            .flatMap(List::stream)
             .toList();
     List<TopLogits> reference = samples.stream().flatMap(sample -> sample.rows().stream()).toList();
     return new Comparison(
@@ -65,8 +71,9 @@ public record ReferenceLogits(List<Sample> samples) {
   }
 
   public String encode() {
+    int positions = samples.stream().mapToInt(sample -> sample.answer().length).sum();
     ByteBuffer out =
-        ByteBuffer.allocate(SAMPLES * (1 + POSITIONS * (1 + Sampling.TOP_K) * Integer.BYTES));
+        ByteBuffer.allocate(samples.size() + positions * (1 + Sampling.TOP_K) * Integer.BYTES);
     for (Sample sample : samples) {
       out.put((byte) sample.answer().length);
       for (int at = 0; at < sample.answer().length; at++) {
@@ -81,23 +88,28 @@ public record ReferenceLogits(List<Sample> samples) {
         }
       }
     }
-    return Base64.getEncoder().encodeToString(Arrays.copyOf(out.array(), out.position()));
+    return Base64.getEncoder().encodeToString(out.array());
   }
 
   /** Reads an untrusted manifest. */
   public static ReferenceLogits of(Manifest manifest) {
+    return read(manifest, KEY, SAMPLES, POSITIONS);
+  }
+
+  static ReferenceLogits read(Manifest manifest, String key, int samples, int positionsMax) {
     try {
       ByteBuffer in =
-          ByteBuffer.wrap(Base64.getDecoder().decode(manifest.calibration().getOrDefault(KEY, "")));
-      return new ReferenceLogits(Stream.generate(() -> sample(in)).limit(SAMPLES).toList());
+          ByteBuffer.wrap(Base64.getDecoder().decode(manifest.calibration().getOrDefault(key, "")));
+      return new ReferenceLogits(
+          Stream.generate(() -> sample(in, positionsMax)).limit(samples).toList());
     } catch (IllegalArgumentException | BufferUnderflowException e) {
       throw new ModelException(
           "The manifest of " + manifest.name() + " has no valid reference logits.", e);
     }
   }
 
-  private static Sample sample(ByteBuffer in) {
-    Sample sample = new Sample(new int[Math.clamp(in.get(), 1, POSITIONS)], new ArrayList<>());
+  private static Sample sample(ByteBuffer in, int positionsMax) {
+    Sample sample = new Sample(new int[Math.clamp(in.get(), 1, positionsMax)], new ArrayList<>());
     for (int at = 0; at < sample.answer().length; at++) {
       sample.answer()[at] = in.getInt();
       TopLogits top = new TopLogits(new int[Sampling.TOP_K], new float[Sampling.TOP_K]);

@@ -2,9 +2,11 @@ package network.assay.oracle.models.listing;
 
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,9 +21,15 @@ import network.assay.oracle.models.llama.LogitDistance;
 /**
  * How far honest engines and the protocol's controls lie from a checkpoint's reference engine. It
  * holds no address, path or key, so it can be shared.
+ *
+ * @param ratios present if the reference server reads the checkpoint
  */
 public record Calibration(
-    String reference, List<Distances> honest, List<Distances> controls, String referenceLogits) {
+    String reference,
+    List<Distances> honest,
+    List<Distances> controls,
+    String referenceLogits,
+    Optional<RatioCalibration> ratios) {
   /** Below this ratio, a band between the two failed honest answers in measurements. */
   public static final double SEPARATION_MIN = 1.75;
 
@@ -44,18 +52,39 @@ public record Calibration(
     }
   }
 
+  public Calibration(
+      String reference, List<Distances> honest, List<Distances> controls, String referenceLogits) {
+    this(reference, honest, controls, referenceLogits, Optional.empty());
+  }
+
   /** Runs each engine in turn, so the machine needs memory for only one. */
   static Calibration measure(CalibrationRuns runs, PublishedFiles files, ListingOptions options) {
     ModelConfig config = new ModelConfig(files.json(PublishedFiles.CONFIG));
     boolean isSmall = !config.isQuantized() && files.weightBytes() <= FLOAT32_BYTES_MAX;
-    List<String> others =
-        isSmall || !options.honestSetups().isEmpty()
-            ? options.honestSetups()
-            : List.of("--kv-cache-dtype fp8");
-    List<CalibrationRuns.Run> honest =
-        Stream.concat(Stream.of(EngineSetup.PUBLISHED), others.stream().map(EngineSetup::honest))
-            .map(runs::generate)
+    List<EngineSetup> honest =
+        Stream.concat(
+                Stream.of(EngineSetup.PUBLISHED),
+                options.honestSetups().stream().map(EngineSetup::honest))
             .toList();
+    List<EngineSetup> lessPrecise =
+        isSmall || honest.size() > 1
+            ? List.of()
+            : List.of(EngineSetup.honest("--kv-cache-dtype fp8"));
+    CalibrationRuns.ReferenceCheck check = runs.checkReference();
+    if (check.obstacle().isEmpty()) {
+      return new ReferenceCalibration(runs, config, options, check).measure(honest, lessPrecise);
+    }
+    runs.say(
+        "Warning: "
+            + check.obstacle().get()
+            + " The listing gets only a band, and its oracles need vLLM.");
+    return onVllm(
+        runs, config, Stream.concat(honest.stream(), lessPrecise.stream()).toList(), isSmall);
+  }
+
+  private static Calibration onVllm(
+      CalibrationRuns runs, ModelConfig config, List<EngineSetup> setups, boolean isSmall) {
+    List<CalibrationRuns.Run> honest = setups.stream().map(runs::generate).toList();
     List<CalibrationRuns.Trace> answers = honest.getFirst().traces();
     // With the reference's arithmetic, a control lies as near as a cheat can get.
     EngineSetup exactly = isSmall ? EngineSetup.FLOAT32 : EngineSetup.honest("--enforce-eager");
@@ -75,12 +104,34 @@ public record Calibration(
                 i -> distances(honest.get(i), exact.subList(i * answers.size(), exact.size())))
             .toList(),
         controls.stream().map(run -> distances(run, exact)).toList(),
-        new ReferenceLogits(
-                exact.stream().limit(ReferenceLogits.SAMPLES).map(Calibration::sample).toList())
-            .encode());
+        referenceLogitsOf(exact));
   }
 
-  private static String describe(CalibrationRuns.Run run) {
+  static String referenceLogitsOf(List<CalibrationRuns.Trace> exact) {
+    return new ReferenceLogits(
+            exact.stream().limit(ReferenceLogits.SAMPLES).map(Calibration::sample).toList())
+        .encode();
+  }
+
+  /** With the runs of another machine, so that the limits allow the honest engines of both. */
+  Calibration merged(Calibration other) {
+    if (ratios.isPresent() != other.ratios.isPresent()) {
+      throw new ModelException(
+          "Only one of the two calibrations has ratios. Make both with this release.");
+    }
+    return new Calibration(
+        reference,
+        joined(honest, other.honest),
+        joined(controls, other.controls),
+        referenceLogits,
+        ratios.map(own -> own.merged(other.ratios.orElseThrow())));
+  }
+
+  static <T> List<T> joined(List<T> first, List<T> second) {
+    return Stream.concat(first.stream(), second.stream()).distinct().toList();
+  }
+
+  static String describe(CalibrationRuns.Run run) {
     return "vLLM " + run.version() + " with " + run.setup();
   }
 
@@ -134,19 +185,28 @@ public record Calibration(
 
   /** The draft with this calibration's bands and description. */
   Manifest applyTo(Manifest draft) {
-    return draft.calibrated(
-        Map.of(Manifest.DISTANCE, band()),
-        Map.of(
-            "reference",
-            reference,
-            "honest",
-            summary(honest, Distances::most),
-            "controls",
-            summary(controls, Distances::least),
-            Manifest.RULES_OUT,
-            controls.stream().map(this::ruledOut).collect(Collectors.joining(", and ")),
-            ReferenceLogits.KEY,
-            referenceLogits));
+    Map<String, Double> bands = new HashMap<>(Map.of(Manifest.DISTANCE, band()));
+    Map<String, String> method = new HashMap<>(draft.calibration());
+    method.putAll(description());
+    ratios.ifPresent(measured -> {
+      bands.putAll(measured.bands());
+      method.putAll(measured.sample());
+    });
+    return draft.calibrated(bands, method);
+  }
+
+  private Map<String, String> description() {
+    return Map.of(
+        "reference",
+        reference,
+        "honest",
+        summary(honest, Distances::most),
+        "controls",
+        summary(controls, Distances::least),
+        Manifest.RULES_OUT,
+        controls.stream().map(this::ruledOut).distinct().collect(Collectors.joining(", and ")),
+        ReferenceLogits.KEY,
+        referenceLogits);
   }
 
   /** Derived from the nearest answer's mean distance, and the limit of the distance check. */
@@ -163,7 +223,7 @@ public record Calibration(
         .collect(Collectors.joining("; "));
   }
 
-  private static double rounded(double value) {
+  static double rounded(double value) {
     return Math.round(value * 10_000) / 10_000.0;
   }
 }

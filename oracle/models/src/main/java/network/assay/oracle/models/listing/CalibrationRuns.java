@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,10 +18,12 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Call;
@@ -29,6 +32,9 @@ import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.llama.Prediction;
+import network.assay.oracle.models.reference.ReferenceOptions;
+import network.assay.oracle.models.reference.ReferenceServer;
+import network.assay.oracle.models.vllm.EnginePrompt;
 import network.assay.oracle.models.vllm.Generation;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.oracle.models.vllm.VllmProcess;
@@ -45,13 +51,30 @@ final class CalibrationRuns {
   private static final int CONTEXT_TOKENS = 4_096;
   private static final int PROMPTS_AT_ONCE = 16;
 
+  /** All answers fit into one pass of a reference server. */
+  private static final int ANSWERS_IN_ONE_PASS = 256;
+
+  private static final Bytes32 CACHE_KEY = Keccak.hashUtf8("calibration");
+
   private final LocalModel model;
-  private final List<Call> calls;
+  private final List<Task> tasks;
   private final RenderingCodec codec;
   private final ListingOptions options;
   private final Supplier<Map<String, Path>> files;
   private final Path folder;
   private final Consumer<String> progress;
+
+  /**
+   * A prompt to answer.
+   *
+   * @param isLong whether the prompt is. Its answer has its full length, and the second half is
+   *     generated after a hit in the engine's prefix cache.
+   */
+  record Task(Call call, int answerTokens, boolean isLong) {
+    static Task of(Call call) {
+      return new Task(call, ANSWER_TOKENS, false);
+    }
+  }
 
   /**
    * An answer to the prompt with this index, and an engine's most likely tokens at each of its
@@ -62,6 +85,9 @@ final class CalibrationRuns {
   /** One engine's traces. */
   record Run(String setup, String version, List<Trace> traces) {}
 
+  /** What the reference server says about this checkpoint on this machine. */
+  record ReferenceCheck(Optional<String> obstacle, boolean hasGpu, int contextTokens) {}
+
   CalibrationRuns(
       LocalModel model,
       RenderingCodec codec,
@@ -70,8 +96,11 @@ final class CalibrationRuns {
       Path folder,
       Consumer<String> progress) {
     this.model = model;
-    this.calls =
-        CalibrationPrompts.all(codec, model.manifest().modelKind().readsImages(), ANSWER_TOKENS);
+    this.tasks =
+        CalibrationPrompts.all(codec, model.manifest().modelKind().readsImages(), ANSWER_TOKENS)
+            .stream()
+            .map(Task::of)
+            .toList();
     this.codec = codec;
     this.options = options;
     this.files = files;
@@ -80,9 +109,9 @@ final class CalibrationRuns {
   }
 
   private CalibrationRuns(
-      CalibrationRuns other, List<Call> calls, Supplier<Map<String, Path>> files) {
+      CalibrationRuns other, List<Task> tasks, Supplier<Map<String, Path>> files) {
     this.model = other.model;
-    this.calls = calls;
+    this.tasks = tasks;
     this.codec = other.codec;
     this.options = other.options;
     this.files = files;
@@ -92,105 +121,201 @@ final class CalibrationRuns {
 
   /** The same with these questions before the protocol's own. */
   CalibrationRuns withQuestions(List<String> questions) {
-    Stream<Call> first =
-        questions.stream().map(question -> CalibrationPrompts.question(question, ANSWER_TOKENS));
-    return new CalibrationRuns(this, Stream.concat(first, calls.stream()).toList(), files);
+    Stream<Task> first =
+        questions.stream()
+            .map(question -> Task.of(CalibrationPrompts.question(question, ANSWER_TOKENS)));
+    return new CalibrationRuns(this, Stream.concat(first, tasks.stream()).toList(), files);
+  }
+
+  /** The same with these tasks after the others. */
+  CalibrationRuns followedBy(List<Task> more) {
+    return new CalibrationRuns(this, Stream.concat(tasks.stream(), more.stream()).toList(), files);
   }
 
   /** The same prompts for other weights with the same tokenizer. */
   CalibrationRuns withFiles(Supplier<Map<String, Path>> others) {
-    return new CalibrationRuns(this, calls, others);
+    return new CalibrationRuns(this, tasks, others);
   }
 
-  /** Answers every prompt in one batch, as a provider would. */
+  List<Task> tasks() {
+    return tasks;
+  }
+
+  RenderingCodec codec() {
+    return codec;
+  }
+
+  Manifest manifest() {
+    return model.manifest();
+  }
+
+  void say(String line) {
+    progress.accept(line);
+  }
+
   Run generate(EngineSetup setup) {
-    return run(
-        setup,
-        "",
-        engine ->
-            IntStream.range(0, calls.size())
-                .boxed()
-                .gather(
-                    Gatherers.mapConcurrent(PROMPTS_AT_ONCE, prompt -> generate(engine, prompt)))
-                .toList());
+    return onVllm(setup, "", this::generateAll);
   }
 
-  /** Evaluates given answers, as an oracle would. */
+  /** Short prompts share a batch, as on a provider. A long one would stall it, and comes later. */
+  private List<Trace> generateAll(TokenEngine engine) {
+    int firstLong = (int) tasks.stream().takeWhile(task -> !task.isLong()).count();
+    List<Trace> traces =
+        IntStream.range(0, firstLong)
+            .boxed()
+            .gather(Gatherers.mapConcurrent(PROMPTS_AT_ONCE, prompt -> generate(engine, prompt)))
+            .collect(Collectors.toCollection(ArrayList::new));
+    for (int prompt = firstLong; prompt < tasks.size(); prompt++) {
+      progress.accept(
+          "Calibrating: running a prompt of %,d tokens"
+              .formatted(codec.prompt(tasks.get(prompt).call()).tokens().length));
+      traces.add(generate(engine, prompt));
+    }
+    return traces;
+  }
+
+  /** Evaluates given answers, as an oracle with vLLM would. */
   Run evaluate(EngineSetup setup, List<Trace> answers) {
-    String input =
-        answers.stream()
-            .map(trace -> Arrays.toString(trace.answer()))
-            .collect(Collectors.joining());
-    return run(
+    return onVllm(
         setup,
-        input,
+        textOf(answers),
         engine ->
             answers.stream()
-                .gather(Gatherers.mapConcurrent(PROMPTS_AT_ONCE, trace -> evaluate(engine, trace)))
+                .gather(
+                    Gatherers.mapConcurrent(
+                        PROMPTS_AT_ONCE, trace -> evaluate(engine, trace, false)))
                 .toList());
+  }
+
+  /** The traces of a reference server: first those in 32 bits, then those in BF16. */
+  Run evaluateOnReference(EngineSetup setup, List<Trace> exactly, List<Trace> inBfloat16) {
+    List<Trace> all = Stream.concat(exactly.stream(), inBfloat16.stream()).toList();
+    Function<TokenEngine, List<Trace>> work =
+        engine ->
+            IntStream.range(0, all.size())
+                .boxed()
+                .gather(
+                    Gatherers.mapConcurrent(
+                        ANSWERS_IN_ONE_PASS,
+                        i -> evaluate(engine, all.get(i), i >= exactly.size())))
+                .toList();
+    return kept(
+        List.of("reference", setup, exactly.size(), textOf(all)),
+        () ->
+            onReference(
+                setup, engine -> new Run(setup.name(), engine.version(), work.apply(engine))));
+  }
+
+  /** Starts the reference server once, to learn whether it reads this checkpoint. */
+  ReferenceCheck checkReference() {
+    if (model.manifest().modelKind().readsImages()) {
+      return new ReferenceCheck(Optional.of("The reference server reads no images."), false, 0);
+    }
+    try {
+      return onReference(
+          EngineSetup.PUBLISHED,
+          engine ->
+              new ReferenceCheck(
+                  Optional.empty(),
+                  !engine.referenceState().path("device").asString("").equals("cpu"),
+                  engine.model().contextTokens()));
+    } catch (ModelException e) {
+      return new ReferenceCheck(
+          Optional.of(ReferenceServer.unsupportedBy(e).orElseThrow(() -> e)), false, 0);
+    }
+  }
+
+  private static String textOf(List<Trace> answers) {
+    return answers.stream()
+        .map(trace -> Arrays.toString(trace.answer()))
+        .collect(Collectors.joining());
   }
 
   private Trace generate(TokenEngine engine, int prompt) {
-    Call call = calls.get(prompt);
+    Task task = tasks.get(prompt);
+    EnginePrompt input = codec.enginePrompt(task.call());
+    Sampling sampling =
+        Sampling.of(codec.prompt(task.call()), task.call().nonce(), Sampler.VLLM_GPU);
     List<Generation.Token> tokens = new ArrayList<>();
-    engine.generate(
-        new Generation(
-            codec.enginePrompt(call),
-            ANSWER_TOKENS,
-            Sampling.of(codec.prompt(call), call.nonce(), Sampler.VLLM_GPU),
-            Bytes32.ZERO),
-        codec.settings().endTokens(),
-        tokens::add);
-    return new Trace(
-        prompt,
-        tokens.stream().mapToInt(Generation.Token::id).toArray(),
-        tokens.stream().map(Generation.Token::top).toList());
+    if (task.isLong()) {
+      for (int half = 0; half < 2; half++) {
+        EnginePrompt continued = input.followedBy(idsOf(tokens));
+        engine.generate(
+            new Generation(continued, task.answerTokens() / 2, sampling, CACHE_KEY),
+            List.of(),
+            tokens::add);
+      }
+    } else {
+      engine.generate(
+          new Generation(input, task.answerTokens(), sampling, Bytes32.ZERO),
+          codec.settings().endTokens(),
+          tokens::add);
+    }
+    return new Trace(prompt, idsOf(tokens), tokens.stream().map(Generation.Token::top).toList());
   }
 
-  private Trace evaluate(TokenEngine engine, Trace given) {
+  private static int[] idsOf(List<Generation.Token> tokens) {
+    return tokens.stream().mapToInt(Generation.Token::id).toArray();
+  }
+
+  private Trace evaluate(TokenEngine engine, Trace given, boolean inBfloat16) {
+    EnginePrompt prompt = codec.enginePrompt(tasks.get(given.prompt()).call());
     List<TokenEngine.Row> rows =
-        engine.prefill(
-            codec.enginePrompt(calls.get(given.prompt())),
-            given.answer(),
-            Prediction.TOKENS,
-            false);
+        inBfloat16
+            ? engine.roundedPrefill(prompt, given.answer(), Prediction.TOKENS)
+            : engine.prefill(prompt, given.answer(), Prediction.TOKENS, false);
     return new Trace(
         given.prompt(), given.answer(), rows.stream().map(TokenEngine.Row::top).toList());
   }
 
-  private Run run(EngineSetup setup, String input, Function<TokenEngine, List<Trace>> work) {
-    String key =
-        List.of(
-                ManifestJson.hash(model.manifest()),
-                setup,
-                options.program(),
-                options.engineArguments(),
-                input)
-            .toString();
+  private Run onVllm(EngineSetup setup, String input, Function<TokenEngine, List<Trace>> work) {
+    return kept(
+        List.of(setup, options.program(), options.engineArguments(), input),
+        () -> {
+          Map<String, Path> checkpoint = files.get();
+          progress.accept("Calibrating: starting vLLM with " + setup.name());
+          try (VllmProcess server = setup.start(options, checkpoint, folder, contextTokens())) {
+            TokenEngine engine = new TokenEngine(ChatServing.Vllm.at(server.url()), "");
+            progress.accept("Calibrating: running " + tasks.size() + " prompts");
+            return new Run(setup.name(), engine.version(), work.apply(engine));
+          }
+        });
+  }
+
+  /** The engine needs room for one more token than it evaluates. */
+  private int contextTokens() {
+    int longest =
+        tasks.stream()
+            .mapToInt(task -> codec.prompt(task.call()).tokens().length + task.answerTokens() + 1)
+            .max()
+            .orElse(0);
+    return Math.min(Math.max(CONTEXT_TOKENS, longest), model.manifest().contextTokens());
+  }
+
+  private <T> T onReference(EngineSetup setup, Function<TokenEngine, T> work) {
+    Path checkpoint = setup.stage(files.get(), folder);
+    try (ReferenceServer server =
+        new ReferenceServer(checkpoint, ReferenceOptions.DEFAULT, VllmProcess.ANY_PORT, progress)) {
+      progress.accept(
+          "Calibrating: the reference server has "
+              + (setup.equals(EngineSetup.PUBLISHED) ? "the published weights" : setup.name()));
+      return work.apply(new TokenEngine(ChatServing.Vllm.at(server.url()), ""));
+    }
+  }
+
+  private Run kept(List<?> inputs, Supplier<Run> measure) {
+    List<String> prompts =
+        tasks.stream().map(task -> Hashes.sha256Hex(task.call().body())).toList();
+    String key = List.of(ManifestJson.hash(model.manifest()), prompts, inputs).toString();
     Path kept = folder.resolve(Hashes.sha256Hex(key.getBytes(UTF_8)) + ".json");
     try {
       if (!Files.exists(kept)) {
-        CacheFiles.write(kept, JsonMapper.shared().writeValueAsBytes(measure(setup, work)));
+        CacheFiles.write(kept, JsonMapper.shared().writeValueAsBytes(measure.get()));
         CacheFiles.deleteTree(folder.resolve("model"));
       }
       return JsonMapper.shared().readValue(kept, Run.class);
     } catch (IOException | JacksonException e) {
       throw new ModelException("The calibration cannot use " + kept + ": " + e.getMessage(), e);
-    }
-  }
-
-  private Run measure(EngineSetup setup, Function<TokenEngine, List<Trace>> work) {
-    Map<String, Path> checkpoint = files.get();
-    progress.accept("Calibrating: starting vLLM with " + setup.name());
-    try (VllmProcess server =
-        setup.start(
-            options,
-            checkpoint,
-            folder,
-            Math.min(CONTEXT_TOKENS, model.manifest().contextTokens()))) {
-      TokenEngine engine = new TokenEngine(ChatServing.Vllm.at(server.url()), "");
-      progress.accept("Calibrating: running " + calls.size() + " prompts");
-      return new Run(setup.name(), engine.version(), work.apply(engine));
     }
   }
 }

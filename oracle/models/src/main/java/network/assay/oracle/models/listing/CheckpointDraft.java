@@ -20,6 +20,7 @@ import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.models.chat.ChatCodec;
 import network.assay.oracle.models.checkpoint.CheckpointSettings;
 import network.assay.oracle.models.checkpoint.RendererProbe;
+import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.vllm.Renderer;
 import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.models.vllm.RendererSetup;
@@ -93,7 +94,7 @@ public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate d
             files.roles(),
             settings.toMap(),
             Map.of(),
-            Map.of());
+            Map.of(ServeCommand.ARCHITECTURE, config.architecture()));
     Map<String, Path> paths = new HashMap<>(files.small());
     paths.put(Manifest.TOKENIZER, paths.get(PublishedFiles.TOKENIZER));
     return new LocalModel(manifest, paths);

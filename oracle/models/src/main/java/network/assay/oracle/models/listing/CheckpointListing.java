@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -19,7 +20,9 @@ import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.checkpoint.CheckpointSettings;
+import network.assay.oracle.models.checkpoint.LongSample;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.hub.Hub;
@@ -46,6 +49,17 @@ public record CheckpointListing(Hub hub, Path folder) {
           .put("band", manifest.band(Manifest.DISTANCE))
           .set("calibration", JSON.valueToTree(calibration))
           .put("manifest", new String(ManifestJson.write(manifest), UTF_8));
+    }
+
+    /** With the runs in another machine's report for the same files. */
+    public Report merged(Report other) {
+      if (!manifest.source().equals(other.manifest.source())
+          || !manifest.files().equals(other.manifest.files())) {
+        throw new ModelException(
+            "The two calibrations are for different files. Name the same revision on both machines.");
+      }
+      Calibration both = calibration.merged(other.calibration);
+      return new Report(both.applyTo(manifest), both);
     }
 
     public static Report read(Path file) {
@@ -81,8 +95,11 @@ public record CheckpointListing(Hub hub, Path folder) {
   public Report calibrate(String source, ListingOptions options, Consumer<String> progress) {
     PublishedFiles files = PublishedFiles.of(hub, source, progress);
     Parsers parsers = CheckpointDraft.of(files, options, LocalDate.EPOCH).parsers();
-    Path own =
-        folderOf(List.of(files.repository(), files.version(), parsers, options.honestSetups()));
+    List<Object> key =
+        new ArrayList<>(
+            List.of(files.repository(), files.version(), parsers, options.honestSetups()));
+    options.contextTokens().ifPresent(key::add);
+    Path own = folderOf(key);
     Path kept = own.resolve("report.json");
     return locked(
         own,
@@ -116,6 +133,7 @@ public record CheckpointListing(Hub hub, Path folder) {
     PublishedFiles.of(hub, pinned, progress).requireListedBy(manifest);
     var _ = CheckpointSettings.of(manifest);
     var _ = ReferenceLogits.of(manifest);
+    var _ = RatioLimits.of(manifest).map(_ -> LongSample.of(manifest));
     return manifest;
   }
 

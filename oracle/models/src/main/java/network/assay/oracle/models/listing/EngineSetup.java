@@ -29,6 +29,10 @@ public record EngineSetup(
   public static final EngineSetup FLOAT32 = honest("--dtype float32");
   public static final EngineSetup FOUR_BIT =
       new EngineSetup("4-bit weights", List.of(), Optional.of(Rounding.FOUR_BIT), false);
+  public static final EngineSetup SIX_BIT =
+      new EngineSetup("6-bit weights", List.of(), Optional.of(Rounding.SIX_BIT), false);
+  public static final EngineSetup FP8 =
+      new EngineSetup("FP8 weights", List.of(), Optional.of(Rounding.FP8), false);
   public static final EngineSetup FEWER_EXPERTS =
       new EngineSetup("a quarter fewer experts", List.of(), Optional.empty(), true);
 
@@ -54,16 +58,7 @@ public record EngineSetup(
    */
   public VllmProcess start(
       ListingOptions options, Map<String, Path> files, Path folder, int contextTokens) {
-    Path model = folder.resolve("model");
-    try {
-      CacheFiles.deleteTree(model);
-      for (Map.Entry<String, Path> file : files.entrySet()) {
-        CacheFiles.createParent(model.resolve(file.getKey()));
-        stage(file.getKey(), file.getValue().toRealPath(), model.resolve(file.getKey()));
-      }
-    } catch (IOException e) {
-      throw new ModelException("Cannot prepare the checkpoint in " + model + ": " + e, e);
-    }
+    Path model = stage(files, folder);
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -74,8 +69,31 @@ public record EngineSetup(
                 "model",
                 "--max-model-len",
                 Integer.toString(contextTokens)));
-    Stream.of(ServeCommand.ORACLE_FLAGS, options.engineArguments(), flags).forEach(command::addAll);
+    String architecture =
+        new ModelConfig(JsonMapper.shared().readTree(model.resolve(PublishedFiles.CONFIG)))
+            .architecture();
+    Stream.of(
+            ServeCommand.ORACLE_FLAGS,
+            ServeCommand.exactFlags(architecture),
+            options.engineArguments(),
+            flags)
+        .forEach(command::addAll);
     return VllmProcess.start(command, VllmProcess.ANY_PORT, Map.of(), folder.resolve("vllm.log"));
+  }
+
+  /** Returns a folder inside the given one, with this set-up's copy of the checkpoint. */
+  public Path stage(Map<String, Path> files, Path folder) {
+    Path model = folder.resolve("model");
+    try {
+      CacheFiles.deleteTree(model);
+      for (Map.Entry<String, Path> file : files.entrySet()) {
+        CacheFiles.createParent(model.resolve(file.getKey()));
+        stage(file.getKey(), file.getValue().toRealPath(), model.resolve(file.getKey()));
+      }
+      return model;
+    } catch (IOException e) {
+      throw new ModelException("Cannot prepare the checkpoint in " + model + ": " + e, e);
+    }
   }
 
   private void stage(String name, Path published, Path target) throws IOException {

@@ -17,13 +17,24 @@ import network.assay.contracts.service.CacheFiles;
  * @param honestSetups further flags with which an honest provider may run, one string for each
  *     set-up
  * @param program {@code vllm}, or another program with its arguments
+ * @param contextTokens the longest text on which vLLM and the reference server are compared
  */
 public record ListingOptions(
     Optional<String> toolParser,
     Optional<String> reasoningParser,
     List<String> engineArguments,
     List<String> honestSetups,
-    Optional<Path> program) {
+    Optional<Path> program,
+    Optional<Integer> contextTokens) {
+  public ListingOptions(
+      Optional<String> toolParser,
+      Optional<String> reasoningParser,
+      List<String> engineArguments,
+      List<String> honestSetups,
+      Optional<Path> program) {
+    this(toolParser, reasoningParser, engineArguments, honestSetups, program, Optional.empty());
+  }
+
   public static ListingOptions defaults() {
     return new ListingOptions(
         Optional.empty(), Optional.empty(), List.of(), List.of(), installedProgram());
@@ -43,7 +54,12 @@ public record ListingOptions(
 
   public ListingOptions running(Path other) {
     return new ListingOptions(
-        toolParser, reasoningParser, engineArguments, honestSetups, Optional.of(other));
+        toolParser,
+        reasoningParser,
+        engineArguments,
+        honestSetups,
+        Optional.of(other),
+        contextTokens);
   }
 
   Parsers override(Parsers family) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.llama.LogitDistance;
 
@@ -17,6 +18,8 @@ public record Reproduction(
     double band, double referenceDistance, Calibration calibration, List<String> problems) {
   /** A band must leave this factor to the worst honest answer, and to the nearest control. */
   private static final double ROOM_MIN = 1.2;
+
+  private static final double EXCESS_FACTOR_MAX = 1.5;
 
   static Reproduction of(
       Manifest listed, Manifest draft, Calibration measured, CalibrationRuns runs) {
@@ -38,7 +41,42 @@ public record Reproduction(
     if (distance * ROOM_MIN > band) {
       problems.add("Its reference logits are not those of the published weights.");
     }
+    RatioLimits.of(listed)
+        .ifPresent(limits -> problems.addAll(ratioProblems(listed, limits, measured)));
     return new Reproduction(band, distance, measured, problems);
+  }
+
+  /** Each oracle checks the long sample itself, before it lists the model. */
+  static List<String> ratioProblems(Manifest listed, RatioLimits limits, Calibration calibration) {
+    if (calibration.ratios().isEmpty()) {
+      return List.of("It has ratio limits, but the reference server cannot read it.");
+    }
+    RatioCalibration measured = calibration.ratios().get();
+    RatioLimits own = measured.limits();
+    List<String> problems = new ArrayList<>();
+    if (!isNear(limits.noise(), own.noise())) {
+      problems.add("Its usual noise is not that of the published weights.");
+    }
+    if (limits.full() > ROOM_MIN * own.full()
+        || limits.reduced() >= RatioCalibration.least(measured.wrong())
+        || listed.band(RatioLimits.EXCESS) > EXCESS_FACTOR_MAX * measured.excessMax()) {
+      problems.add("Its ratio limits are so wide that a cheaper model would pass audits.");
+    }
+    if (limits.full() <= RatioCalibration.most(measured.honest())
+        || limits.reduced() * ROOM_MIN < own.reduced()
+        || listed.band(RatioLimits.EXCESS) * EXCESS_FACTOR_MAX < measured.excessMax()) {
+      problems.add("Its ratio limits are so narrow that honest providers would fail audits.");
+    }
+    if (listed.band(RatioLimits.CONTEXT) > ROOM_MIN * measured.contextTokens()) {
+      problems.add(
+          "It allows audits of %,.0f tokens, but only %,d were compared. Check it with a larger --context."
+              .formatted(listed.band(RatioLimits.CONTEXT), measured.contextTokens()));
+    }
+    return problems;
+  }
+
+  private static boolean isNear(double stated, double measured) {
+    return stated <= ROOM_MIN * measured && measured <= ROOM_MIN * stated;
   }
 
   private static double referenceDistance(

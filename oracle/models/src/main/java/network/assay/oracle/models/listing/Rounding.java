@@ -21,12 +21,15 @@ public enum Rounding {
   FOUR_BIT {
     @Override
     void apply(float[] row) {
-      for (int start = 0; start < row.length; start += GROUP) {
-        float step = largest(row, start, start + GROUP) / -8;
-        for (int i = start; step != 0 && i < start + GROUP; i++) {
-          row[i] = step * Math.clamp(Math.round(row[i] / step), -8, 7);
-        }
-      }
+      toIntegers(row, 8);
+    }
+  },
+
+  /** The same with 64 levels. */
+  SIX_BIT {
+    @Override
+    void apply(float[] row) {
+      toIntegers(row, 32);
     }
   },
 
@@ -55,6 +58,15 @@ public enum Rounding {
           "embed|lm_head|wte|router|\\.gate\\.weight|scale|bias|vision|visual|connector|projector");
 
   abstract void apply(float[] row);
+
+  private static void toIntegers(float[] row, int magnitude) {
+    for (int start = 0; start < row.length; start += GROUP) {
+      float step = largest(row, start, start + GROUP) / -magnitude;
+      for (int i = start; step != 0 && i < start + GROUP; i++) {
+        row[i] = step * Math.clamp(Math.round(row[i] / step), -magnitude, magnitude - 1);
+      }
+    }
+  }
 
   /** Writes a rounded copy of one safetensors file. */
   public void copy(Path source, Path target) throws IOException {

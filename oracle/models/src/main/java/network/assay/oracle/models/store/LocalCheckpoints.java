@@ -3,6 +3,7 @@ package network.assay.oracle.models.store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import network.assay.contracts.service.CacheFiles;
@@ -14,8 +15,38 @@ import network.assay.oracle.inference.manifest.ModelFile;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.oracle.models.listing.PublishedFiles;
 
-/** The files of checkpoints that are not on the hub, such as tuned ones. */
+/**
+ * Folders with all files of a checkpoint. The store keeps those that are not on the hub, such as
+ * tuned ones.
+ */
 record LocalCheckpoints(StoreFolder store, Hub hub) {
+  /** A folder with all files of any checkpoint. Those from the hub stay in the hub's cache. */
+  Path folderOf(Manifest manifest, Consumer<String> progress) throws IOException {
+    Manifest.Source source = manifest.source();
+    if (source.repository().isEmpty()) {
+      return pull(manifest, Optional.empty(), progress);
+    }
+    PublishedFiles files =
+        PublishedFiles.of(hub, source.repository() + "@" + source.revision(), progress);
+    files.requireListedBy(manifest);
+    Path folder = store.root().resolve("checkpoints").resolve(ManifestJson.id(manifest).hex());
+    Map<String, Path> paths = files.download(hub, progress);
+    return CacheFiles.locked(Path.of(folder + ".lock"), () -> link(paths, folder));
+  }
+
+  /** Another server may be reading the folder, so a link that still works is kept. */
+  private static Path link(Map<String, Path> files, Path folder) throws IOException {
+    for (Map.Entry<String, Path> file : files.entrySet()) {
+      Path link = folder.resolve(file.getKey());
+      if (!Files.exists(link)) {
+        Files.deleteIfExists(link);
+        CacheFiles.createParent(link);
+        Files.createSymbolicLink(link, file.getValue().toRealPath());
+      }
+    }
+    return folder;
+  }
+
   /** Stores all files, and returns a folder with them that vLLM can serve. */
   Path pull(Manifest manifest, Optional<Path> copy, Consumer<String> progress) throws IOException {
     Path folder = store.root().resolve("checkpoints").resolve(ManifestJson.id(manifest).hex());

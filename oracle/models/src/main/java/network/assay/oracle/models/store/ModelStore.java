@@ -24,6 +24,8 @@ import network.assay.oracle.models.chat.ChatWorkload;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.oracle.models.listing.CheckpointListing;
 import network.assay.oracle.models.listing.PublishedFiles;
+import network.assay.oracle.models.reference.ReferenceOptions;
+import network.assay.oracle.models.reference.ReferenceServer;
 
 /**
  * The model files on this machine, each stored under its SHA-256. Missing or damaged files are
@@ -177,6 +179,18 @@ public final class ModelStore {
   public Path pullCheckpoint(Manifest manifest, Optional<Path> copy, Consumer<String> progress) {
     try {
       return new LocalCheckpoints(folder, hub).pull(manifest, copy, progress);
+    } catch (IOException e) {
+      throw folder.failed(e);
+    }
+  }
+
+  /** Fetches and checks a checkpoint's weights, and starts a reference server on them. */
+  public ReferenceServer startReference(
+      Manifest manifest, ReferenceOptions options, int port, Consumer<String> progress) {
+    ReferenceServer.requireText(manifest);
+    try {
+      return new ReferenceServer(
+          new LocalCheckpoints(folder, hub).folderOf(manifest, progress), options, port, progress);
     } catch (IOException e) {
       throw folder.failed(e);
     }

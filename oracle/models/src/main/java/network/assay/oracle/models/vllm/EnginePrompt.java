@@ -20,6 +20,14 @@ public record EnginePrompt(int[] tokens, int[] unexpanded, List<String> images) 
     return new EnginePrompt(tokens, tokens, List.of());
   }
 
+  /** This prompt, followed by the start of an answer. */
+  public EnginePrompt followedBy(int[] start) {
+    return new EnginePrompt(
+        IntStream.concat(IntStream.of(tokens), IntStream.of(start)).toArray(),
+        IntStream.concat(IntStream.of(unexpanded), IntStream.of(start)).toArray(),
+        images);
+  }
+
   /** The request for this prompt, followed by an answer. */
   ObjectNode request(String model, int[] answer) {
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("model", model);

@@ -5,8 +5,14 @@ import java.util.Optional;
 import network.assay.oracle.inference.manifest.ModelException;
 import tools.jackson.databind.JsonNode;
 
-/** The model that a vLLM server runs. */
-public record ServedModel(String name, int contextTokens) {
+/**
+ * The model that a server runs.
+ *
+ * @param isReference whether the server is Assay's reference server, and not vLLM
+ */
+public record ServedModel(String name, int contextTokens, boolean isReference) {
+  private static final String REFERENCE_OWNER = "assay-reference";
+
   /** Finds the configured name, the server's only model, or the listed name. */
   public static ServedModel find(VllmHttp http, Optional<String> configured, String listedName) {
     List<JsonNode> models = http.get("/v1/models").path("data").valueStream().toList();
@@ -16,7 +22,10 @@ public record ServedModel(String name, int contextTokens) {
       throw new ModelException(
           "vLLM does not serve " + wanted + ". Set vllm.model to one of " + names + ".");
     }
+    JsonNode found = models.get(names.indexOf(wanted));
     return new ServedModel(
-        wanted, models.get(names.indexOf(wanted)).path("max_model_len").asInt(Integer.MAX_VALUE));
+        wanted,
+        found.path("max_model_len").asInt(Integer.MAX_VALUE),
+        found.path("owned_by").asString("").equals(REFERENCE_OWNER));
   }
 }

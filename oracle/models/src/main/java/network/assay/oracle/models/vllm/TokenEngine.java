@@ -6,11 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.models.llama.LogitDistance;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -37,6 +41,17 @@ public final class TokenEngine {
    */
   public record Row(TopLogits top, float delivered) {}
 
+  /** A reference server's rows for one answer, in 32 bits and in BF16. */
+  public record Passes(List<Row> exact, List<Row> rounded) {
+    /** The BF16 pass's distance from the other at each position. */
+    public double[] noise() {
+      return IntStream.range(0, exact.size())
+          .mapToDouble(at ->
+              LogitDistance.of(rounded.get(at).top().first(Sampling.TOP_K), exact.get(at).top(), 0))
+          .toArray();
+    }
+  }
+
   public TokenEngine(ChatServing.Vllm server, String listedName) {
     this.http = new VllmHttp(server);
     this.model = ServedModel.find(http, server.model(), listedName);
@@ -48,6 +63,11 @@ public final class TokenEngine {
 
   public String version() {
     return http.get("/version").path("version").asString("");
+  }
+
+  /** A reference server's device and counters. */
+  public JsonNode referenceState() {
+    return http.get("/version").path("reference");
   }
 
   /**
@@ -127,16 +147,44 @@ public final class TokenEngine {
    */
   public List<Row> prefill(
       EnginePrompt prompt, int[] answer, int count, boolean skipsPromptRows, Bytes32 cacheKey) {
-    ObjectNode request = prompt.request(model.name(), answer);
-    ObjectNode parameters = oneToken(request).put("prompt_logprobs", count);
-    if (skipsPromptRows) {
-      parameters.put("prompt_logprob_start", prompt.tokens().length - 1);
-    }
+    ObjectNode request = prefillRequest(prompt, answer, count, skipsPromptRows);
     if (skipsPromptRows && !cacheKey.isZero()) {
       request.put("cache_salt", cacheKey.hex());
-      parameters.put("skip_reading_prefix_cache", false);
+      request.withObjectProperty("sampling_params").put("skip_reading_prefix_cache", false);
     }
-    return post(request, parser -> new PrefillReader(prompt, answer, count).read(parser));
+    return post(request, new PrefillReader(prompt, answer, count)::read);
+  }
+
+  /** A reference server's BF16 pass. */
+  public List<Row> roundedPrefill(EnginePrompt prompt, int[] answer, int count) {
+    return post(
+        prefillRequest(prompt, answer, count, true).put("precision", "bfloat16"),
+        new PrefillReader(prompt, answer, count)::read);
+  }
+
+  /** Asks a reference server for both passes at once, so that it reads the weights only once. */
+  public Passes bothPasses(EnginePrompt prompt, int[] answer, int count) {
+    List<List<Row>> rows =
+        Stream.of(false, true)
+            .gather(
+                Gatherers.mapConcurrent(
+                    2,
+                    isRounded ->
+                        isRounded
+                            ? roundedPrefill(prompt, answer, count)
+                            : prefill(prompt, answer, count, true)))
+            .toList();
+    return new Passes(rows.getFirst(), rows.getLast());
+  }
+
+  private ObjectNode prefillRequest(
+      EnginePrompt prompt, int[] answer, int count, boolean skipsPromptRows) {
+    ObjectNode request = prompt.request(model.name(), answer);
+    ObjectNode parameters = oneToken(request).put("prompt_logprobs", count);
+    if (skipsPromptRows || model.isReference()) {
+      parameters.put("prompt_logprob_start", prompt.tokens().length - 1);
+    }
+    return request;
   }
 
   /**

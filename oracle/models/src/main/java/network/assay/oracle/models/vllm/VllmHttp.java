@@ -30,6 +30,10 @@ public final class VllmHttp {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final int QUERY_TIMEOUT_MS = 30_000;
   private static final int SILENCE_MAX_MS = 600_000;
+
+  /** A CPU without BF16 instructions reads about ten tokens a second. */
+  private static final int PROMPT_TOKEN_MS = 1_000;
+
   private static final int BODY_BYTES_MAX = 1 << 20;
   private static final int MESSAGE_CHARS_MAX = 400;
   private static final int KEY_BYTES_MAX = 8192;
@@ -113,7 +117,8 @@ public final class VllmHttp {
   /** Streams a completion until it ends or {@code events} returns false, which cancels it. */
   public void stream(String route, ObjectNode request, Predicate<JsonNode> events) {
     try {
-      HttpURLConnection connection = open(route, SILENCE_MAX_MS);
+      int promptMs = PROMPT_TOKEN_MS * request.path("token_ids").size();
+      HttpURLConnection connection = open(route, SILENCE_MAX_MS + promptMs);
       try {
         // Otherwise the JDK may read a cancelled stream to its end, to reuse the connection.
         connection.setRequestProperty("Connection", "close");

@@ -34,6 +34,16 @@ public record VllmProcess(Process process, String url) implements AutoCloseable 
   /** Adds the address to the command, and returns when the server is ready. */
   public static VllmProcess start(
       List<String> command, int wantedPort, Map<String, String> environment, Path log) {
+    return start("vLLM", command, wantedPort, environment, log);
+  }
+
+  /** The same for another server with vLLM's address options and health route. */
+  public static VllmProcess start(
+      String name,
+      List<String> command,
+      int wantedPort,
+      Map<String, String> environment,
+      Path log) {
     try {
       int port = wantedPort == ANY_PORT ? LoopbackPorts.reserve() : wantedPort;
       List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", WATCHER, "vllm"));
@@ -51,11 +61,11 @@ public record VllmProcess(Process process, String url) implements AutoCloseable 
       if (!server.awaitHealth()) {
         server.close();
         throw new ModelException(
-            "vLLM did not start. %s Its log is %s.".formatted(lastError(log), log));
+            "%s did not start. %s Its log is %s.".formatted(name, lastError(log), log));
       }
       return server;
     } catch (IOException e) {
-      throw new ModelException("vLLM cannot be started: " + e.getMessage(), e);
+      throw new ModelException(name + " cannot be started: " + e.getMessage(), e);
     }
   }
 

@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +32,12 @@ import network.assay.contracts.service.network.NetworkDescription.Oracle;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.checkpoint.ServeCommand;
+import network.assay.oracle.models.reference.ReferenceServer;
+import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.node.bond.BondTarget;
 import network.assay.oracle.node.bond.Dollars;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +118,13 @@ public final class InitCommand implements Callable<Integer> {
   private @Nullable String stake;
 
   @Option(
+      names = "--model",
+      paramLabel = "NAME",
+      description =
+          "With --network: audit this listed model too. For a checkpoint, the oracle starts its own reference server. Can be repeated.")
+  private List<String> models = new ArrayList<>();
+
+  @Option(
       names = "--vllm",
       paramLabel = "MODEL=URL",
       description =
@@ -136,6 +148,13 @@ public final class InitCommand implements Callable<Integer> {
     }
     if (!vllm.isEmpty() && network == null) {
       throw new ParameterException(spec.commandLine(), "--vllm needs --network.");
+    }
+    if (!models.isEmpty() && network == null) {
+      throw new ParameterException(spec.commandLine(), "--model needs --network.");
+    }
+    if (models.stream().anyMatch(vllm::containsKey)) {
+      throw new ParameterException(
+          spec.commandLine(), "Name a model with --model or with --vllm, not both.");
     }
     Optional<BondTarget> staked =
         Optional.ofNullable(stake).map(Dollars::parse).map(BondTarget.Stake::new);
@@ -182,18 +201,47 @@ public final class InitCommand implements Callable<Integer> {
         NetworkAddress.parse(location).load(), own, spec.commandLine().getErr()::println);
   }
 
-  /** Checks that each is a listed checkpoint, and prints how to start its server. */
+  /** Checks that each named model is listed, and prints what it needs. */
   private List<InitialConfig.Engine> engines(CheckedNetwork checked) {
-    if (vllm.isEmpty()) {
+    if (vllm.isEmpty() && models.isEmpty()) {
       return List.of();
     }
     Deployment at = checked.description().deployment();
     try (RpcEndpoints chain = RpcEndpoints.open(RpcConfig.of(checked.rpc(), at.chainId()))) {
       ModelCatalog catalog = new ModelCatalog(new AssayContracts(chain, at));
+      models.forEach(name -> checkModel(catalog, name));
       return vllm.entrySet().stream()
           .map(each -> engine(catalog, each.getKey(), each.getValue()))
           .toList();
     }
+  }
+
+  private void checkModel(ModelCatalog catalog, String name) {
+    Manifest manifest =
+        catalog
+            .find(name)
+            .map(ListedModel::manifest)
+            .orElseThrow(() ->
+                new ConfigProblem(
+                    "The network lists no model %s. Choose one from assay models ls."
+                        .formatted(name)));
+    if (!manifest.modelKind().needsOwnEngine()) {
+      return;
+    }
+    try {
+      ReferenceServer.requireText(manifest);
+    } catch (ModelException e) {
+      throw new ConfigProblem("--model: " + e.getMessage(), e);
+    }
+    PrintWriter notes = spec.commandLine().getErr();
+    notes.println(
+        "At its start, the oracle downloads the weights of %s and starts a reference server. To choose its GPU or memory, set inference.reference."
+            .formatted(name));
+    if (RatioLimits.of(manifest).isEmpty()) {
+      notes.println(
+          "Warning: this listing has no ratio limits. The server judges it by its band, for texts of up to 4,096 tokens, and only if it reads the weights' format.");
+    }
+    RendererInstallation.obstacle().ifPresent(cause -> notes.println("Warning: " + cause));
   }
 
   private InitialConfig.Engine engine(ModelCatalog catalog, String name, String url) {
@@ -229,7 +277,7 @@ public final class InitCommand implements Callable<Integer> {
           "The committee has the TLS pin %s for %s, but tls.pem has %s. Restore the original tls.pem."
               .formatted(checked.committee().pins().get(seat), key, pin));
     }
-    checked.write(configFile(), config.forNetwork(checked, engines(checked)));
+    checked.write(configFile(), config.forNetwork(checked, models, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")
         + (stake == null ? "Stake with assay oracle bond stake, then run" : "Now run")
         + ": assay oracle up --config "

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Json;
@@ -37,7 +38,7 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
   }
 
   /** A configuration that needs no editing. */
-  String forNetwork(CheckedNetwork network, List<Engine> engines) {
+  String forNetwork(CheckedNetwork network, List<String> named, List<Engine> engines) {
     List<Oracle> all = network.description().oracles();
     List<Oracle> others = all.stream().filter(oracle -> !oracle.key().equals(key)).toList();
     Optional<HostPort> published =
@@ -47,7 +48,8 @@ record InitialConfig(Address key, Optional<HostPort> address, Optional<Path> pas
     values.put("peers", entries(others, Oracle::peer));
     values.put("disputes", "{\"oracles\": " + entries(others, Oracle::ingress) + "}");
     if (network.description().deployment().find(InferenceCalls.CONTRACT).isPresent()) {
-      List<String> models = List.of(ModelCatalog.OF_NETWORK);
+      List<String> models =
+          Stream.concat(Stream.of(ModelCatalog.OF_NETWORK), named.stream()).distinct().toList();
       values.put(
           "inference",
           Json.write(

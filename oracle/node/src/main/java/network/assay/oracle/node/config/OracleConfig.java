@@ -20,6 +20,7 @@ import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.contracts.service.dispute.EvidenceClient;
 import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.models.reference.ReferenceOptions;
 import network.assay.oracle.report.Timings;
 import network.assay.oracle.verify.opening.OpeningWindow;
 import org.hibernate.validator.constraints.Range;
@@ -263,12 +264,38 @@ public record OracleConfig(
               "llama.cpp's names or positions of the GPUs that get their own workers; by default a worker uses all")
           @DefaultValue
           List<String> gpus,
-      @Help("this oracle's own vLLM server for each checkpoint that it audits") @DefaultValue
-          List<Vllm> vllm) {
+      @Help("checkpoints that are audited on a running server: vLLM, or `assay models reference`")
+          @DefaultValue
+          List<Vllm> vllm,
+      @Help("the reference server that this oracle starts for each other checkpoint in `models`")
+          @DefaultValue
+          Reference reference) {
     public Inference {
       require(memoryMb.orElse(1) > 0, "'memoryMb' must be positive.");
       require(
           !models.isEmpty(), "'models' is empty. Name a model, or \"*\" for every listed model.");
+    }
+  }
+
+  /** What each reference server may use. */
+  public record Reference(
+      @Help(value = "`cpu`, or a GPU such as `cuda:0`", orElse = "the first GPU, or else the CPU")
+          Optional<String> device,
+      @Help(
+              value =
+                  "megabytes of that device; a model that does not fit is read one layer at a time",
+              orElse = "half of the free memory, or 90 % of a GPU's")
+          Optional<@Range(min = 1, max = 100_000_000) Long> memoryMb,
+      @Help("CPU threads; 0 for one on each core") @DefaultValue("0") @Range(min = 0, max = 1_024)
+          int threads) {
+    public Reference {
+      require(
+          device.orElse("cpu").matches(ReferenceOptions.DEVICES),
+          "'device' must be cpu, or a GPU such as cuda:0.");
+    }
+
+    public ReferenceOptions options() {
+      return new ReferenceOptions(device, memoryMb, threads);
     }
   }
 

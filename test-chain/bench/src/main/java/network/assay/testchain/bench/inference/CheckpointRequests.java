@@ -1,13 +1,21 @@
 package network.assay.testchain.bench.inference;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.List;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.ParsedAnswer;
+import network.assay.oracle.inference.chat.Sampling;
+import network.assay.oracle.inference.chat.TopLogits;
+import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.chat.request.ToolCall;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.models.checkpoint.CalibrationPrompts;
+import network.assay.oracle.models.llama.Prediction;
+import network.assay.oracle.models.vllm.EnginePrompt;
+import network.assay.oracle.models.vllm.TokenEngine;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -71,6 +79,32 @@ final class CheckpointRequests {
         ((ObjectNode) JSON.readTree(CalibrationPrompts.aboutPicture(picture, 64).body()))
             .put("seed", number),
         "picture");
+  }
+
+  /**
+   * A prefill forgery: keeps the tokens, and takes their logits from one pass of the real model.
+   */
+  static Answer withLogitsOf(TokenEngine real, Answer answer) {
+    Transcript written = Transcript.decode(answer.transcript()).orElseThrow();
+    List<TopLogits> logits =
+        real
+            .prefill(EnginePrompt.of(written.prompt()), written.answer(), Prediction.TOKENS, false)
+            .stream()
+            .map(row -> row.top().first(Sampling.TOP_K))
+            .toList();
+    return new Answer(
+        answer.output(),
+        new Transcript(written.prompt(), written.answer(), logits, written.sampler()).encode(),
+        answer.usage());
+  }
+
+  /** A search has schemas that xgrammar cannot enforce wholly, and that are refused if strict. */
+  static Call relaxed(Call call) {
+    return new Call(
+        new String(call.body(), UTF_8)
+            .replace("\"strict\":true", "\"strict\":false")
+            .getBytes(UTF_8),
+        call.nonce());
   }
 
   /** Keeps the honest tokens and text, and delivers a call for another city. */

@@ -1,7 +1,5 @@
 package network.assay.testchain.bench.inference;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -14,9 +12,6 @@ import java.util.stream.Stream;
 import network.assay.agent.engines.Engines;
 import network.assay.agent.engines.chat.ChatEngine;
 import network.assay.oracle.audit.chat.CheckpointAuditor;
-import network.assay.oracle.inference.chat.Sampling;
-import network.assay.oracle.inference.chat.TopLogits;
-import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Answer;
@@ -25,7 +20,6 @@ import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.listing.EngineSetup;
 import network.assay.oracle.models.store.ModelStore;
-import network.assay.oracle.models.vllm.EnginePrompt;
 import network.assay.oracle.models.vllm.TokenEngine;
 import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.DevnetCheckpoint;
@@ -33,7 +27,8 @@ import network.assay.testchain.devnet.Progress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits honest and dishonest answers of one checkpoint, with its reference engine as the oracle's.
+ * Audits honest and dishonest answers of one checkpoint, by its band, with vLLM in 32 bits as the
+ * oracle's engine.
  */
 final class CheckpointTrials implements AutoCloseable {
   private static final int SLOTS = 20;
@@ -112,19 +107,8 @@ final class CheckpointTrials implements AutoCloseable {
     return new Provider(setup);
   }
 
-  /** Keeps the tokens, and takes their logits from one prefill of the real model. */
   Answer withRealLogits(Call call, Answer answer) {
-    Transcript written = Transcript.decode(answer.transcript()).orElseThrow();
-    List<TopLogits> logits =
-        new TokenEngine(reference.server(), "")
-                .prefill(EnginePrompt.of(written.prompt()), written.answer(), Sampling.TOP_K, false)
-                .stream()
-                .map(TokenEngine.Row::top)
-                .toList();
-    return new Answer(
-        answer.output(),
-        new Transcript(written.prompt(), written.answer(), logits, written.sampler()).encode(),
-        answer.usage());
+    return CheckpointRequests.withLogitsOf(new TokenEngine(reference.server(), ""), answer);
   }
 
   @Override
@@ -160,22 +144,13 @@ final class CheckpointTrials implements AutoCloseable {
       for (int done = 0; done < count; done += PromptSearch.ROUND) {
         search.extend(series.outcomes());
         Trial round =
-            Trial.honest(name, done + PromptSearch.ROUND, number -> relaxed(search.call(number)));
+            Trial.honest(
+                name,
+                done + PromptSearch.ROUND,
+                number -> CheckpointRequests.relaxed(search.call(number)));
         serve(round, Map.of(round, series));
       }
       series.report(results, 0);
-    }
-
-    /**
-     * The search has schemas that xgrammar cannot enforce wholly, and that are therefore refused if
-     * they are strict.
-     */
-    private static Call relaxed(Call call) {
-      return new Call(
-          new String(call.body(), UTF_8)
-              .replace("\"strict\":true", "\"strict\":false")
-              .getBytes(UTF_8),
-          call.nonce());
     }
 
     private AuditSeries series(Trial trial) throws IOException {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,6 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.listing.EngineSetup;
-import network.assay.oracle.models.listing.Rounding;
 import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.testchain.bench.inference.CheckpointTrials.Signer;
@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
         "Audit honest and dishonest answers of checkpoints on real vLLM engines, and compare their speed with the bare engine's.")
 public final class CheckpointsBenchCommand extends BenchmarkCommand {
   private static final String GRANITE = "ibm-granite/granite-3.1-1b-a400m-instruct";
+  private static final String SMOLLM = "HuggingFaceTB/SmolLM2-360M-Instruct";
   private static final String VISION = "HuggingFaceTB/SmolVLM-256M-Instruct";
   private static final int CHEAT_GOAL_PERCENT = 95;
 
@@ -48,6 +49,9 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
   private static final int SPEED_GOAL_PER_MILLE = 950;
 
   enum Part {
+    GRANITE_RATIOS,
+    SMOLLM_RATIOS,
+    MEMORY,
     HONEST,
     SEARCH,
     CHEATS,
@@ -78,7 +82,8 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
   @Option(
       names = "--progress",
       paramLabel = "DIR",
-      description = "Where --full records its audits. Default: ${DEFAULT-VALUE}.")
+      description =
+          "Where --full records its answers, logits and audits. Default: ${DEFAULT-VALUE}.")
   private Path recorded = Path.of("checkpoint-audits");
 
   @Option(
@@ -95,6 +100,12 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
     Progress progress = progress();
     CheckpointTrials.Folders folders =
         new CheckpointTrials.Folders(folder, full ? recorded : folder);
+    if (parts.contains(Part.GRANITE_RATIOS) || parts.contains(Part.MEMORY)) {
+      ratios("Granite", GRANITE, parts.contains(Part.MEMORY), folders, progress);
+    }
+    if (parts.contains(Part.SMOLLM_RATIOS)) {
+      ratios("SmolLM2-360M", SMOLLM, false, folders, progress);
+    }
     if (Stream.of(Part.HONEST, Part.SEARCH, Part.CHEATS, Part.LONG_FORGERY, Part.FP8)
         .anyMatch(parts::contains)) {
       try (CheckpointTrials granite =
@@ -144,6 +155,28 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
         .checkpoints()
         .calibrate(hubId, DevnetCheckpoint.options(), progress::say)
         .manifest();
+  }
+
+  private void ratios(
+      String label,
+      String hubId,
+      boolean limitsMemory,
+      CheckpointTrials.Folders folders,
+      Progress progress)
+      throws IOException {
+    try (RatioTrials trials =
+        new RatioTrials(label, calibrated(hubId, progress), folders, results, progress)) {
+      // Five answers of each kind make the twenty audits that wait together.
+      List<RatioTrials.Sale> mixed = new ArrayList<>();
+      for (EngineSetup weights :
+          List.of(EngineSetup.FP8, EngineSetup.SIX_BIT, EngineSetup.FOUR_BIT)) {
+        mixed.addAll(trials.cheaper(weights, count(5, 20)).subList(0, 5));
+      }
+      mixed.addAll(trials.honest(count(10, 40), full, count(4, 16), seed).subList(0, 5));
+      if (limitsMemory) {
+        trials.withHalfTheMemory(mixed);
+      }
+    }
   }
 
   private void publishedWeights(CheckpointTrials granite) throws IOException {
@@ -199,10 +232,7 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
                 CHEAT_GOAL_PERCENT));
       }
     }
-    try (var fp8 =
-        granite.provider(
-            new EngineSetup(
-                "FP8 weights", EngineSetup.FLOAT32.flags(), Optional.of(Rounding.FP8), false))) {
+    try (var fp8 = granite.provider(EngineSetup.FP8.like(EngineSetup.FLOAT32))) {
       if (parts.contains(Part.FP8)) {
         fp8.run(Trial.cheat("FP8 weights", count, cheated(64), plain, FP8_GOAL_PERCENT));
       }

@@ -37,19 +37,28 @@ final class CheckpointOptions {
           "Another honest way to run the model, which the band must allow. Can be repeated. Default for a large model: --also=\"--kv-cache-dtype fp8\".")
   private List<String> honestSetups = new ArrayList<>();
 
+  @Option(
+      names = "--context",
+      paramLabel = "TOKENS",
+      description =
+          "Compare vLLM with the reference server on a text of this length, at least 4500. Oracles with a reference server audit no longer text. Default: 32768 on a GPU, and 4500 on a CPU.")
+  private Optional<Integer> contextTokens = Optional.empty();
+
   ListingOptions listing() {
     return new ListingOptions(
         toolParser,
         reasoningParser,
         EngineSetup.honest(flags).flags(),
         List.copyOf(honestSetups),
-        ListingOptions.installedProgram());
+        ListingOptions.installedProgram(),
+        contextTokens);
   }
 
   /** Whether any is given, which makes sense only for a checkpoint. */
   boolean isGiven() {
     return toolParser.isPresent()
         || reasoningParser.isPresent()
+        || contextTokens.isPresent()
         || !flags.isEmpty()
         || !honestSetups.isEmpty();
   }

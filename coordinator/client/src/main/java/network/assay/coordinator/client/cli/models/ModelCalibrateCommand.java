@@ -3,7 +3,9 @@ package network.assay.coordinator.client.cli.models;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -15,14 +17,17 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.cli.options.RpcOptions;
 import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.models.listing.Calibration;
 import network.assay.oracle.models.listing.CheckpointListing;
+import network.assay.oracle.models.listing.RatioCalibration;
 import network.assay.oracle.models.listing.Reproduction;
 import network.assay.oracle.models.store.ModelStore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -62,16 +67,30 @@ final class ModelCalibrateCommand implements Callable<Integer> {
       description = "Measure a listed checkpoint again, and say whether its bands are sound.")
   private boolean check;
 
+  @Option(
+      names = "--merge",
+      paramLabel = "FILE",
+      description =
+          "The report of another machine for the same revision. The limits then allow the honest engines of both. Can be repeated.")
+  private List<Path> others = new ArrayList<>();
+
   @Override
   public Integer call() throws IOException {
+    if (check && !others.isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(), "--merge makes a new listing, so it cannot be used with --check.");
+    }
     return check ? check() : calibrate();
   }
 
   private int calibrate() throws IOException {
-    CheckpointListing.Report report =
+    List<CheckpointListing.Report> merged =
+        others.stream().map(CheckpointListing.Report::read).toList();
+    CheckpointListing.Report own =
         ModelStore.standard()
             .checkpoints()
             .calibrate(model, checkpoint.listing(), Output.progress(spec));
+    CheckpointListing.Report report = merged.stream().reduce(own, CheckpointListing.Report::merged);
     if (out.isPresent()) {
       Files.writeString(out.get(), report.toJson().toPrettyString() + "\n");
     }
@@ -80,11 +99,12 @@ final class ModelCalibrateCommand implements Callable<Integer> {
         spec,
         options.json(),
         report.toJson(),
-        "%s%nband       %s, which rules out %s%nList it with: ./assay models add %s %s"
+        "%s%nband       %s, which rules out %s%n%s%nList it with: ./assay models add %s %s"
             .formatted(
                 table(report.calibration()),
                 manifest.band(Manifest.DISTANCE),
                 manifest.calibration().get(Manifest.RULES_OUT),
+                ratios(report.calibration()),
                 model,
                 out.map(file -> "--calibration " + file).orElse("--checkpoint")));
     return 0;
@@ -115,8 +135,9 @@ final class ModelCalibrateCommand implements Callable<Integer> {
         spec,
         options.json(),
         found,
-        "%s%nband       %s, as listed%n%s"
-            .formatted(table(found.calibration()), found.band(), verdict));
+        "%s%nband       %s, as listed%n%s%n%s"
+            .formatted(
+                table(found.calibration()), found.band(), ratios(found.calibration()), verdict));
     return found.problems().isEmpty() ? 0 : 1;
   }
 
@@ -127,6 +148,32 @@ final class ModelCalibrateCommand implements Callable<Integer> {
             calibration.controls().stream().map(each -> row("control", each)))
         .flatMap(lines -> lines)
         .collect(Collectors.joining("\n"));
+  }
+
+  private static String ratios(Calibration calibration) {
+    if (calibration.ratios().isEmpty()) {
+      return "ratios     none, so oracles judge by the band. To replace a calibration of release 0.4.0, give --context.";
+    }
+    RatioCalibration measured = calibration.ratios().get();
+    RatioLimits limits = measured.limits();
+    String summary =
+        String.format(
+            Locale.ROOT,
+            "limits     %.2f for full, and %.2f %s, for texts of up to %,d tokens",
+            limits.full(),
+            limits.reduced(),
+            limits.hasReducedTier() ? "for reduced" : "for a refund; there is no room for reduced",
+            measured.contextTokens());
+    return Stream.of(measured.honest(), measured.reduced(), measured.wrong())
+        .flatMap(List::stream)
+        .map(each ->
+            String.format(
+                Locale.ROOT,
+                "ratio      %.2f to %.2f: %s%n",
+                each.least(),
+                each.most(),
+                each.engine()))
+        .collect(Collectors.joining("", "", summary));
   }
 
   private static String row(String role, Calibration.Distances engine) {

@@ -56,7 +56,12 @@ import picocli.CommandLine.Spec;
     name = "models",
     mixinStandardHelpOptions = true,
     description = "Add, list and download the models that are registered on chain.",
-    subcommands = {ModelAddCommand.class, ModelCalibrateCommand.class, ModelRenderCommand.class})
+    subcommands = {
+      ModelAddCommand.class,
+      ModelCalibrateCommand.class,
+      ModelReferenceCommand.class,
+      ModelRenderCommand.class
+    })
 public final class ModelCommands implements Runnable {
   private static final String OWNS_NAME = "ownsName";
   private static final List<String> COLUMNS =

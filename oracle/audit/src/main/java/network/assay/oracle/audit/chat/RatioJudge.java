@@ -1,0 +1,93 @@
+package network.assay.oracle.audit.chat;
+
+import java.util.Locale;
+import java.util.Optional;
+import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.workload.Assessment;
+import network.assay.oracle.models.checkpoint.CheckpointSettings;
+import network.assay.oracle.models.checkpoint.Yardstick;
+import network.assay.oracle.verify.Finding;
+
+/** Judges a checkpoint's answer relative to the rounding noise of its own text. */
+public final class RatioJudge {
+  /**
+   * A forger can steer an answer into noisy text, so that widens the sampling check only so far.
+   */
+  private static final double SAMPLING_FACTOR_MAX = 2;
+
+  private final RatioLimits limits;
+  private final Bands bands;
+  private final double excessMax;
+
+  /**
+   * An answer's ratio, and the share of each limit that it reached. A share above 1 fails.
+   *
+   * @param first of the limit of the tier {@code full}
+   * @param second of the limit beyond which an answer is wrong
+   */
+  public record Shares(
+      Optional<Assessment.Ratio> ratio, double first, double second, double sampling) {
+    String text() {
+      return String.format(
+          Locale.ROOT,
+          "ratio %s, at %.0f %% of the first limit and %.0f %% of the second; sampling at %.0f %% of its limit",
+          ratio.map(found -> String.format(Locale.ROOT, "%.2f", found.value())).orElse("unknown"),
+          100 * first,
+          100 * second,
+          100 * sampling);
+    }
+  }
+
+  /** The manifest must have {@link RatioLimits}. */
+  public RatioJudge(Manifest manifest) {
+    this.limits = RatioLimits.of(manifest).orElseThrow();
+    this.bands =
+        Bands.of(manifest, InferenceTier.NONE)
+            .routed(CheckpointSettings.of(manifest).experts() > 0);
+    this.excessMax = Math.max(1, manifest.band(RatioLimits.EXCESS));
+  }
+
+  /**
+   * Measures an answer.
+   *
+   * @param ownNoise the distance of the oracle's BF16 pass at each position
+   */
+  public Shares measure(Deviations deviations, double[] ownNoise) {
+    Yardstick yardstick = new Yardstick(ownNoise, limits.noise());
+    double[] distances = deviations.distances();
+    // The band's own checks apply, once the deviations are scaled to it.
+    Deviations forSecond =
+        deviations.corrected(
+            yardstick.noise(),
+            (value, noise) -> value * bands.distance() / (limits.reduced() * noise));
+    Deviations forSampling =
+        deviations.corrected(
+            yardstick.noise(),
+            (value, noise) -> value / Math.clamp(noise / limits.noise(), 1, SAMPLING_FACTOR_MAX));
+    return new Shares(
+        yardstick.ratio(distances, 0, distances.length),
+        yardstick.largestExcess(distances, limits.full()) / excessMax,
+        bands.scoreDistances(forSecond).ratio(),
+        bands.scoreMargins(forSampling).ratio());
+  }
+
+  /**
+   * Decides on a measured answer.
+   *
+   * @param isSteered whether the consumer could choose the answer's tokens. With the provider's own
+   *     engine, it could pick the unluckiest at each position, so the first limit does not apply.
+   */
+  Finding decide(Shares shares, InferenceTier tier, boolean isSteered) {
+    if (shares.second() > 1 || shares.sampling() > 1) {
+      String reason = shares.second() > 1 ? Judge.WRONG_LOGITS : Judge.WRONG_SAMPLING;
+      return Finding.rejected(reason, shares.text(), "at most 100 %");
+    }
+    boolean promisesFull = limits.of(tier) < limits.reduced();
+    if (shares.first() > 1 && promisesFull && !isSteered) {
+      return Finding.rejected(Assessment.LESS_PRECISE, shares.text(), "at most 100 %");
+    }
+    return Finding.accepted("The answer was re-run: " + shares.text() + ".");
+  }
+}
