@@ -21,7 +21,10 @@ export const SHARDS = {
   soak: { about: "a network under continual faults", classes: /\.SoakTest/ },
   guides: { about: "the manual's commands", classes: /\.acceptance\.guides\./ },
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
-  renderer: { about: "a hostile consumer against vLLM's renderer", classes: /\.RealRendererTest/ },
+  renderer: {
+    about: "a hostile consumer against vLLM's renderer, and the reference server",
+    classes: /\.(RealRenderer|ReferenceServer)Test/,
+  },
   vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.(Tuned)?CheckpointsTest/ },
   clients: { about: "coding agents and agent frameworks", classes: /\.OtherClientsTest/ },
   programs: { about: "fine-tuning with PyTorch, and rendering with Blender", classes: /ProgramsTest/ },

@@ -110,7 +110,7 @@ final class QualifyCommand implements Callable<Integer> {
         engine    %s on %s, sampler %s
         offer     %d slots of %d tokens, tier %s
         distance  %.3f, which is %.0f %% of the band; at most %.0f %% qualify
-        audits    the closest of %d answers reached %.0f %% of its limit
+        %s
         speed     %.1f tokens a second
         %s\
         """,
@@ -123,9 +123,20 @@ final class QualifyCommand implements Callable<Integer> {
         result.tier().isEmpty() ? "none" : result.tier(),
         result.distance(),
         100 * result.shareOfBand(),
-        100 * Qualification.SHARE_MAX,
-        result.answers(),
-        100 * result.worstScore(),
+        100 * result.shareMax(),
+        result
+            .ratio()
+            .map(ratio ->
+                String.format(
+                    Locale.ROOT,
+                    "ratio     %.2f, generated after a long prompt; an honest BF16 engine has about 1",
+                    ratio))
+            .orElseGet(() ->
+                String.format(
+                    Locale.ROOT,
+                    "audits    the closest of %d answers reached %.0f %% of its limit",
+                    result.answers(),
+                    100 * result.worstScore())),
         result.tokensPerSecond(),
         result.refusal().map(cause -> "NOT QUALIFIED: " + cause).orElse("QUALIFIED"));
   }

@@ -3,6 +3,7 @@ package network.assay.testchain.acceptance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.awt.image.BufferedImage;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import network.assay.agent.app.AgentNode;
@@ -33,16 +36,24 @@ import network.assay.agent.engines.Engines;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
+import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.client.inference.ApiRequest;
 import network.assay.coordinator.client.inference.Completion;
 import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.coordinator.client.inference.ModelOffer;
 import network.assay.coordinator.client.inference.ProxyServer;
 import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.workload.Engine;
 import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.listing.EngineSetup;
+import network.assay.oracle.models.reference.ReferenceOptions;
+import network.assay.oracle.models.reference.ReferenceServer;
+import network.assay.oracle.models.store.ModelStore;
 import network.assay.oracle.models.vllm.RendererInstallation;
+import network.assay.oracle.models.vllm.VllmProcess;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetCheckpoint;
 import network.assay.testchain.devnet.HubModels;
@@ -67,6 +78,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(5_400)
 class CheckpointsTest {
   private static final String GRANITE = "ibm-granite/granite-3.1-1b-a400m-instruct";
+  private static final String SMOLLM = "HuggingFaceTB/SmolLM2-360M-Instruct";
+  private static final String UNQUALIFIED = "unqualified";
   private static final String HONEST = "honest";
   private static final String ALTERING = "altering";
   private static final String FEWER_EXPERTS = "fewer-experts";
@@ -115,6 +128,15 @@ class CheckpointsTest {
   private void start(
       DevnetCheckpoint shared, List<ProviderSetup> cheats, Map<String, DevnetCheckpoint> own)
       throws IOException {
+    start(shared, shared::attachToOracles, cheats, own);
+  }
+
+  private void start(
+      DevnetCheckpoint shared,
+      Consumer<Devnet> setUpOracles,
+      List<ProviderSetup> cheats,
+      Map<String, DevnetCheckpoint> own)
+      throws IOException {
     List<ProviderSetup> providers =
         Stream.concat(Stream.of(provider(HONEST, AgentNode::openEngine)), cheats.stream()).toList();
     devnet =
@@ -124,14 +146,21 @@ class CheckpointsTest {
                 Files.createDirectory(folder.resolve("network")),
                 providers,
                 PROGRESS));
-    shared.attachToOracles(devnet);
+    setUpOracles.accept(devnet);
     providers.forEach(provider ->
         own.getOrDefault(provider.name(), shared).attachToProvider(devnet, provider.name()));
     devnet.startRoles(true);
     devnet.list(shared.manifest());
-    client = opened(devnet.inferenceClient("proxy").warnings(System.out::println).open());
-    providers.forEach(
-        provider -> devnet.awaitTokenOffer(client, provider.name(), shared.manifest().name()));
+    client =
+        opened(
+            devnet
+                .inferenceClient("proxy")
+                .tier(InferenceTier.REDUCED)
+                .warnings(System.out::println)
+                .open());
+    providers.forEach(provider ->
+        devnet.awaitTokenOffer(
+            client, provider.name(), shared.manifest().name(), DevnetCheckpoint.OFFER_TIMEOUT));
     proxy = opened(ProxyServer.start(client, 0, true));
   }
 
@@ -178,6 +207,56 @@ class CheckpointsTest {
         .atMost(Duration.ofMinutes(10))
         .until(() -> devnet.contracts().money().credit(provider).signum() > 0);
     assertThat(devnet.contracts().inference().account(provider).debt()).isZero();
+  }
+
+  @Test
+  void fp8WeightsPassAtTheTierThatTheirAgentPicksAndAreRefundedAtFull() throws Exception {
+    DevnetCheckpoint fp8 = engine(SMOLLM, EngineSetup.FP8.like(EngineSetup.FLOAT32));
+    ReferenceServer reference =
+        opened(
+            ModelStore.standard()
+                .startReference(
+                    fp8.manifest(), ReferenceOptions.DEFAULT, VllmProcess.ANY_PORT, PROGRESS::say));
+    // A quorum needs the third oracle, which starts its own server. The fourth lacks the model.
+    Consumer<Devnet> oracles =
+        network -> {
+          IntStream.of(0, 1).forEach(index -> fp8.attachToOracle(network, index, reference.url()));
+          fp8.nameToOracle(network, 2);
+        };
+    start(fp8, oracles, List.of(provider(UNQUALIFIED, Engines::open)), Map.of());
+
+    assertThat(client.offers())
+        .extracting(ModelOffer::device, ModelOffer::rules)
+        .containsExactlyInAnyOrder(
+            tuple(
+                devnet.deviceAddress(HONEST),
+                new InferenceRules(InferenceRules.RATIOS, InferenceTier.REDUCED)),
+            tuple(
+                devnet.deviceAddress(UNQUALIFIED),
+                new InferenceRules(InferenceRules.RATIOS, InferenceTier.FULL)));
+    RatioLimits limits = RatioLimits.of(fp8.manifest()).orElseThrow();
+    for (String provider : List.of(HONEST, UNQUALIFIED)) {
+      String body =
+          "{\"model\":\"%s\",\"max_tokens\":64,\"seed\":1,\"messages\":[{\"role\":\"user\",\"content\":\"Write a long essay on rivers.\"}]}"
+              .formatted(SMOLLM);
+      Bytes32 id =
+          client
+              .complete(
+                  ApiRequest.of("/v1/chat/completions", body)
+                      .pinnedTo(devnet.deviceAddress(provider))
+                      .audited())
+              .receipt()
+              .id();
+      assertThat(audit(id))
+          .isEqualTo(provider.equals(HONEST) ? AuditState.PASSED : AuditState.FAILED);
+      assertThat(client.receipt(id).audit().ratios())
+          .isNotEmpty()
+          .allSatisfy(signed ->
+              assertThat(signed.message().thousandths() / 1_000.0)
+                  .isBetween(limits.full(), limits.reduced()));
+      assertThat(devnet.contracts().inference().account(devnet.providerAddress(provider)).debt())
+          .isZero();
+    }
   }
 
   @Test

@@ -56,6 +56,8 @@ import network.assay.oracle.node.config.OracleConfig;
 
 /** A whole network on this machine. Everything that it starts ends with it, last started first. */
 public final class Devnet implements AutoCloseable {
+  static final Duration OFFER_TIMEOUT = Duration.ofMinutes(5);
+
   static final BigInteger CONSUMER_DOLLARS = BigInteger.valueOf(1_000_000_000);
   private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(200_000_000);
 
@@ -653,11 +655,17 @@ public final class Devnet implements AutoCloseable {
    * Waits until a provider offers a model, which it does once it and the oracles have loaded it.
    */
   public void awaitTokenOffer(InferenceClient client, String provider, String model) {
+    awaitTokenOffer(client, provider, model, OFFER_TIMEOUT);
+  }
+
+  /** The same with more time, which a checkpoint's long prompt needs on a CPU. */
+  public void awaitTokenOffer(
+      InferenceClient client, String provider, String model, Duration timeout) {
     Address device = deviceAddress(provider);
     progress.say("Waiting for provider " + provider + " and the oracles to load " + model + ".");
     Waiting.until(
         "the provider \"" + provider + "\" to offer " + model,
-        Duration.ofMinutes(5),
+        timeout,
         () -> {
           try {
             return client.offers().stream()

@@ -2,6 +2,7 @@ package network.assay.testchain.devnet;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -17,6 +18,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A checkpoint on a development network. One vLLM server stands in for those of all its roles. */
 public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements AutoCloseable {
+  /** How long qualification may take on a CPU. */
+  public static final Duration OFFER_TIMEOUT = Duration.ofMinutes(45);
+
   private static final int CONTEXT_TOKENS = 8_192;
 
   /**
@@ -25,6 +29,13 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
   public static ListingOptions options() {
     ListingOptions usual = ListingOptions.defaults();
     return usual.program().isPresent() ? usual : usual.running(cpuProgram());
+  }
+
+  /** A CPU without BF16 instructions is eight times as fast in 32 bits. */
+  public static EngineSetup fastestSetup() {
+    return ListingOptions.installedProgram().isPresent()
+        ? EngineSetup.PUBLISHED
+        : EngineSetup.FLOAT32;
   }
 
   private static Path cpuProgram() {
@@ -61,11 +72,17 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
   /** Lets every oracle of a prepared network audit the model with this engine. */
   public void attachToOracles(Devnet devnet) {
     IntStream.range(0, devnet.oracleCount())
-        .forEach(index ->
-            add(
-                devnet.layout().oracleConfig(index),
-                "vllm",
-                Map.of("name", manifest.name(), "url", engine.url())));
+        .forEach(index -> attachToOracle(devnet, index, engine.url()));
+  }
+
+  /** Lets one oracle audit the model with a running server. */
+  public void attachToOracle(Devnet devnet, int index, String url) {
+    add(devnet.layout().oracleConfig(index), "vllm", Map.of("name", manifest.name(), "url", url));
+  }
+
+  /** Lets one oracle start its own reference server for the model. */
+  public void nameToOracle(Devnet devnet, int index) {
+    add(devnet.layout().oracleConfig(index), "models", manifest.name());
   }
 
   /** Lets a provider of a prepared network sell the model from this engine. */
@@ -76,7 +93,7 @@ public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements
         Map.of("name", manifest.name(), "vllm", Map.of("url", engine.url())));
   }
 
-  private static void add(Path file, String list, Map<String, Object> entry) {
+  private static void add(Path file, String list, Object entry) {
     JsonNode config = JsonMapper.shared().readTree(file);
     config.withObjectProperty("inference").withArrayProperty(list).addPOJO(entry);
     JsonMapper.shared().writeValue(file, config);

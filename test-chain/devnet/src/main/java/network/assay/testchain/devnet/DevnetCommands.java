@@ -20,7 +20,6 @@ import network.assay.contracts.client.assay.MarketParams;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
-import network.assay.oracle.models.listing.EngineSetup;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -280,7 +279,10 @@ final class DevnetCommands implements Runnable {
                 .filter(each -> each.modelKind().needsOwnEngine())
                 .map(manifest ->
                     DevnetCheckpoint.start(
-                        manifest, EngineSetup.PUBLISHED, folder.resolve("vllm"), progress))
+                        manifest,
+                        DevnetCheckpoint.fastestSetup(),
+                        folder.resolve("vllm"),
+                        progress))
                 .orElse(null);
         Devnet devnet =
             Devnet.prepare(
@@ -310,7 +312,12 @@ final class DevnetCommands implements Runnable {
               .toList();
       models.forEach(devnet::list);
       try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
-        models.forEach(each -> devnet.awaitTokenOffer(client, "one", each.name()));
+        models.forEach(each ->
+            devnet.awaitTokenOffer(
+                client,
+                "one",
+                each.name(),
+                checkpoint == null ? Devnet.OFFER_TIMEOUT : DevnetCheckpoint.OFFER_TIMEOUT));
       }
       DevnetState.of(devnet).write(folder);
       progress.say("ready");

@@ -29,8 +29,12 @@ record TierChoice(double ratio, InferenceTier tier, double limit) {
     return new TierChoice(ratio, tier, limits.of(tier));
   }
 
+  boolean qualifies() {
+    return ratio <= SHARE_MAX * limit;
+  }
+
   Optional<String> refusal(Manifest manifest) {
-    if (ratio <= SHARE_MAX * limit) {
+    if (qualifies()) {
       return Optional.empty();
     }
     return Optional.of(

@@ -42,11 +42,17 @@ public final class RatioJudge {
 
   /** The manifest must have {@link RatioLimits}. */
   public RatioJudge(Manifest manifest) {
-    this.limits = RatioLimits.of(manifest).orElseThrow();
-    this.bands =
+    this(
+        RatioLimits.of(manifest).orElseThrow(),
         Bands.of(manifest, InferenceTier.NONE)
-            .routed(CheckpointSettings.of(manifest).experts() > 0);
-    this.excessMax = Math.max(1, manifest.band(RatioLimits.EXCESS));
+            .routed(CheckpointSettings.of(manifest).experts() > 0),
+        Math.max(1, manifest.band(RatioLimits.EXCESS)));
+  }
+
+  RatioJudge(RatioLimits limits, Bands bands, double excessMax) {
+    this.limits = limits;
+    this.bands = bands;
+    this.excessMax = excessMax;
   }
 
   /**

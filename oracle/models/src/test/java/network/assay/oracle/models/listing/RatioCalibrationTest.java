@@ -1,0 +1,137 @@
+package network.assay.oracle.models.listing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelKind;
+import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.models.checkpoint.ServeCommand;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RatioCalibrationTest {
+  private static final Manifest DRAFT = draft("acme/tiny", Map.of());
+
+  private static Manifest draft(String repository, Map<String, String> calibration) {
+    return new Manifest(
+        repository,
+        ModelKind.CHECKPOINT.id(),
+        "bf16",
+        8_192,
+        new Manifest.Source(repository, "a".repeat(40), List.of()),
+        Map.of(),
+        Map.of(),
+        Map.of(),
+        calibration);
+  }
+
+  private static List<RatioCalibration.Ratios> group(String name, Double... windows) {
+    return List.of(new RatioCalibration.Ratios(name, List.of(windows), 0));
+  }
+
+  private static CheckpointListing.Report report(
+      double worstHonest, double nearestReduced, double nearestWrong) {
+    RatioCalibration ratios =
+        new RatioCalibration(
+            0.1,
+            group("honest", 0.8, worstHonest),
+            group("FP8", nearestReduced, 4.0),
+            group("4-bit", nearestWrong, 20.0),
+            4_300,
+            Map.of());
+    Calibration calibration =
+        new Calibration(
+            "",
+            List.of(new Calibration.Distances("honest", List.of(0.16))),
+            List.of(new Calibration.Distances("with 4-bit weights", List.of(1.0))),
+            "",
+            Optional.of(ratios));
+    return new CheckpointListing.Report(calibration.applyTo(DRAFT), calibration);
+  }
+
+  private static RatioLimits limitsOf(CheckpointListing.Report report) {
+    return RatioLimits.of(report.manifest()).orElseThrow();
+  }
+
+  @Test
+  void eachLimitLiesBetweenItsNeighbouringGroups() {
+    assertThat(limitsOf(report(1, 2.25, 9))).isEqualTo(new RatioLimits(0.1, 1.5, 6, true));
+  }
+
+  @Test
+  void aModelWhoseHonestEnginesReachFp8HasOneTierAndStillThreeOutcomes() {
+    assertThat(limitsOf(report(2, 2.1, 16))).isEqualTo(new RatioLimits(0.1, 4, 8, false));
+  }
+
+  @Test
+  void aModelThatCannotBeToldFromFourBitsIsRefused() {
+    assertThatThrownBy(() -> report(3, 3, 4.5))
+        .hasMessageContaining("could not tell this model from a cheaper one");
+  }
+
+  @Test
+  void aMergedReportAllowsTheHonestEnginesOfBothMachines() {
+    CheckpointListing.Report first = report(1, 2.25, 9);
+    CheckpointListing.Report second = report(1.69, 2.25, 9);
+    assertThat(limitsOf(first).full()).isLessThan(1.69);
+    assertThat(limitsOf(first.merged(second)).full()).isEqualTo(1.95);
+    assertThat(first.merged(first).manifest()).isEqualTo(first.manifest());
+  }
+
+  @Test
+  void reportsOfOtherFilesAreNotMerged() {
+    CheckpointListing.Report own = report(1, 2.25, 9);
+    CheckpointListing.Report other =
+        new CheckpointListing.Report(draft("acme/other", Map.of()), own.calibration());
+    assertThatThrownBy(() -> own.merged(other)).hasMessageContaining("different files");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ratioFull, 2.2, so wide",
+    "ratioFull, 0.9, so narrow",
+    "ratioReduced, 9.5, so wide",
+    "ratioReduced, 3, so narrow",
+    "ratioExcess, 100, so wide",
+    "ratioExcess, 1, so narrow",
+    "noise, 0.5, usual noise",
+    "ratioContext, 100000, --context"
+  })
+  void aListerCannotStateItsOwnLimits(String band, double value, String problem) {
+    CheckpointListing.Report measured = report(1, 2.25, 9);
+    assertThat(
+            Reproduction.ratioProblems(
+                measured.manifest(), limitsOf(measured), measured.calibration()))
+        .isEmpty();
+    Map<String, Double> bands = new HashMap<>(measured.manifest().bands());
+    bands.put(band, value);
+    Manifest listed = DRAFT.calibrated(bands, Map.of());
+    assertThat(
+            Reproduction.ratioProblems(
+                listed, RatioLimits.of(listed).orElseThrow(), measured.calibration()))
+        .singleElement()
+        .asString()
+        .contains(problem);
+  }
+
+  @Test
+  void printedCommandsSwitchOffDeepSeeksApproximation() {
+    Manifest stated =
+        draft("acme/tuned", Map.of(ServeCommand.ARCHITECTURE, "DeepseekV41ForCausalLM"));
+    Manifest released = draft("deepseek-ai/DeepSeek-V4.1-Flash", Map.of());
+    assertThat(
+            Stream.of(stated, released)
+                .flatMap(each ->
+                    Stream.of(ServeCommand.forProvider(each), ServeCommand.forOracle(each))))
+        .allMatch(command -> command.endsWith(" --no-swa-bounded-replay"));
+    assertThat(ServeCommand.forProvider(draft("deepseek-ai/DeepSeek-V4-Flash", Map.of())))
+        .doesNotContain("swa");
+  }
+}

@@ -1,0 +1,183 @@
+"""Compares the reference server's passes with from_pretrained, on tiny models with random weights."""
+
+import json
+import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import torch
+from reference_model import BFLOAT16, FLOAT32, Model
+from reference_passes import Passes, Text
+from reference_weights import Unsupported
+from safetensors.torch import load_file, save_file
+from transformers import AutoConfig, AutoModelForCausalLM
+
+TINY = {
+    "vocab_size": 200,
+    "hidden_size": 64,
+    "intermediate_size": 96,
+    "num_hidden_layers": 8,
+    "num_attention_heads": 4,
+    "num_key_value_heads": 2,
+    "head_dim": 16,
+    "initializer_range": 0.1,
+    "pad_token_id": 0,
+    "bos_token_id": 1,
+    "eos_token_id": 2,
+}
+EXPERTS = {"num_experts": 4, "num_experts_per_tok": 2, "moe_intermediate_size": 32}
+LATENT = {"kv_lora_rank": 16, "q_lora_rank": 16, "qk_nope_head_dim": 8, "qk_rope_head_dim": 16, "v_head_dim": 8}
+FAMILIES = {
+    "llama": {"tie_word_embeddings": True},
+    "granitemoe": {"num_local_experts": 4, "num_experts_per_tok": 2, "logits_scaling": 6.0},
+    "qwen3_moe": EXPERTS,
+    "qwen3_next": {**EXPERTS, "linear_key_head_dim": 8, "linear_value_head_dim": 8},
+    "gemma2": {"sliding_window": 8, "final_logit_softcapping": 1.0},
+    "gpt_oss": {"num_local_experts": 4, "num_experts_per_tok": 2, "sliding_window": 8},
+    "deepseek_v3": {
+        **LATENT,
+        "num_key_value_heads": 4,
+        "n_routed_experts": 4,
+        "num_experts_per_tok": 2,
+        "moe_intermediate_size": 32,
+        "n_group": 1,
+        "topk_group": 1,
+    },
+}
+TOKENS = tuple(range(5, 125, 4))
+FP4 = torch.tensor([0, 0.5, 1, 1.5, 2, 3, 4, 6, 0, -0.5, -1, -1.5, -2, -3, -4, -6])
+
+
+class CheckServer(unittest.TestCase):
+    def publish(self, family):
+        torch.manual_seed(1)
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        config = AutoConfig.for_model(family, **{**TINY, **FAMILIES[family]})
+        AutoModelForCausalLM.from_config(config, dtype=torch.bfloat16).save_pretrained(folder)
+        return folder
+
+    def streamed(self, folder):
+        """A limit of the model's own size in both precisions is too small to keep its layers."""
+        whole = Model(folder, "cpu", 1 << 30).networks[FLOAT32].model
+        model = Model(folder, "cpu", 11 * sum(each.numel() for each in whole.parameters()))
+        self.assertFalse(model.keeps_layers)
+        return model
+
+    def logits(self, model, passes, precision=FLOAT32):
+        states = passes.states(Text(TOKENS, 0, precision))
+        with model.computing(precision):
+            return model.networks[precision].logits(states).float()
+
+    def expected(self, folder):
+        model = AutoModelForCausalLM.from_pretrained(folder, dtype=torch.float32, experts_implementation="eager")
+        with torch.no_grad():
+            return model(torch.tensor([TOKENS]), use_cache=False).logits[0]
+
+    def test_each_family_gives_the_logits_of_from_pretrained(self):
+        for family in FAMILIES:
+            with self.subTest(family):
+                folder = self.publish(family)
+                model = self.streamed(folder)
+                passes = Passes(model)
+                expected = self.expected(folder)
+                torch.testing.assert_close(self.logits(model, passes), expected, atol=1e-4, rtol=1e-4)
+                noise = (self.logits(model, passes, BFLOAT16) - expected).abs().median() / expected.std()
+                self.assertTrue(1e-4 < noise < 0.2, noise)
+
+    def quantise(self, folder, settings, pack):
+        """Stores the packed tensors, and returns the logits of the values that they stand for."""
+        plain, packed = {}, {}
+        for name, tensor in load_file(folder / "model.safetensors").items():
+            values, stored = pack(name, tensor.float()) or (tensor.clone(), {name: tensor.clone()})
+            plain[name] = values.contiguous()
+            packed.update(stored)
+        save_file(plain, folder / "model.safetensors")
+        expected = self.expected(folder)
+        save_file(packed, folder / "model.safetensors")
+        config = json.loads((folder / "config.json").read_text())
+        (folder / "config.json").write_text(json.dumps({**config, "quantization_config": settings}))
+        return expected
+
+    def check_format(self, family, settings, pack):
+        folder = self.publish(family)
+        expected = self.quantise(folder, settings, pack)
+        model = self.streamed(folder)
+        torch.testing.assert_close(self.logits(model, Passes(model)), expected, atol=1e-4, rtol=1e-4)
+
+    def test_fp8_with_blocks_that_do_not_divide_the_matrix(self):
+        def pack(name, matrix):
+            if "proj" not in name:
+                return None
+            rows, columns = matrix.shape
+            scale = 0.5 + torch.rand(-(-rows // 48), -(-columns // 48))
+            full = scale[torch.arange(rows) // 48][:, torch.arange(columns) // 48]
+            stored = (matrix / full).to(torch.float8_e4m3fn)
+            return stored.float() * full, {name: stored, name + "_scale_inv": scale}
+
+        self.check_format("qwen3_moe", {"quant_method": "fp8", "weight_block_size": [48, 48]}, pack)
+
+    def test_fp8_with_a_scale_for_each_row(self):
+        def pack(name, matrix):
+            if "proj" not in name:
+                return None
+            scale = matrix.abs().amax(1, keepdim=True) / 448
+            stored = (matrix / scale).to(torch.float8_e4m3fn)
+            return stored.float() * scale, {name: stored, name + "_scale": scale}
+
+        self.check_format("llama", {"quant_method": "compressed-tensors", "format": "float-quantized"}, pack)
+
+    def test_mxfp4(self):
+        def pack(name, matrix):
+            if "experts" not in name or not name.endswith("proj"):
+                return None
+            experts, inputs, outputs = matrix.shape
+            codes = torch.randint(16, (experts, outputs, inputs // 32, 32))
+            exponents = torch.randint(120, 123, codes.shape[:-1])
+            values = FP4[codes] * 2.0 ** (exponents[..., None] - 127)
+            blocks = (codes[..., 0::2] | codes[..., 1::2] << 4).to(torch.uint8)
+            stored = {name + "_blocks": blocks, name + "_scales": exponents.to(torch.uint8)}
+            return values.flatten(2).transpose(1, 2), stored
+
+        self.check_format("gpt_oss", {"quant_method": "mxfp4"}, pack)
+
+    def test_another_format_and_a_missing_tensor_are_named(self):
+        folder = self.publish("llama")
+        tensors = load_file(folder / "model.safetensors")
+        save_file({n: t.clone() for n, t in tensors.items() if "0.mlp.up" not in n}, folder / "model.safetensors")
+        with self.assertRaisesRegex(Unsupported, "up_proj"):
+            Model(folder, "cpu", 1 << 30)
+        self.quantise(folder, {"quant_method": "awq"}, lambda *_: None)
+        with self.assertRaisesRegex(Unsupported, "awq"):
+            Model(folder, "cpu", 1 << 30)
+
+    def test_waiting_texts_share_one_read_and_one_failure_ends_no_other(self):
+        model = self.streamed(self.publish("llama"))
+        passes = Passes(model)
+        before = model.weights.read_bytes
+        texts = [Text(TOKENS[first:], 0, precision) for first in range(10) for precision in (FLOAT32, BFLOAT16)]
+        prefix = Text(TOKENS[:12], 4, FLOAT32)
+        with ThreadPoolExecutor(len(texts) + 2) as threads:
+            broken = threads.submit(passes.states, Text((TINY["vocab_size"],), 0, FLOAT32))
+            states = list(threads.map(passes.states, [*texts, prefix]))
+        self.assertIsInstance(broken.exception(), IndexError)
+        self.assertEqual([len(each) for each in states[:-1]], [len(text.tokens) for text in texts])
+        self.assertTrue(torch.equal(states[-1], states[0][4:12]))
+        self.assertTrue(torch.equal(passes.recent_states(Text(TOKENS[:9], 8, FLOAT32)), states[0][8:9]))
+        self.assertEqual(passes.count, 1)
+        self.assertLess(model.weights.read_bytes - before, model.weights.total_bytes)
+
+    def test_a_pass_fails_while_the_weights_are_gone_and_works_again_later(self):
+        folder = self.publish("llama")
+        model = self.streamed(folder)
+        passes = Passes(model)
+        (folder / "model.safetensors").rename(folder / "away")
+        with self.assertRaises(FileNotFoundError):
+            self.logits(model, passes)
+        (folder / "away").rename(folder / "model.safetensors")
+        torch.testing.assert_close(self.logits(model, passes), self.expected(folder), atol=1e-4, rtol=1e-4)
+
+
+if __name__ == "__main__":
+    torch.set_num_threads(1)
+    unittest.main()
