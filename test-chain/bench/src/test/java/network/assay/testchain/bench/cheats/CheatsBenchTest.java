@@ -46,6 +46,8 @@ class CheatsBenchTest {
         List.of(
             "until its re-runs miss the hold",
             "to starve its samples",
+            "engine is down",
+            "sells on after the warning",
             "an empty session of its own",
             "swap stake for delegation")) {
       assertThat(measured)
@@ -84,7 +86,8 @@ class CheatsBenchTest {
             Limit.UNPAID_RESULT,
             Limit.REPLICA_MAJORITY,
             Limit.LAZY_ORACLE,
-            Limit.SEALED_REQUEST);
+            Limit.SEALED_REQUEST,
+            Limit.LESS_PRECISE);
     assertThat(report.table()).contains("never accepts it: PAYS (see \"unpaid result\"");
     assertThat(report.report().peers().values()).anyMatch(note -> note.startsWith("PAYS"));
   }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Committee;
 
 /**
@@ -54,6 +55,10 @@ public final class InferenceLedger {
   public InferenceLedger(BenchChain chain, Committee committee) {
     this.chain = chain;
     this.committee = committee;
+  }
+
+  public InferenceParams params() {
+    return chain.contracts().inference().params();
   }
 
   public Gains play(Play play) {

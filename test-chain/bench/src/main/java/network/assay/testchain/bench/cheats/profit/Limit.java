@@ -10,7 +10,9 @@ public enum Limit {
   REPLICA_MAJORITY(1),
   /** An oracle saves its own re-runs, which may cost more than the work itself. */
   LAZY_ORACLE(Double.POSITIVE_INFINITY),
-  SEALED_REQUEST(1);
+  SEALED_REQUEST(1),
+  /** Per bond instead of per price. */
+  LESS_PRECISE(1.6);
 
   private final double gainMax;
 
