@@ -64,7 +64,7 @@ final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {
         .findFirst()
         .orElseThrow(() ->
             Refusal.invalid(
-                "UNKNOWN_MARKET", "This oracle does not serve the market " + named + "."));
+                "OTHER_MARKET", "This oracle does not serve the market " + named + "."));
   }
 
   /** After an upgrade, the replaced market may still have windows to clear. */
