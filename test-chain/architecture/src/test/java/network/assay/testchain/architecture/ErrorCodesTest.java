@@ -39,13 +39,13 @@ class ErrorCodesTest {
               // A value in PEFT's configuration, and a placeholder in a hint.
               "CAUSAL_LM|YOUR_KEY",
               // Environment variables and system properties.
-              "NVIDIA_DRIVER_ROOT",
+              "NVIDIA_DRIVER_ROOT|MALLOC_ARENA_MAX",
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS|RESTIC)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",
               "ETHERSCAN_API_KEY|VLLM_.*|REGISTRY_AUTH_FILE|(NVIDIA|CUDA)_VISIBLE_DEVICES",
               // Names that other specifications define, and placeholders in help texts.
               "(EV|NV|TPM[ST]|TDX(?=_\\d)|Q\\d)_.*|.*_ROLE(?<!WRONG_ROLE)|TD_QE|DOMAIN_SEPARATOR",
-              "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS|F8_E4M3",
+              "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS|F8_E4M3|PROVIDER_KEY_FILE",
               // Outcomes, timeline entries and a claim's name.
               "PASSED_ON|IN_FLIGHT|STOP_ON_CHAIN|NOT_TAKEN|PROVED_WRONG|WRONG_OR_SILENT",
               "QE_IDENTITY_MATCH"));
