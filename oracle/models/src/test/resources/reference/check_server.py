@@ -3,7 +3,7 @@
 import json
 import tempfile
 import unittest
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import CancelledError, ThreadPoolExecutor
 from pathlib import Path
 
 import torch
@@ -166,6 +166,13 @@ class CheckServer(unittest.TestCase):
         self.assertTrue(torch.equal(passes.recent_states(Text(TOKENS[:9], 8, FLOAT32)), states[0][8:9]))
         self.assertEqual(passes.count, 1)
         self.assertLess(model.weights.read_bytes - before, model.weights.total_bytes)
+
+    def test_a_text_whose_caller_has_left_reads_no_weights(self):
+        model = self.streamed(self.publish("llama"))
+        before = model.weights.read_bytes
+        with self.assertRaises(CancelledError):
+            Passes(model).states(Text(TOKENS, 0, FLOAT32, is_awaited=lambda: False))
+        self.assertEqual(model.weights.read_bytes, before)
 
     def test_a_pass_fails_while_the_weights_are_gone_and_works_again_later(self):
         folder = self.publish("llama")

@@ -184,8 +184,24 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
   @Override
   public void testEngine() {
     ownServer.ifPresent(ReferenceServer::restartIfEnded);
+    if (isReference()) {
+      requireAnnouncedContext();
+    }
     codec.requireListedRenderer();
     requireListedModel();
+  }
+
+  /** A server plans its context at each start, from the memory that is free then. */
+  private void requireAnnouncedContext() {
+    int announced = contextTokens().orElseThrow();
+    int left = engine.currentContextTokens();
+    if (left < announced) {
+      // The next test starts it again, when more memory may be free.
+      ownServer.ifPresent(ReferenceServer::stop);
+      throw new ModelException(
+          "The reference server now has memory for %,d tokens, but this oracle has announced %,d. Free memory, or set its limit."
+              .formatted(left, announced));
+    }
   }
 
   /** Audits an answer, and reports how close it came to failing. */

@@ -36,11 +36,19 @@ public record LongSample(int lines, ReferenceLogits.Sample sample, double noise)
       return new LongSample(
           Integer.parseInt(manifest.calibration().getOrDefault(LINES, "")),
           ReferenceLogits.read(manifest, LOGITS, 1, POSITIONS).samples().getFirst(),
-          Double.parseDouble(manifest.calibration().getOrDefault(NOISE, "")));
+          noiseOf(manifest.calibration()));
     } catch (NumberFormatException e) {
       throw new ModelException(
           "The manifest of " + manifest.name() + " has no valid long sample.", e);
     }
+  }
+
+  /**
+   * The noise among a manifest's entries. NaN, which fails every comparison, if it is not valid.
+   */
+  public static double noiseOf(Map<String, String> entries) {
+    String text = entries.getOrDefault(NOISE, "");
+    return text.matches("\\d{1,9}\\.\\d{1,20}(E-\\d)?") ? Double.parseDouble(text) : Double.NaN;
   }
 
   /** The entries of a manifest's {@code calibration}. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.models.checkpoint.LongSample;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.llama.LogitDistance;
 
@@ -43,6 +44,9 @@ public record Reproduction(
     }
     RatioLimits.of(listed)
         .ifPresent(limits -> problems.addAll(ratioProblems(listed, limits, measured)));
+    if (RatioLimits.of(listed).isEmpty() && listed.bands().size() > 1) {
+      problems.add("Its ratio limits are incomplete.");
+    }
     return new Reproduction(band, distance, measured, problems);
   }
 
@@ -54,15 +58,23 @@ public record Reproduction(
     RatioCalibration measured = calibration.ratios().get();
     RatioLimits own = measured.limits();
     List<String> problems = new ArrayList<>();
-    if (!isNear(limits.noise(), own.noise())) {
+    if (!isNear(limits.noise(), own.noise())
+        || !isNear(
+            LongSample.noiseOf(listed.calibration()), LongSample.noiseOf(measured.sample()))) {
       problems.add("Its usual noise is not that of the published weights.");
     }
-    if (limits.full() > ROOM_MIN * own.full()
-        || limits.reduced() >= RatioCalibration.least(measured.wrong())
+    if (limits.hasReducedTier() != own.hasReducedTier()) {
+      problems.add("Its tiers are not those that the model has room for.");
+    }
+    double nearestWrong = RatioCalibration.least(measured.wrong());
+    double nearestCheaper =
+        own.hasReducedTier() ? RatioCalibration.least(measured.reduced()) : nearestWrong;
+    if (limits.full() > Math.min(ROOM_MIN * own.full(), halfway(own.full(), nearestCheaper))
+        || limits.reduced() > halfway(own.reduced(), nearestWrong)
         || listed.band(RatioLimits.EXCESS) > EXCESS_FACTOR_MAX * measured.excessMax()) {
       problems.add("Its ratio limits are so wide that a cheaper model would pass audits.");
     }
-    if (limits.full() <= RatioCalibration.most(measured.honest())
+    if (limits.full() < halfway(RatioCalibration.most(measured.honest()), own.full())
         || limits.reduced() * ROOM_MIN < own.reduced()
         || listed.band(RatioLimits.EXCESS) * EXCESS_FACTOR_MAX < measured.excessMax()) {
       problems.add("Its ratio limits are so narrow that honest providers would fail audits.");
@@ -73,6 +85,11 @@ public record Reproduction(
               .formatted(listed.band(RatioLimits.CONTEXT), measured.contextTokens()));
     }
     return problems;
+  }
+
+  /** A listed limit must keep half of the room that this measurement would leave. */
+  private static double halfway(double one, double other) {
+    return Math.sqrt(one * other);
   }
 
   private static boolean isNear(double stated, double measured) {

@@ -100,6 +100,11 @@ public final class ReferenceServer implements AutoCloseable {
     return child.process();
   }
 
+  /** Ends the server until the next {@link #restartIfEnded}. */
+  public synchronized void stop() {
+    child.close();
+  }
+
   /** Starts a server that has ended, for example for lack of memory, on the same port. */
   public synchronized void restartIfEnded() {
     if (!closed && !child.process().isAlive()) {

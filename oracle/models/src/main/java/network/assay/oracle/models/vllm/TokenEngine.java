@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
@@ -59,6 +60,11 @@ public final class TokenEngine {
 
   public ServedModel model() {
     return model;
+  }
+
+  /** Asks again, because the server may have restarted. */
+  public int currentContextTokens() {
+    return ServedModel.find(http, Optional.of(model.name()), model.name()).contextTokens();
   }
 
   public String version() {

@@ -32,6 +32,7 @@ class Text:
     tokens: Tokens
     start: int
     precision: str
+    is_awaited: Callable[[], bool] = lambda: True
     states: Future[torch.Tensor] = field(default_factory=Future)
 
     def is_prefix_of(self, other: "Text") -> bool:
@@ -96,7 +97,7 @@ class Passes:
 
     def _work(self) -> None:
         while True:
-            texts = self._collect()
+            texts = awaited(self._collect())
             started = time.monotonic()
             self._run(texts)
             self._quiet_s = max(QUIET_MIN_S, QUIET_SHARE * (time.monotonic() - started))
@@ -178,6 +179,14 @@ class Passes:
             self._recent.append(text)
         while len(self._recent) > 1 and sum(len(each.tokens) for each in self._recent) > self._tokens_max // 2:
             self._recent.popleft()
+
+
+def awaited(texts: list[Text]) -> list[Text]:
+    """Work for a caller that has timed out or restarted would only delay the others."""
+    for text in texts:
+        if not text.is_awaited():
+            text.states.cancel()
+    return [text for text in texts if not text.states.cancelled()]
 
 
 def by_prefix(texts: list[Text]) -> list[list[Text]]:

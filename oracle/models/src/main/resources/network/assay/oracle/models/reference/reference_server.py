@@ -5,9 +5,11 @@ It answers the part of vLLM's token route that audits use, with the additional f
 
 import argparse
 import json
+import select
 import sys
 import threading
 from collections.abc import Iterator
+from concurrent.futures import CancelledError
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from typing import Any
@@ -131,7 +133,14 @@ class Handler(BaseHTTPRequestHandler):
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             self._refuse(400, str(error))
         else:
+            text.is_awaited = self._is_connected
             self._evaluate(text, request["sampling_params"])
+
+    def _is_connected(self) -> bool:
+        """The whole request has been read, so the socket becomes readable only when it is closed."""
+        poll = select.poll()
+        poll.register(self.connection, select.POLLIN)
+        return not poll.poll(0)
 
     def _evaluate(self, text: Text, parameters: Json) -> None:
         evaluator = self.server.evaluator
@@ -140,6 +149,8 @@ class Handler(BaseHTTPRequestHandler):
                 self._send(200, evaluator.score(text, parameters["logprob_token_ids"]))
                 return
             states = evaluator.passes.states(text)
+        except CancelledError:
+            self.close_connection = True
         except Exception as error:
             self._refuse(500, f"The reference server's pass failed: {error}")
         else:

@@ -45,7 +45,7 @@ class RatioCalibrationTest {
             group("FP8", nearestReduced, 4.0),
             group("4-bit", nearestWrong, 20.0),
             4_300,
-            Map.of());
+            Map.of("longNoise", "0.1"));
     Calibration calibration =
         new Calibration(
             "",
@@ -95,9 +95,10 @@ class RatioCalibrationTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ratioFull, 2.2, so wide",
-    "ratioFull, 0.9, so narrow",
-    "ratioReduced, 9.5, so wide",
+    "ratioFull, 1.9, so wide",
+    "ratioFull, 1.1, so narrow",
+    "ratioReduced, 8.5, so wide",
+    "tiers, 1, Its tiers",
     "ratioReduced, 3, so narrow",
     "ratioExcess, 100, so wide",
     "ratioExcess, 1, so narrow",
@@ -112,7 +113,7 @@ class RatioCalibrationTest {
         .isEmpty();
     Map<String, Double> bands = new HashMap<>(measured.manifest().bands());
     bands.put(band, value);
-    Manifest listed = DRAFT.calibrated(bands, Map.of());
+    Manifest listed = DRAFT.calibrated(bands, measured.manifest().calibration());
     assertThat(
             Reproduction.ratioProblems(
                 listed, RatioLimits.of(listed).orElseThrow(), measured.calibration()))
