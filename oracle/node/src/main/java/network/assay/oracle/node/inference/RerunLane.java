@@ -34,7 +34,7 @@ final class RerunLane {
     Semaphore places = new Semaphore(auditsMax);
     repeat(() -> {
       places.acquire(); // The next turn is chosen only when it can start.
-      RerunQueue.Turn turn = queue.take();
+      RerunQueue.Turn turn = queue.take(TokenLimits.REFERENCE_SERVER);
       int together = Math.min(turn.leaves().size(), auditsMax);
       places.acquire(together - 1);
       threads.execute(() -> {

@@ -1,5 +1,6 @@
 package network.assay.oracle.node.inference;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,6 +62,10 @@ public final class RerunQueue {
       return of(response, committedAt, true);
     }
 
+    boolean isCommitted() {
+      return committedAt != Long.MAX_VALUE;
+    }
+
     public Entry inRunOf(InferenceRequest request) {
       Bytes32 shared =
           request
@@ -94,8 +99,17 @@ public final class RerunQueue {
     long usedNanos;
     int running;
 
+    /** Of the running re-runs. */
+    long committedTokens;
+
+    long uncommittedTokens;
+
     Backlog(long usedNanos) {
       this.usedNanos = usedNanos;
+    }
+
+    boolean isIdle() {
+      return running == 0 && waiting.isEmpty();
     }
   }
 
@@ -104,6 +118,9 @@ public final class RerunQueue {
 
   /** The time used by the provider whose turn came last. A new provider starts here. */
   private long levelNanos;
+
+  /** Of the running re-runs of all providers. */
+  private long uncommittedTokens;
 
   /** Adds a re-run, or moves a waiting one forward if it is now committed or accused. */
   public synchronized void add(Address provider, Entry entry) {
@@ -117,48 +134,81 @@ public final class RerunQueue {
   }
 
   /** Waits for the next re-run. {@link #finish} must follow. */
-  public synchronized Turn take() throws InterruptedException {
-    while (backlogs.values().stream().allMatch(each -> each.waiting.isEmpty())) {
-      backlogs.values().removeIf(each -> each.running == 0);
+  public Turn take() throws InterruptedException {
+    return take(TokenLimits.NONE);
+  }
+
+  /** The same, but it passes over providers that have reached a limit. */
+  synchronized Turn take(TokenLimits limits) throws InterruptedException {
+    while (backlogs.values().stream().noneMatch(each -> canStart(each, limits))) {
+      backlogs.values().removeIf(Backlog::isIdle);
       wait();
     }
-    backlogs
-        .values()
-        .removeIf(
-            each -> each.running == 0 && each.waiting.isEmpty() && each.usedNanos <= levelNanos);
+    backlogs.values().removeIf(each -> each.isIdle() && each.usedNanos <= levelNanos);
     Map.Entry<Address, Backlog> next =
         Collections.min(
-            backlogs.entrySet().stream()
-                .filter(each -> !each.getValue().waiting.isEmpty())
-                .toList(),
+            backlogs.entrySet().stream().filter(each -> canStart(each.getValue(), limits)).toList(),
             Map.Entry.comparingByValue(
                 Comparator.comparingInt((Backlog each) -> each.running)
                     .thenComparingLong(each -> each.usedNanos)));
     next.getValue().running++;
     levelNanos = next.getValue().usedNanos;
-    return new Turn(next.getKey(), takeRun(next.getValue().waiting));
+    return new Turn(next.getKey(), takeRun(next.getValue(), limits));
   }
 
-  private static List<Bytes32> takeRun(NavigableSet<Entry> waiting) {
-    Entry first = waiting.getFirst();
-    List<Entry> run =
-        waiting.stream()
-            .takeWhile(each -> each.committedAt() == first.committedAt())
-            .filter(each -> each.run().equals(first.run()))
-            .limit(ConversationTurn.RUN_TURNS_MAX)
-            .toList();
-    run.forEach(waiting::remove);
-    return run.stream()
+  private boolean canStart(Backlog backlog, TokenLimits limits) {
+    return !backlog.waiting.isEmpty() && hasRoom(backlog, backlog.waiting.getFirst(), limits);
+  }
+
+  private boolean hasRoom(Backlog backlog, Entry entry, TokenLimits limits) {
+    return entry.isCommitted()
+        ? backlog.committedTokens < limits.committed()
+        : backlog.uncommittedTokens < limits.uncommitted()
+            && uncommittedTokens < limits.uncommittedTotal();
+  }
+
+  private List<Bytes32> takeRun(Backlog backlog, TokenLimits limits) {
+    List<Entry> taken = new ArrayList<>();
+    for (Entry entry : firstRun(backlog.waiting)) {
+      if (hasRoom(backlog, entry, limits)) {
+        backlog.waiting.remove(entry);
+        count(backlog, entry, entry.tokens());
+        taken.add(entry);
+      }
+    }
+    return taken.stream()
         .sorted(Comparator.comparingLong(Entry::tokens).reversed())
         .map(Entry::leaf)
         .toList();
   }
 
+  private static List<Entry> firstRun(NavigableSet<Entry> waiting) {
+    Entry first = waiting.getFirst();
+    return waiting.stream()
+        .takeWhile(each -> each.committedAt() == first.committedAt())
+        .filter(each -> each.run().equals(first.run()))
+        .limit(ConversationTurn.RUN_TURNS_MAX)
+        .toList();
+  }
+
+  private void count(Backlog backlog, Entry entry, long tokens) {
+    if (entry.isCommitted()) {
+      backlog.committedTokens += tokens;
+    } else {
+      backlog.uncommittedTokens += tokens;
+      uncommittedTokens += tokens;
+    }
+  }
+
   public synchronized void finish(Turn turn, long tookNanos) {
-    turn.leaves().forEach(unfinished::remove);
     Backlog backlog = Objects.requireNonNull(backlogs.get(turn.provider()));
+    for (Bytes32 leaf : turn.leaves()) {
+      Entry entry = Objects.requireNonNull(unfinished.remove(leaf));
+      count(backlog, entry, -entry.tokens());
+    }
     backlog.usedNanos += tookNanos;
     backlog.running--;
+    notifyAll();
   }
 
   /** The re-runs that wait or run. */
