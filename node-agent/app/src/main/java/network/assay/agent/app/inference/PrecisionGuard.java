@@ -3,7 +3,7 @@ package network.assay.agent.app.inference;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
-import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.PrecisionWarning;
 import network.assay.oracle.inference.manifest.RatioLimits;
@@ -41,7 +41,10 @@ final class PrecisionGuard {
 
   void refresh(Claims claims) {
     List<Runnable> counts =
-        guarded().stream().map(model -> atRisk.count(model.id(), claims)).toList();
+        guarded().stream()
+            .map(model ->
+                atRisk.count(model.id(), claims, request -> canUseAllowance(model, request)))
+            .toList();
     if (!counts.isEmpty() && warnings.askOracles()) {
       counts.forEach(Runnable::run);
     }
@@ -92,11 +95,18 @@ final class PrecisionGuard {
    *
    * @throws RequestRefused if there is none
    */
-  SalesAtRisk.Hold hold(HostedModel model, InferenceRules asked, BigInteger costMax) {
+  SalesAtRisk.Hold hold(HostedModel model, InferenceRequest request, BigInteger costMax) {
+    return applies(model) && canUseAllowance(model, request)
+        ? atRisk.hold(model.id(), costMax)
+        : () -> {};
+  }
+
+  /** Only an answer at {@code full} that oracles may draw at random can become a strike. */
+  private static boolean canUseAllowance(HostedModel model, InferenceRequest request) {
     boolean reduced =
-        asked.tier() == InferenceTier.REDUCED
+        request.rules().tier() == InferenceTier.REDUCED
             && model.ratioLimits().filter(RatioLimits::hasReducedTier).isPresent();
-    return applies(model) && !reduced ? atRisk.hold(model.id(), costMax) : () -> {};
+    return !reduced && !request.auditRequested() && !request.sealed();
   }
 
   /** Whether windows should close early, because a commit takes most answers out of the risk. */

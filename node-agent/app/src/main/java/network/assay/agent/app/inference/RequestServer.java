@@ -188,7 +188,7 @@ final class RequestServer {
             .map(_ -> new TurnBilling(model, call, payload, context.monotonicMs()));
     try (SessionBudgets.Reservation reservation =
             budgets.reserve(call.request().session(), call.session().budget(), priced.costMax());
-        SalesAtRisk.Hold risk = guard.hold(model, call.request().rules(), priced.costMax())) {
+        SalesAtRisk.Hold risk = guard.hold(model, call.request(), priced.costMax())) {
       Answer generated =
           confidential(
               call,

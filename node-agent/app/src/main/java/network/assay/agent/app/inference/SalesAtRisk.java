@@ -5,9 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.WarningRules;
 
 /**
@@ -86,19 +89,25 @@ final class SalesAtRisk {
    * Counts what is at risk now. The count applies when the result is run, which must wait until the
    * oracles have been asked for warnings: a released answer may have used the allowance.
    */
-  Runnable count(Bytes32 model, Claims claims) {
+  Runnable count(Bytes32 model, Claims claims, Predicate<InferenceRequest> canUseAllowance) {
     BigInteger sold = soldSoFar(model);
+    Function<List<ServedResponse>, BigInteger> weigh = some -> weigh(some, canUseAllowance);
     // In this order, a response that moves into a window is counted twice instead of never.
     BigInteger unclaimed =
-        weigh(
+        weigh.apply(
             context.journal().unclaimed().stream()
                 .filter(served -> served.session().model().equals(model))
                 .toList());
-    BigInteger offset = unclaimed.add(claims.atRisk(model, this::weigh)).subtract(sold);
+    BigInteger offset = unclaimed.add(claims.atRisk(model, weigh)).subtract(sold);
     return () ->
         change(() -> {
-          tally(model).offset = offset;
-          tally(model).counted = true;
+          Tally tally = tally(model);
+          if (!tally.counted) {
+            // Unclaimed sales from before a restart bring the next flush nearer too.
+            tally.soldAtFlush = tally.soldAtFlush.subtract(unclaimed);
+          }
+          tally.offset = offset;
+          tally.counted = true;
         });
   }
 
@@ -106,8 +115,9 @@ final class SalesAtRisk {
     return tally(model).sold;
   }
 
-  private BigInteger weigh(List<ServedResponse> responses) {
+  private BigInteger weigh(List<ServedResponse> responses, Predicate<InferenceRequest> counts) {
     return responses.stream()
+        .filter(served -> counts.test(served.request()))
         .map(served -> rules.weight(served.response().amount()))
         .reduce(BigInteger.ZERO, BigInteger::add);
   }

@@ -8,12 +8,14 @@ import java.util.Optional;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.PrecisionWarning;
 import network.assay.contracts.protocol.inference.WarningRules;
 import network.assay.contracts.wire.FailedAudit;
+import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
@@ -115,6 +117,20 @@ class PrecisionGuardTest extends ProviderTestBase {
     market.commitsFail = false;
     Provider.until(
         "a sale after the early commit", () -> provider.ask(session, "hi").last().hasResult());
+  }
+
+  @Test
+  void requestedAuditsTakeNoRoomAlsoAfterARestart() {
+    market.commitsFail = true;
+    start(true);
+    InferenceSession session = provider.open(10_000);
+    for (int i = 0; i < 6; i++) {
+      InferenceCall audited = provider.call(session, "hi", InferenceRequest.AUDIT);
+      assertThat(coordinator.send(audited).last().hasResult()).isTrue();
+    }
+    provider.kill();
+    provider.start();
+    assertThat(provider.ask(session, "hi").last().hasResult()).isTrue();
   }
 
   @Test
