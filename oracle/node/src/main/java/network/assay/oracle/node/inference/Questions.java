@@ -79,8 +79,9 @@ public final class Questions implements AutoCloseable {
   /** Questions that can be answered come first, so that cheap refunds cannot crowd them out. */
   private void follow(List<AnswerCalls.Asked> open) {
     Map<Bytes32, AnswerCalls.Asked> wanted = new LinkedHashMap<>();
+    long nowS = context.view().nowS();
     open.stream()
-        .sorted(Comparator.comparing(each -> !isAnswerable(each)))
+        .sorted(Comparator.comparing(each -> !isAnswerable(each, nowS, context.auditors())))
         .limit(OPEN_MAX)
         .forEach(each -> wanted.put(each.id(), each));
     for (Bytes32 id : Set.copyOf(runs.keySet())) {
@@ -92,10 +93,9 @@ public final class Questions implements AutoCloseable {
   }
 
   /** An engine that audits in slow passes cannot generate an answer token by token. */
-  private boolean isAnswerable(AnswerCalls.Asked asked) {
-    return context.view().nowS() <= asked.deadlineS()
-        && context
-            .auditors()
+  static boolean isAnswerable(AnswerCalls.Asked asked, long nowS, Auditors auditors) {
+    return nowS <= asked.deadlineS()
+        && auditors
             .find(asked.question().model())
             .filter(auditor -> auditor.auditsInOnePass().isEmpty())
             .isPresent();
