@@ -73,7 +73,7 @@ public final class ForwardedPayments {
    * reorganisation has undone the payment behind it, and would then move a second payer's money.
    *
    * @param needsDeployment whether the simulation first deploys the payer's wallet. The coordinator
-   *     pays for that, so such a payer must claim the address before
+   *     pays for that, so such a payer reserves the address until the simulation has ended
    * @param simulation why the token would refuse the transfer
    * @throws Unpaid if the payer has not paid and cannot pay
    */
@@ -82,15 +82,23 @@ public final class ForwardedPayments {
       boolean needsDeployment,
       Supplier<Optional<Fault>> simulation,
       LongSupplier clockS) {
-    Address address = purchase.forwarding().address();
-    if (needsDeployment) {
-      requireUnexpired(purchase, clockS.getAsLong());
-      if (!claims.claim(address, purchase.payer())) {
-        return Admission.TAKEN;
-      }
+    if (!needsDeployment) {
+      return decide(purchase, simulation.get(), clockS.getAsLong());
     }
-    Optional<Fault> revert = simulation.get();
-    long nowS = clockS.getAsLong();
+    requireUnexpired(purchase, clockS.getAsLong());
+    Address address = purchase.forwarding().address();
+    if (!claims.reserve(address, purchase.payer())) {
+      return Admission.TAKEN;
+    }
+    try {
+      return decide(purchase, simulation.get(), clockS.getAsLong());
+    } finally {
+      claims.release(address, purchase.payer());
+    }
+  }
+
+  private Admission decide(Purchase purchase, Optional<Fault> revert, long nowS) {
+    Address address = purchase.forwarding().address();
     // The time limit also bounds the logs that a request can make the coordinator read.
     if (nowS <= purchase.refundableAt() + SIGNATURE_S && isWaiting(purchase)) {
       // Another wallet's claim must not lock money that is there already.
