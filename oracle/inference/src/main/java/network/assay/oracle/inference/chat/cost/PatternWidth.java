@@ -37,11 +37,20 @@ final class PatternWidth {
   /** This many readings of a counted position stand for any larger number. */
   private static final int MANY = 3;
 
+  /** An ordinary text has a space after about this many characters. */
+  private static final int WORD_CHARACTERS = 6;
+
+  /** A text that cannot be longer, such as a name, has few spaces and ends after a few tokens. */
+  private static final int SHORT_TEXT_CHARACTERS = 128;
+
   private final List<Position> positions = new ArrayList<>();
   private final List<List<Integer>> successors = new ArrayList<>();
 
   /** The positions that can follow something other than a delimiter. */
   private final BitSet undelimited = new BitSet();
+
+  /** The positions that can follow the space after a word. */
+  private final BitSet afterWord = new BitSet();
 
   private long stepsLeft = STEPS_MAX;
 
@@ -117,9 +126,20 @@ final class PatternWidth {
     positions.clear();
     successors.clear();
     undelimited.clear();
+    afterWord.clear();
     List<Integer> start = build(pattern.regex(), new Context(pattern.isAutomaton(), 0)).first();
+    if (pattern.regex().longest() > SHORT_TEXT_CHARACTERS) {
+      findWordEnds();
+    }
     return search(start, pattern.isAutomaton())
         .orElseGet(() -> pattern.isAutomaton() ? widthOfAllPositions() : Width.UNBOUNDED);
+  }
+
+  /** A space after a delimiter, as in ": ", is as rare as that delimiter. */
+  private void findWordEnds() {
+    undelimited.stream()
+        .filter(at -> charactersAt(at).contains(' '))
+        .forEach(at -> successors.get(at).forEach(afterWord::set));
   }
 
   /** Ignores delimiters, because {@link #link} records nothing once the allowance is spent. */
@@ -154,11 +174,17 @@ final class PatternWidth {
       Position position = positions.get(count.getKey());
       int most =
           position.isCounted && count.getValue() == MANY ? position.readingsMax : count.getValue();
-      boolean isDelimited = position.isCounted && !undelimited.get(count.getKey());
-      usual = usual.plus(isDelimited ? 1 : most, position.maskUs);
+      usual = usual.plus(usualReadings(count.getKey(), most), position.maskUs);
       worst = worst.plus(most, position.maskUs);
     }
     return new Width(usual, worst);
+  }
+
+  private int usualReadings(int at, int most) {
+    if (!positions.get(at).isCounted || undelimited.get(at)) {
+      return most;
+    }
+    return afterWord.get(at) ? Math.ceilDiv(most, WORD_CHARACTERS) : 1;
   }
 
   private static SortedMap<Integer, Integer> counts(Stream<Integer> readings) {

@@ -27,7 +27,8 @@ sealed interface Regex {
     };
   }
 
-  private double longest() {
+  /** The length of the longest match. It can be infinite. */
+  default double longest() {
     return switch (this) {
       case Step _ -> 1;
       case Sequence(List<Regex> parts) -> parts.stream().mapToDouble(Regex::longest).sum();
