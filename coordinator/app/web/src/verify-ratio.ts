@@ -4,17 +4,21 @@ import type { Ratio } from "./protocol/inference-receipt";
 const TOKENS_FOR_8_BITS = 64;
 const TOKENS_FOR_4_BITS = 16;
 const REDUCED_TIER = 2;
+const FOUR_BITS = "weights reduced to 4 bits";
 
 /** From the model's manifest. */
 export interface RatioLimits {
   full: number;
   reduced: number;
   hasReducedTier: boolean;
+  /** The less precise set-ups that calibration has measured, as plain and bounded text. May be empty. */
+  reducedSetups: string;
 }
 
 function rulesOut({ value, tokens }: Ratio, limits: RatioLimits): string {
-  if (limits.hasReducedTier && value <= limits.full && tokens >= TOKENS_FOR_8_BITS) return "weights reduced to 8 bits or fewer, and an FP8 cache";
-  return value <= limits.reduced && tokens >= TOKENS_FOR_4_BITS ? "weights reduced to 4 bits" : "";
+  const isMeasured = limits.hasReducedTier && limits.reducedSetups;
+  if (isMeasured && value <= limits.full && tokens >= TOKENS_FOR_8_BITS) return `${FOUR_BITS}, and the measured set-ups (${limits.reducedSetups})`;
+  return value <= limits.reduced && tokens >= TOKENS_FOR_4_BITS ? FOUR_BITS : "";
 }
 
 function conclusion(ratio: Ratio, limits: RatioLimits, flags: number, passed: boolean): string {

@@ -32,6 +32,7 @@ import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.RatioLimits;
 import network.assay.oracle.inference.manifest.RatioReading;
+import network.assay.oracle.inference.manifest.ReducedSetups;
 import network.assay.oracle.verify.receipt.ReceiptVerdict.Check;
 
 /** What {@code assay verify} finds in an inference receipt, and how it says so. */
@@ -41,6 +42,7 @@ final class InferenceVerdict {
   private final InferenceReceipt receipt;
   private Optional<String> rulesOut = Optional.empty();
   private Optional<RatioLimits> limits = Optional.empty();
+  private ReducedSetups reduced = ReducedSetups.NONE;
   private final List<Check> checks = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
 
@@ -164,6 +166,7 @@ final class InferenceVerdict {
     }
     rulesOut = facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty());
     limits = facts.model().flatMap(RatioLimits::of);
+    reduced = facts.model().map(ReducedSetups::of).orElse(ReducedSetups.NONE);
     audit = facts.failed() ? Optional.of(AuditState.FAILED) : signedOutcome();
     if (facts.failed()) {
       checks.add(new Check("audit", false, cause(facts.failure())));
@@ -191,6 +194,7 @@ final class InferenceVerdict {
                 new RatioReading(
                     ratio,
                     limits,
+                    reduced,
                     receipt.tier(),
                     state == AuditState.PASSED && receipt.audit().isPassedByAll())));
   }

@@ -36,6 +36,7 @@ import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.manifest.ReducedSetups;
 import network.assay.oracle.tools.InferenceVerdict.ChainFacts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,7 +195,7 @@ class InferenceVerdictTest {
             Map.of(),
             Map.of(),
             new RatioLimits(0.1, 1.6, 5.5, true).toBands(),
-            Map.of());
+            Map.of(ReducedSetups.ENTRY, "FP8 weights"));
     var facts = new ChainFacts(true, List.of(ORACLE.address()), failure, Optional.of(model));
     return InferenceVerdict.of(receipt, Optional.of(book(MARKET)), Optional.of(_ -> facts))
         .toJson()
@@ -207,7 +208,10 @@ class InferenceVerdictTest {
 
     assertThat(verify(receipt.toJson(), MARKET)).isZero();
     assertThat(out.toString()).contains("Over 80 tokens", "1.04 times").doesNotContain("bits");
-    assertThat(withLimits(receipt, 0)).contains("limit=1.6", "rulesOut=weights reduced to 8 bits");
+    assertThat(withLimits(receipt, 0))
+        .contains(
+            "limit=1.6",
+            "rulesOut=weights reduced to 4 bits, and the measured set-ups (FP8 weights)");
     assertThat(withLimits(receipt, AuditFailure.SAMPLED)).doesNotContain("rulesOut");
   }
 

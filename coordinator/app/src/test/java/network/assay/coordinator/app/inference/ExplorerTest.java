@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import network.assay.contracts.client.assay.InferenceState;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -20,6 +21,7 @@ import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.manifest.ReducedSetups;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -126,7 +128,7 @@ class ExplorerTest extends RigTest {
       audit(coarse, AuditResult.FAILED, 3_000);
 
       assertThat(open("/explorer/receipts/" + precise.id()).raw().body())
-          .contains("1.04 times", "rules out weights reduced to 8 bits", ">1.040<");
+          .contains("1.04 times", "the measured set-ups (FP8 weights)", ">1.040<");
       assertThat(open("/explorer/receipts/" + coarse.id()).raw().body())
           .contains("3.00 times", "less precise")
           .doesNotContain("rules out");
@@ -135,7 +137,10 @@ class ExplorerTest extends RigTest {
               "Precision", EchoWorkload.NAME, ">full<", ">1.60<", "tag bad", ">3.00<", ">1.04<");
       assertThat(open("/verify").raw().body())
           .containsSubsequence(
-              EchoWorkload.MODEL.id().hex(), "full&quot;:1.6", "hasReducedTier&quot;:true");
+              EchoWorkload.MODEL.id().hex(),
+              "full&quot;:1.6",
+              "hasReducedTier&quot;:true",
+              "reducedSetups&quot;:&quot;FP8 weights");
     } finally {
       list(EchoWorkload.MODEL);
     }
@@ -160,7 +165,7 @@ class ExplorerTest extends RigTest {
             old.files(),
             old.settings(),
             new RatioLimits(0.1, 1.6, 5.5, true).toBands(),
-            old.calibration()),
+            Map.of(ReducedSetups.ENTRY, "FP8 weights")),
         true);
   }
 

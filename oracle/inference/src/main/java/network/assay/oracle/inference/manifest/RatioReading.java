@@ -15,19 +15,27 @@ import network.assay.contracts.protocol.inference.InferenceTier;
  *     another check.
  */
 public record RatioReading(
-    AuditRatio ratio, Optional<RatioLimits> limits, InferenceTier tier, boolean passed) {
+    AuditRatio ratio,
+    Optional<RatioLimits> limits,
+    ReducedSetups reduced,
+    InferenceTier tier,
+    boolean passed) {
   /** With fewer tokens, the ratios of 8-bit weights overlap those of BF16. */
   public static final int TOKENS_FOR_8_BITS = 64;
 
   private static final int TOKENS_FOR_4_BITS = 16;
+  private static final String FOUR_BITS = "weights reduced to 4 bits";
 
   /** Empty if the receipt has no ratio. */
-  public static Optional<RatioReading> of(InferenceReceipt receipt, Optional<RatioLimits> limits) {
+  public static Optional<RatioReading> of(InferenceReceipt receipt, Optional<Manifest> model) {
+    Optional<RatioLimits> limits = model.flatMap(RatioLimits::of);
+    ReducedSetups reduced = model.map(ReducedSetups::of).orElse(ReducedSetups.NONE);
     return receipt
         .audit()
         .highestRatio()
         .map(ratio ->
-            new RatioReading(ratio, limits, receipt.tier(), receipt.audit().isPassedByAll()));
+            new RatioReading(
+                ratio, limits, reduced, receipt.tier(), receipt.audit().isPassedByAll()));
   }
 
   /**
@@ -45,10 +53,11 @@ public record RatioReading(
       return Optional.empty();
     }
     RatioLimits known = limits.get();
-    if (known.hasReducedTier() && value() <= known.full() && ratio.tokens() >= TOKENS_FOR_8_BITS) {
-      return Optional.of("weights reduced to 8 bits or fewer, and an FP8 cache");
+    boolean isMeasured = known.hasReducedTier() && !reduced.names().isEmpty();
+    if (isMeasured && value() <= known.full() && ratio.tokens() >= TOKENS_FOR_8_BITS) {
+      return Optional.of(FOUR_BITS + ", and the measured set-ups (" + reduced.text() + ")");
     }
-    return Optional.of("weights reduced to 4 bits")
+    return Optional.of(FOUR_BITS)
         .filter(_ -> value() <= known.reduced() && ratio.tokens() >= TOKENS_FOR_4_BITS);
   }
 

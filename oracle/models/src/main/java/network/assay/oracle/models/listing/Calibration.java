@@ -15,6 +15,7 @@ import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.manifest.ReducedSetups;
 import network.assay.oracle.models.checkpoint.ReferenceLogits;
 import network.assay.oracle.models.llama.LogitDistance;
 
@@ -191,6 +192,9 @@ public record Calibration(
     ratios.ifPresent(measured -> {
       bands.putAll(measured.bands());
       method.putAll(measured.sample());
+      List<String> names =
+          measured.reduced().stream().map(RatioCalibration.Ratios::engine).toList();
+      method.put(ReducedSetups.ENTRY, new ReducedSetups(names).text());
     });
     return draft.calibrated(bands, method);
   }

@@ -12,7 +12,9 @@ import network.assay.coordinator.app.inference.InferenceModule;
 import network.assay.coordinator.app.web.PageFormats;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.RatioLimits;
+import network.assay.oracle.inference.manifest.ReducedSetups;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -56,13 +58,25 @@ public record ListedModels(List<ListedModel> listed) {
     return ratioLimits(id).map(limits -> limits.of(tier)).orElse(null);
   }
 
+  /** RatioLimits of verify-ratio.ts. */
+  record ShownLimits(double full, double reduced, boolean hasReducedTier, String reducedSetups) {
+    static ShownLimits of(RatioLimits limits, Manifest manifest) {
+      return new ShownLimits(
+          limits.full(),
+          limits.reduced(),
+          limits.hasReducedTier(),
+          ReducedSetups.of(manifest).text());
+    }
+  }
+
   /** The ratio limits by model id, for the Verify page, which sends no request of its own. */
   public String ratioLimitsJson() {
-    Map<String, RatioLimits> byId = new LinkedHashMap<>();
+    Map<String, ShownLimits> byId = new LinkedHashMap<>();
     listed.stream()
         .flatMap(model ->
             RatioLimits.of(model.manifest())
-                .map(limits -> Map.entry(model.id().hex(), limits))
+                .map(
+                    limits -> Map.entry(model.id().hex(), ShownLimits.of(limits, model.manifest())))
                 .stream())
         .limit(LIMITS_SHOWN)
         .forEach(each -> byId.put(each.getKey(), each.getValue()));

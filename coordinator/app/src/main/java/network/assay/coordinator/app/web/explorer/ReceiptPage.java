@@ -14,6 +14,7 @@ import network.assay.coordinator.app.explorer.ResponseTrail;
 import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.figures.MarketEventKind;
 import network.assay.coordinator.app.inference.InferenceModule;
+import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.manifest.RatioReading;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
@@ -51,7 +52,9 @@ public class ReceiptPage {
       Optional<RatioReading> ratio =
           RatioReading.of(
               receipt.get(),
-              ListedModels.of(inference).ratioLimits(receipt.get().session().model()));
+              ListedModels.of(inference)
+                  .find(receipt.get().session().model())
+                  .map(ListedModel::manifest));
       List<TimelineStep> steps = steps(receipt.get(), trail.get());
       boolean lessPrecise = ratio.filter(RatioReading::isLessPrecise).isPresent();
       model.addAttribute("ratio", ratio.map(RatioReading::describe).orElse(null));
