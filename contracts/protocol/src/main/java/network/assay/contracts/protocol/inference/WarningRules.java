@@ -20,8 +20,11 @@ public record WarningRules(BigInteger bond) {
 
   private static final BigInteger ALLOWANCE_FACTOR = BigInteger.valueOf(4);
 
-  /** Bounds how many answers an oracle stores for a provider. */
-  private static final BigInteger LIGHTEST_PARTS = BigInteger.valueOf(1_000);
+  /**
+   * Bounds how many answers an oracle stores for a provider. A higher least weight would let tiny
+   * answers provoke a warning, or use up a device's allowance, for a fraction of the price.
+   */
+  private static final BigInteger LIGHTEST_PARTS = BigInteger.valueOf(20_000);
 
   /** The weight at which a warning is due: the price whose forfeit is a whole cover. */
   public BigInteger threshold() {

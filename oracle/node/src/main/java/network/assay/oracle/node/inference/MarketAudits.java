@@ -34,7 +34,7 @@ final class MarketAudits {
     openings = new Openings(context);
     reruns = new Reruns(context, openings);
     passes = new Passes(context);
-    warnings = new Warnings(context, clock);
+    warnings = new Warnings(context, openings, clock);
     warningVotes = new WarningVotes(context, warnings, peers);
     Ballot.Voters voters =
         (oracle, accusation) ->

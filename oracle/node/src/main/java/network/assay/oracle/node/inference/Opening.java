@@ -1,7 +1,11 @@
 package network.assay.oracle.node.inference;
 
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
+import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -34,6 +38,20 @@ record Opening(Claim claim, ResponseOpening message) {
         Payload.parse(message.getPayload().toByteArray()),
         message.getOutput().toByteArray(),
         message.getTranscript().toByteArray());
+  }
+
+  /**
+   * Identifies the prompt by its tokens, which many spellings of a request share. Empty if the
+   * transcript is not that of a chat.
+   */
+  Optional<Long> promptId() {
+    return Transcript.decode(message.getTranscript().toByteArray()).map(each -> id(each.prompt()));
+  }
+
+  private static long id(int[] tokens) {
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * tokens.length);
+    bytes.asIntBuffer().put(tokens);
+    return ByteBuffer.wrap(Keccak.hash(bytes.array()).toArray()).getLong() >>> 1;
   }
 
   /** The exact checks. */

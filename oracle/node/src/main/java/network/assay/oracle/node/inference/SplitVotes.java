@@ -48,7 +48,8 @@ final class SplitVotes {
   /**
    * Does not wait: it asks the other members in the background, and the accuser asks again.
    *
-   * @param accusation with the f+1 votes for {@code supported}, and the opening if there is one
+   * @param accusation built by this oracle, so that no honest member refuses it. It has the f+1
+   *     votes for {@code supported}, and the opening if there is one.
    */
   boolean isFinal(Claim claim, Accusation accusation, AuditFailure supported) {
     long nowS = context.view().nowS();

@@ -30,10 +30,11 @@ public final class Strikes {
   /**
    * An answer at {@code full} that failed its re-run.
    *
+   * @param promptId equal for prompts with the same tokens
    * @param sampled whether it was drawn at random, and its consumer did not request the audit
    */
   public record Failed(
-      Bytes32 request, long promptTag, BigInteger amount, long issuedAtS, boolean sampled) {}
+      Bytes32 request, long promptId, BigInteger amount, long issuedAtS, boolean sampled) {}
 
   private final WarningRules rules;
   private final InferenceParams params;
@@ -78,8 +79,8 @@ public final class Strikes {
     if (usesAllowance && excused.add(weight).compareTo(rules.allowance()) > 0) {
       return beyondAllowance(nowS);
     }
-    if (usesAllowance || !prompts.contains(answer.promptTag())) {
-      Strike strike = new Strike(answer.request(), answer.promptTag(), weight, nowS, usesAllowance);
+    if (usesAllowance || !prompts.contains(answer.promptId())) {
+      Strike strike = new Strike(answer.request(), answer.promptId(), weight, nowS, usesAllowance);
       store.accept(strike);
       add(strike);
     }
@@ -113,7 +114,7 @@ public final class Strikes {
     if (strike.excused()) {
       excused = excused.add(strike.weight());
     } else {
-      prompts.add(strike.promptTag());
+      prompts.add(strike.promptId());
       counted = counted.add(strike.weight());
       lastCountedS = strike.atS();
     }
@@ -124,7 +125,7 @@ public final class Strikes {
     if (strike.excused()) {
       excused = excused.subtract(strike.weight());
     } else {
-      prompts.remove(strike.promptTag());
+      prompts.remove(strike.promptId());
       counted = counted.subtract(strike.weight());
     }
   }

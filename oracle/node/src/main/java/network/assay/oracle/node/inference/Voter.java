@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceWindow;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
@@ -54,7 +55,7 @@ final class Voter {
   }
 
   AccusationAnswer vote(Accusation accusation) {
-    AccusationAnswer answer = judge(accusation);
+    AccusationAnswer answer = judge(Accusations.checked(context.domain(), accusation));
     if (answer.hasFailure()) {
       debts.watch(context.view().provider(Claim.of(accusation.getEntry()).session().device()));
     }
@@ -63,7 +64,7 @@ final class Voter {
 
   private AccusationAnswer judge(Accusation accusation) {
     InferenceWindow window = InferenceWindow.fromWords(accusation.getWindow().toByteArray());
-    Claim claim = Claim.parse(context.domain(), accusation.getEntry());
+    Claim claim = Claim.of(accusation.getEntry());
     List<Bytes32> path = Messages.hashes(accusation.getPathList());
     if (!new Market.Proof(window, claim.response(), accusation.getIndex(), path).holds()) {
       throw Refusal.invalid("NOT_IN_WINDOW", "The Merkle path does not lead to the window's root.");
@@ -145,12 +146,35 @@ final class Voter {
     }
     Verdict verdict = held.get().verdict();
     AccusationAnswer answer =
-        verdict.equals(Verdict.PENDING) && !canRun(claim)
+        needsVotes(window, claim, verdict)
             ? endorse(window, claim, accusation)
             : onOpened(window, claim, verdict, sampling, seed);
     return accusation.hasOpening()
         ? answer
         : answer.toBuilder().setOpening(openings.load(leaf).orElseThrow().message()).build();
+  }
+
+  /** Once the vote is overdue, a pass is final, so that an unsupported accusation ends. */
+  private boolean needsVotes(Bytes32 window, Claim claim, Verdict verdict) {
+    if (verdict.equals(Verdict.PENDING)) {
+      return !canRun(claim);
+    }
+    return verdict.outcome() == AuditResult.PASSED
+        && defersToRatios(claim)
+        && !context.view().isVoteOverdue(context.view().window(window));
+  }
+
+  /**
+   * The band passes less precise answers. A warned provider could otherwise avoid every penalty by
+   * selling under rules that an oracle without a reference server re-runs.
+   */
+  private boolean defersToRatios(Claim claim) {
+    return warnings.isWarned(claim)
+        && context
+            .auditors()
+            .find(claim.session().model())
+            .filter(auditor -> auditor.rules() < InferenceRules.RATIOS)
+            .isPresent();
   }
 
   private AccusationAnswer onOpened(
@@ -200,7 +224,8 @@ final class Voter {
   /**
    * One honest oracle's false failure and f faulty votes must not cost an honest provider a
    * penalty. An oracle with the model therefore signs one only if the response has failed its own
-   * re-run, however late that is. After any other result it signs a refund.
+   * re-run, however late that is. After any other result it signs a refund, unless it {@link
+   * #defersToRatios}.
    */
   private AccusationAnswer onOverdue(
       Bytes32 window, Claim claim, Accusation accusation, AuditFailure supported) {
@@ -220,8 +245,11 @@ final class Voter {
     }
     boolean objects =
         consequence == Strikes.Consequence.REFUND
-            || (!own.equals(Verdict.PENDING) && own.outcome() != AuditResult.FAILED);
-    boolean refunds = objects || splits.isFinal(claim, withOpening(accusation, leaf), supported);
+            || (!own.equals(Verdict.PENDING)
+                && own.outcome() != AuditResult.FAILED
+                && !defersToRatios(claim));
+    boolean refunds =
+        objects || splits.isFinal(claim, ownAccusation(claim, accusation, supported), supported);
     return signed(refunds ? failures(window, claim).refundOnly() : supported);
   }
 
@@ -240,17 +268,26 @@ final class Voter {
             .samples(Wire.bytes32(accusation.getSeed()), claim.request(), claim.response());
   }
 
-  private Accusation withOpening(Accusation accusation, Bytes32 leaf) {
-    return openings
-        .load(leaf)
-        .map(opening -> accusation.toBuilder().setOpening(opening.message()).build())
-        .orElse(accusation);
+  /** The checked accusation, with nothing that its accuser could choose to make members refuse. */
+  private Accusation ownAccusation(Claim claim, Accusation checked, AuditFailure supported) {
+    InferenceState.Window state = context.view().window(supported.window());
+    boolean _ = context.view().learn(state, Messages.hashes(checked.getSeedHashesList()));
+    long epoch = InferenceWindow.fromWords(checked.getWindow().toByteArray()).epoch();
+    int members = context.chain().committee(epoch).n();
+    Accusation.Builder own =
+        checked.toBuilder()
+            .clearSeedHashes()
+            .addAllSeedHashes(Messages.bytes(context.view().seedHashes(supported.window(), state)))
+            .clearVotes()
+            .addAllVotes(checked.getVotesList().stream().limit(members).toList());
+    openings.load(claim.response().leaf()).ifPresent(held -> own.setOpening(held.message()));
+    return own.build();
   }
 
   private AccusationAnswer endorse(Bytes32 window, Claim claim, Accusation accusation) {
     return supported(window, claim, accusation)
         .map(this::signed)
-        .orElseGet(() -> pending("This oracle cannot re-run the response, and needs f+1 votes."));
+        .orElseGet(() -> pending("This oracle cannot judge the response, and needs f+1 votes."));
   }
 
   /**

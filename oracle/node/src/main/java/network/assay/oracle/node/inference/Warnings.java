@@ -28,12 +28,14 @@ final class Warnings {
   private static final Logger LOG = LoggerFactory.getLogger(Warnings.class);
 
   private final AuditContext context;
+  private final Openings openings;
   private final InstantSource clock;
   private final Map<Seller, Strikes> strikes = new HashMap<>();
   private final Map<Seller, SignedWarning> held = new ConcurrentHashMap<>();
   private final AtomicBoolean changed = new AtomicBoolean();
 
-  Warnings(AuditContext context, InstantSource clock) {
+  Warnings(AuditContext context, Openings openings, InstantSource clock) {
+    this.openings = openings;
     this.context = context;
     this.clock = clock;
     Address market = context.domain().verifyingContract();
@@ -63,6 +65,15 @@ final class Warnings {
     return new Seller(context.domain().verifyingContract(), provider, model);
   }
 
+  private Seller sellerOf(Claim claim) {
+    return seller(context.view().provider(claim.session().device()), claim.session().model());
+  }
+
+  /** Whether the response's provider has a signed warning for its model. */
+  boolean isWarned(Claim claim) {
+    return held.containsKey(sellerOf(claim));
+  }
+
   /**
    * Whether a verdict matters for a warning. A wrong answer does too, because other oracles may
    * find it only less precise. The market of release 0.2.0 cannot refund without a penalty.
@@ -85,14 +96,17 @@ final class Warnings {
       return Strikes.Consequence.PENALTY;
     }
     InferenceRequest request = claim.request();
-    Seller seller =
-        seller(context.view().provider(claim.session().device()), claim.session().model());
+    long promptId =
+        openings
+            .load(claim.response().leaf())
+            .flatMap(Opening::promptId)
+            .orElse(verdict.promptTag());
     Strikes.Consequence found =
         judge(
-            seller,
+            sellerOf(claim),
             new Strikes.Failed(
                 claim.id(),
-                verdict.promptTag(),
+                promptId,
                 claim.response().amount(),
                 request.issuedAt(),
                 sampled && !request.auditRequested()));

@@ -25,7 +25,7 @@ public final class WarningStore {
    * @param excused whether it uses the allowance; otherwise it counts towards a warning
    */
   public record Strike(
-      Bytes32 request, long promptTag, BigInteger weight, long atS, boolean excused) {}
+      Bytes32 request, long promptId, BigInteger weight, long atS, boolean excused) {}
 
   /**
    * A warning with 2f+1 signatures.
@@ -55,7 +55,7 @@ public final class WarningStore {
             seller.market(),
             seller.provider(),
             seller.model(),
-            strike.promptTag(),
+            strike.promptId(),
             strike.weight().toString(),
             strike.atS(),
             strike.excused())

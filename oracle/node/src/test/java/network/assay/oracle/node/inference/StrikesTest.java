@@ -62,6 +62,12 @@ class StrikesTest {
   }
 
   @Test
+  void tinyAnswersWeighOnlyTheirPrice() {
+    BigInteger price = BigInteger.valueOf(30);
+    assertThat(new WarningRules(BigInteger.valueOf(100_000_000)).weight(price)).isEqualTo(price);
+  }
+
+  @Test
   void beyondTheAllowanceAVoteWaitsForTheWarningAndWithoutOneRefunds() {
     assertThat(sample(7, 500)).containsOnly(REFUND);
     assertThat(sample(1, 500)).containsOnly(WAIT);

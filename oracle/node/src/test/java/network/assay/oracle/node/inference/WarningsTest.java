@@ -12,6 +12,8 @@ import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.WarningRules;
 import network.assay.contracts.wire.FailureQuery;
+import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.workload.Sampler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -112,6 +114,32 @@ class WarningsTest {
           return !kinds(served).contains(0);
         });
     assertThat(kinds(served)).containsOnly(AuditFailure.UNJUDGED);
+  }
+
+  private Opening serve(TestDevice device, int promptToken) {
+    Transcript transcript =
+        new Transcript(new int[] {promptToken}, new int[0], List.of(), Sampler.VLLM_CPU);
+    return device.serve(FakeAuditor.EIGHT_BITS, 0, transcript.encode());
+  }
+
+  @Test
+  void differentRequestsWithTheSamePromptTokensAreOneStrike() throws Exception {
+    TestDevice device = committee.openSession(ALWAYS_SAMPLED, 5 * 50 * ALWAYS_SAMPLED);
+    var _ = awaitKinds(commit(List.of(serve(device, 1), serve(device, 1), serve(device, 1))));
+    var _ = awaitKinds(commit(List.of(serve(device, 2))));
+    assertThat(warnedOracles()).isZero();
+    var _ = commit(List.of(serve(device, 3)));
+    awaitWarning();
+  }
+
+  @Test
+  void afterAWarningAnOracleThatJudgesByTheBandCompletesTheQuorum() throws Exception {
+    committee.auditors.getLast().measuresRatios = false;
+    List<Opening> before = sell(FakeAuditor.EIGHT_BITS, 3);
+    awaitWarning();
+    committee.anvil.pass(WarningRules.GRACE_S + 1);
+    assertThat(awaitKinds(sell(FakeAuditor.EIGHT_BITS, 1))).containsOnly(AuditFailure.SAMPLED);
+    assertThat(kinds(before)).doesNotContain(AuditFailure.SAMPLED);
   }
 
   /** Each refund is below penaltyMin, so each oracle sends at most 20 of the about 108. */
