@@ -52,7 +52,7 @@ public final class LoopbackPorts {
             .formatted(FIRST, END, TRIES));
   }
 
-  private static boolean isFree(int port) {
+  public static boolean isFree(int port) {
     try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return true;
     } catch (IOException taken) {

@@ -107,10 +107,7 @@ final class InitialSale {
   private Object entry(String name, List<ListedModel> listed) {
     ListedModel model =
         ModelCatalog.resolve(listed, name)
-            .orElseThrow(() ->
-                new ConfigProblem(
-                    "The network lists no model %s. Choose one from assay models ls."
-                        .formatted(name)));
+            .orElseThrow(() -> new ConfigProblem(ModelCatalog.whyUnknown(listed, name)));
     if (model.manifest().modelKind().needsOwnEngine() && vllm == null) {
       throw new ConfigProblem(
           "%s is a checkpoint, which needs --vllm URL. Start the server with: %s"

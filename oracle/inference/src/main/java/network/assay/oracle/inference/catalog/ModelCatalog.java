@@ -173,4 +173,15 @@ public final class ModelCatalog {
                 || (model.mayOwnName() && model.manifest().name().equals(nameOrId)))
         .findFirst();
   }
+
+  /** Why {@link #resolve} finds no model, and what to use instead. */
+  public static String whyUnknown(List<ListedModel> listed, String name) {
+    return listed.stream()
+        .filter(model -> model.manifest().name().equals(name))
+        .findFirst()
+        .map(model ->
+            "The checkpoint %s has no name until the governor lists it. Use its id, %s."
+                .formatted(name, model.id().hex()))
+        .orElse("The network lists no model %s. Choose one from assay models ls.".formatted(name));
+  }
 }

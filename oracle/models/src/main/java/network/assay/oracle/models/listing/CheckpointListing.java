@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
@@ -56,10 +57,18 @@ public record CheckpointListing(Hub hub, Path folder) {
       if (!manifest.source().equals(other.manifest.source())
           || !manifest.files().equals(other.manifest.files())) {
         throw new ModelException(
-            "The two calibrations are for different files. Name the same revision on both machines.");
+            "The two calibrations are for different files: %s and %s. Name the same model and revision on both machines."
+                .formatted(describe(manifest), describe(other.manifest)));
       }
       Calibration both = calibration.merged(other.calibration);
       return new Report(both.applyTo(manifest), both);
+    }
+
+    private static String describe(Manifest manifest) {
+      Manifest.Source source = manifest.source();
+      return source.repository().isEmpty()
+          ? "a folder"
+          : source.repository() + "@" + source.revision();
     }
 
     public static Report read(Path file) {
@@ -68,6 +77,8 @@ public record CheckpointListing(Hub hub, Path folder) {
         return new Report(
             ManifestJson.parse(json.required("manifest").asString().getBytes(UTF_8)),
             JSON.treeToValue(json.required("calibration"), Calibration.class));
+      } catch (NoSuchFileException e) {
+        throw new ModelException("The calibration " + file + " does not exist.", e);
       } catch (IOException e) {
         throw new ModelException("The calibration " + file + " cannot be read: " + e, e);
       } catch (JacksonException e) {

@@ -21,12 +21,15 @@ import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.models.vllm.VllmProcess;
 import network.assay.oracle.verify.attest.Hashes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A reference server in a child process. It runs on the renderer's installation, which has PyTorch
  * and Transformers. Thread-safe.
  */
 public final class ReferenceServer implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReferenceServer.class);
   private static final List<String> SOURCES =
       List.of(
           "reference_server.py",
@@ -108,7 +111,15 @@ public final class ReferenceServer implements AutoCloseable {
   /** Starts a server that has ended, for example for lack of memory, on the same port. */
   public synchronized void restartIfEnded() {
     if (!closed && !child.process().isAlive()) {
+      keepLog();
       child = start(URI.create(child.url()).getPort());
+    }
+  }
+
+  private void keepLog() {
+    Path kept = Path.of(log + ".previous");
+    if (log.toFile().renameTo(kept.toFile())) {
+      LOG.warn("The reference server has ended, and starts again. Its last log is {}.", kept);
     }
   }
 

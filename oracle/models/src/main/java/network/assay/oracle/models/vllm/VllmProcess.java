@@ -20,6 +20,8 @@ import network.assay.oracle.inference.manifest.ModelException;
 public record VllmProcess(Process process, String url) implements AutoCloseable {
   public static final int ANY_PORT = 0;
 
+  private static final int PORT_MAX = 65_535;
+
   /** A large model can take this long to load and compile. */
   private static final Duration START_TIMEOUT = Duration.ofHours(2);
 
@@ -45,7 +47,7 @@ public record VllmProcess(Process process, String url) implements AutoCloseable 
       Map<String, String> environment,
       Path log) {
     try {
-      int port = wantedPort == ANY_PORT ? LoopbackPorts.reserve() : wantedPort;
+      int port = wantedPort == ANY_PORT ? LoopbackPorts.reserve() : requireFree(wantedPort);
       List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", WATCHER, "vllm"));
       words.addAll(command);
       words.addAll(List.of("--host", "127.0.0.1", "--port", Integer.toString(port)));
@@ -67,6 +69,18 @@ public record VllmProcess(Process process, String url) implements AutoCloseable 
     } catch (IOException e) {
       throw new ModelException(name + " cannot be started: " + e.getMessage(), e);
     }
+  }
+
+  /** Another server's health route would otherwise pass for this one's. */
+  private static int requireFree(int port) {
+    if (port < 1 || port > PORT_MAX) {
+      throw new ModelException("A port is from 1 to %d, and not %d.".formatted(PORT_MAX, port));
+    }
+    if (!LoopbackPorts.isFree(port)) {
+      throw new ModelException(
+          "The port %d is in use. Choose another with --port.".formatted(port));
+    }
+    return port;
   }
 
   private boolean awaitHealth() {

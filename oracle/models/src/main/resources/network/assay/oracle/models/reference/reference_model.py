@@ -144,8 +144,8 @@ class Model:
         needed = loaded + max(layers) * 2 // 3
         if needed > memory_bytes:
             raise MemoryError(
-                f"The reference server needs {math.ceil((needed - memory_bytes) / 1e6):,} MB more memory,"
-                " to hold one layer and the embeddings."
+                f"The reference server needs {math.ceil((needed - memory_bytes) / 1e6):,} MB more memory, to hold one"
+                " layer and the embeddings. Raise --memory-mb, or an oracle's inference.reference.memoryMb."
             )
 
     def _states(self, group: int) -> dict[str, Tensors]:

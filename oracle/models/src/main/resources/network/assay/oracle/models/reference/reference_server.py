@@ -65,9 +65,12 @@ class Evaluator:
             raise ValueError("A token is not in the model's vocabulary.")
         if len(tokens) > self.passes.context_tokens():
             raise ValueError(f"The server's memory suffices for {self.passes.context_tokens():,} tokens.")
-        if precision not in self.model.networks or not 0 <= start < len(tokens):
-            raise ValueError("The precision or the first position is not valid.")
-        if not 0 < parameters.get("prompt_logprobs", len(chosen)) <= LOGITS_MAX:
+        if precision not in self.model.networks:
+            raise ValueError("The precision is float32 or bfloat16.")
+        if type(start) is not int or not 0 <= start < len(tokens):
+            raise ValueError("prompt_logprob_start must be a position in token_ids, which cannot be empty.")
+        count = parameters.get("prompt_logprobs", len(chosen))
+        if type(count) is not int or not 0 < count <= LOGITS_MAX:
             raise ValueError(f"A request asks for 1 to {LOGITS_MAX} logits of each position.")
         return Text(tokens, start, precision)
 
@@ -130,7 +133,9 @@ class Handler(BaseHTTPRequestHandler):
                 raise ValueError(f"Only /inference/v1/generate takes a body, of at most {BODY_BYTES_MAX:,} bytes.")
             request = json.loads(self.rfile.read(size))
             text = self.server.evaluator.text_of(request)
-        except (ValueError, KeyError, TypeError, AttributeError) as error:
+        except KeyError as missing:
+            self._refuse(400, f"The request lacks {missing}.")
+        except (ValueError, TypeError, AttributeError) as error:
             self._refuse(400, str(error))
         else:
             text.is_awaited = self._is_connected

@@ -162,6 +162,7 @@ class CheckpointListingTest {
 
     assertThat(ModelCatalog.resolve(List.of(own), MockHub.REPOSITORY)).isEmpty();
     assertThat(ModelCatalog.resolve(List.of(own), own.id().hex())).contains(own);
+    assertThat(ModelCatalog.whyUnknown(List.of(own), MockHub.REPOSITORY)).contains(own.id().hex());
   }
 
   @ParameterizedTest

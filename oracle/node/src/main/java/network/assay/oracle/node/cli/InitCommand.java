@@ -29,7 +29,6 @@ import network.assay.contracts.service.network.HostPort;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.network.NetworkDescription.Oracle;
-import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -216,15 +215,15 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
+  private static Manifest listed(ModelCatalog catalog, String name) {
+    return catalog
+        .find(name)
+        .orElseThrow(() -> new ConfigProblem(ModelCatalog.whyUnknown(catalog.listed(), name)))
+        .manifest();
+  }
+
   private void checkModel(ModelCatalog catalog, String name) {
-    Manifest manifest =
-        catalog
-            .find(name)
-            .map(ListedModel::manifest)
-            .orElseThrow(() ->
-                new ConfigProblem(
-                    "The network lists no model %s. Choose one from assay models ls."
-                        .formatted(name)));
+    Manifest manifest = listed(catalog, name);
     if (!manifest.modelKind().needsOwnEngine()) {
       return;
     }
@@ -245,15 +244,11 @@ public final class InitCommand implements Callable<Integer> {
   }
 
   private InitialConfig.Engine engine(ModelCatalog catalog, String name, String url) {
-    Manifest manifest =
-        catalog
-            .find(name)
-            .map(ListedModel::manifest)
-            .filter(each -> each.modelKind().needsOwnEngine())
-            .orElseThrow(() ->
-                new ConfigProblem(
-                    "The network lists no checkpoint %s. Choose one from assay models ls."
-                        .formatted(name)));
+    Manifest manifest = listed(catalog, name);
+    if (!manifest.modelKind().needsOwnEngine()) {
+      throw new ConfigProblem(
+          "The network lists no checkpoint %s. Choose one from assay models ls.".formatted(name));
+    }
     try {
       InitialConfig.Engine engine = new InitialConfig.Engine(name, ChatServing.Vllm.at(url).url());
       spec.commandLine()
@@ -276,6 +271,14 @@ public final class InitCommand implements Callable<Integer> {
       throw new ConfigProblem(
           "The committee has the TLS pin %s for %s, but tls.pem has %s. Restore the original tls.pem."
               .formatted(checked.committee().pins().get(seat), key, pin));
+    }
+    if (Files.exists(configFile()) && !models.isEmpty()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "To keep your settings, add the model to inference.models in "
+                  + configFile()
+                  + " instead.");
     }
     checked.write(configFile(), config.forNetwork(checked, models, engines(checked)));
     return (seat < 0 ? "This key is not in the committee yet. " : "")

@@ -34,14 +34,14 @@ final class CheckpointOptions {
       names = "--also",
       paramLabel = "FLAGS",
       description =
-          "Another honest way to run the model, which the band must allow. Can be repeated. Default for a large model: --also=\"--kv-cache-dtype fp8\".")
+          "Another honest way to run the model, which the tier full must allow. Can be repeated. Without it, a large model also runs with an FP8 cache, which counts as reduced.")
   private List<String> honestSetups = new ArrayList<>();
 
   @Option(
       names = "--context",
       paramLabel = "TOKENS",
       description =
-          "Compare vLLM with the reference server on a text of this length, at least 4500. Oracles with a reference server audit no longer text. Default: 32768 on a GPU, and 4500 on a CPU.")
+          "Compare vLLM with the reference server on a text of nearly this length, at least 4500. Oracles with a reference server audit no longer text. Default: 32768 on a GPU, and 4500 on a CPU.")
   private Optional<Integer> contextTokens = Optional.empty();
 
   ListingOptions listing() {

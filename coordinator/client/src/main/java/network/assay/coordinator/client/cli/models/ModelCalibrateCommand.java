@@ -36,15 +36,19 @@ import picocli.CommandLine.Spec;
     name = "calibrate",
     mixinStandardHelpOptions = true,
     description = {
-      "Derive a checkpoint's audit bands, by running it with the vllm on the PATH or in $ASSAY_VLLM.",
+      "Derive a checkpoint's audit limits and tiers, by running it with the vllm on the PATH or in $ASSAY_VLLM.",
       "Needs no chain or wallet, and resumes if it is interrupted. 'models add' publishes the result."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:The model is calibrated, or its listing is sound.",
-      "1:With --check, the listing is not sound."
+      "1:With --check, the listing is not sound.",
+      "3:The calibration failed."
     })
 final class ModelCalibrateCommand implements Callable<Integer> {
+  /** The longest calibration prompt leaves a little room for its answer. */
+  private static final double NEARLY_ALL = 0.9;
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private RpcOptions endpoint = new RpcOptions();
@@ -64,14 +68,14 @@ final class ModelCalibrateCommand implements Callable<Integer> {
 
   @Option(
       names = "--check",
-      description = "Measure a listed checkpoint again, and say whether its bands are sound.")
+      description = "Measure a listed checkpoint again, and say whether its limits are sound.")
   private boolean check;
 
   @Option(
       names = "--merge",
       paramLabel = "FILE",
       description =
-          "The report of another machine for the same revision. The limits then allow the honest engines of both. Can be repeated.")
+          "The report of another machine for the same revision. The limits then allow the honest engines of both, on the shorter of their contexts. Can be repeated.")
   private List<Path> others = new ArrayList<>();
 
   @Override
@@ -84,6 +88,11 @@ final class ModelCalibrateCommand implements Callable<Integer> {
   }
 
   private int calibrate() throws IOException {
+    if (out.map(file -> file.toAbsolutePath().getParent())
+        .filter(folder -> !Files.isDirectory(folder))
+        .isPresent()) {
+      throw new ParameterException(spec.commandLine(), "The folder of --out does not exist.");
+    }
     List<CheckpointListing.Report> merged =
         others.stream().map(CheckpointListing.Report::read).toList();
     CheckpointListing.Report own =
@@ -91,6 +100,7 @@ final class ModelCalibrateCommand implements Callable<Integer> {
             .checkpoints()
             .calibrate(model, checkpoint.listing(), Output.progress(spec));
     CheckpointListing.Report report = merged.stream().reduce(own, CheckpointListing.Report::merged);
+    warnOfShorterContext(report);
     if (out.isPresent()) {
       Files.writeString(out.get(), report.toJson().toPrettyString() + "\n");
     }
@@ -108,6 +118,20 @@ final class ModelCalibrateCommand implements Callable<Integer> {
                 model,
                 out.map(file -> "--calibration " + file).orElse("--checkpoint")));
     return 0;
+  }
+
+  private void warnOfShorterContext(CheckpointListing.Report report) {
+    int stated = report.manifest().contextTokens();
+    report
+        .calibration()
+        .ratios()
+        .map(RatioCalibration::contextTokens)
+        .filter(compared -> compared < NEARLY_ALL * stated)
+        .ifPresent(compared ->
+            Output.progress(spec)
+                .accept(
+                    "Warning: the model reads %,d tokens, but a reference server will audit only %,d, and offers end there. For more, calibrate with --context on every machine."
+                        .formatted(stated, compared)));
   }
 
   private int check() {

@@ -113,7 +113,7 @@ public final class ModelCommands implements Runnable {
     List<String> lines = new ArrayList<>(table(out));
     if (out.stream().anyMatch(ModelCommands::isShadowed)) {
       lines.add(
-          "* Use this model by its id. A name means the network's entry, or else the oldest listed one.");
+          "* Use this model by its id. A name means the network's entry, or else the oldest listed one that is no checkpoint.");
     }
     Output.print(
         spec, options.json(), out, out.isEmpty() ? "no models yet" : String.join("\n", lines));
@@ -274,12 +274,12 @@ public final class ModelCommands implements Runnable {
     Deployment at = options.addressBook();
     try (RpcEndpoints endpoints =
         RpcEndpoints.open(RpcConfig.of(endpoint.rpc(options), at.chainId()))) {
-      return new ModelCatalog(new AssayContracts(endpoints, at))
+      ModelCatalog catalog = new ModelCatalog(new AssayContracts(endpoints, at));
+      return catalog
           .find(name)
           .orElseThrow(() ->
               new ConsumerException(
-                  "UNKNOWN_MODEL",
-                  "No listed manifest has the name or id " + name + ". See ./assay models ls."));
+                  "UNKNOWN_MODEL", ModelCatalog.whyUnknown(catalog.listed(), name)));
     }
   }
 
