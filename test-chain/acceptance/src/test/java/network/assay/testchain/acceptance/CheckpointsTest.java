@@ -56,7 +56,6 @@ import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.models.vllm.VllmProcess;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.DevnetCheckpoint;
-import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TokenSales;
@@ -111,7 +110,10 @@ class CheckpointsTest {
         RendererInstallation.obstacle().isEmpty(), RendererInstallation.obstacle().orElse(""));
     return opened(
         DevnetCheckpoint.start(
-            HubModels.manifest(hubId, PROGRESS),
+            ModelStore.standard()
+                .checkpoints()
+                .calibrate(hubId, DevnetCheckpoint.options(), PROGRESS::say)
+                .manifest(),
             setup,
             folder.resolve(setup.name().replace(' ', '-')),
             PROGRESS));
