@@ -85,7 +85,7 @@ class Network:
         )
         # Logits are computed later and in pieces, so the whole model is made to start from the last hidden states.
         self._backbone = model.base_model.forward
-        self._output_type: Any = None
+        self._output_type: Callable[..., Any] = dict
         model.base_model.forward = lambda *_, **named: self._output_type(last_hidden_state=named["inputs_embeds"])
 
     def load(self, tensors: Tensors) -> None:
