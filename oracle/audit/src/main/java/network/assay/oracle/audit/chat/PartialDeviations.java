@@ -46,7 +46,7 @@ final class PartialDeviations {
       logits.put(token, row.delivered());
       logits.replaceAll(this::penalized);
       TopLogits known = TopLogits.sorted(logits);
-      found.distances()[at] = distance(transcript.logits().get(at), row);
+      found.distances()[at] = distance(transcript.logits().get(at), token, row);
       found.margins()[at] =
           holdsAllCandidates(known, row)
               ? replay.margin(at, known, token, penalized(token, row.delivered()))
@@ -59,11 +59,17 @@ final class PartialDeviations {
   }
 
   /** With k allowed tokens among the oracle's, only the provider's first k can be compared. */
-  private static double distance(TopLogits claim, KnownLogits row) {
-    return claim.size() == 0 || row.allowed().size() < 2 || !row.comparable()
-        ? Double.NaN
-        : LogitDistance.of(
-            claim.first(row.allowed().size()), row.allowed(), Sampling.LOG_PROBABILITY_RANGE);
+  private static double distance(TopLogits claim, int token, KnownLogits row) {
+    if (claim.size() == 0 || row.allowed().size() < 2 || !row.comparable()) {
+      return Double.NaN;
+    }
+    TopLogits compared = claim.first(row.allowed().size());
+    int last = Sampling.TOP_K - 1;
+    // vLLM always lists the delivered token. If a bias or a penalty has lifted it from far below,
+    // it takes the place of the 20th, and is no claim about that rank.
+    return compared.size() == Sampling.TOP_K && compared.ids()[last] == token
+        ? LogitDistance.of(compared.first(last), row.allowed(), 0)
+        : LogitDistance.of(compared, row.allowed(), Sampling.LOG_PROBABILITY_RANGE);
   }
 
   /**

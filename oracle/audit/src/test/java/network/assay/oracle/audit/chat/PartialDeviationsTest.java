@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.function.IntToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -23,6 +24,7 @@ import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.models.llama.Prediction;
 import network.assay.oracle.models.vllm.Renderer;
 import network.assay.oracle.models.vllm.TokenEngine;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -143,5 +145,30 @@ class PartialDeviationsTest {
         audit(new Sampling(0.7f, 1, Bytes32.ZERO, "", Sampler.VLLM_GPU), shareAllowed, true);
     assertThat(Judge.ofOneRun(new Bands(0.4, 0.4, true), found).finding().toString())
         .contains(Judge.WRONG_SAMPLING);
+  }
+
+  @Test
+  void aBiasedTokenInThePlaceOfTheTwentiethIsNoDistance() {
+    float[] logits = new float[VOCABULARY];
+    IntStream.range(0, VOCABULARY).forEach(id -> logits[id] = -0.1f * id);
+    int token = VOCABULARY - 1;
+    TopLogits known = TopLogits.of(logits, Prediction.TOKENS);
+    Map<Integer, Float> listed = known.first(Sampling.TOP_K - 1).select(_ -> true);
+    listed.put(token, logits[token]);
+    List<KnownLogits> rows = List.of(KnownLogits.free(new TokenEngine.Row(known, logits[token])));
+    IntToDoubleFunction distanceIfDelivered =
+        delivered ->
+            new PartialDeviations(
+                    sampling(),
+                    new Transcript(
+                        PROMPT,
+                        new int[] {delivered},
+                        List.of(TopLogits.sorted(listed)),
+                        Sampler.VLLM_GPU))
+                .of(rows)
+                .distances()[0];
+
+    assertThat(distanceIfDelivered.applyAsDouble(token)).isZero();
+    assertThat(distanceIfDelivered.applyAsDouble(0)).isGreaterThan(1);
   }
 }
