@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceTier;
-import network.assay.contracts.protocol.inference.PrecisionWarning;
+import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
 import network.assay.oracle.inference.manifest.RatioLimits;
 
 /**

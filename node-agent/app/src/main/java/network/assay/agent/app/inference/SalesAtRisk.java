@@ -11,7 +11,7 @@ import network.assay.agent.app.inference.journal.ServedResponse;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceRequest;
-import network.assay.contracts.protocol.inference.WarningRules;
+import network.assay.contracts.protocol.inference.internal.WarningRules;
 
 /**
  * Keeps this device's sales of a checkpoint at {@code full} within what a warning would excuse. An

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.inference.WarningRules;
+import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.oracle.node.store.WarningStore.Strike;
 
 /**

@@ -15,7 +15,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceTier;
-import network.assay.contracts.protocol.inference.PrecisionWarning;
+import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.node.store.WarningStore;

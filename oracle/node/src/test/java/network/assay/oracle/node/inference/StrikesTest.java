@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.inference.WarningRules;
+import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.oracle.node.store.WarningStore;
 import org.junit.jupiter.api.Test;
 

@@ -10,7 +10,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
-import network.assay.contracts.protocol.inference.WarningRules;
+import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.contracts.wire.FailureQuery;
 import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.workload.Sampler;

@@ -12,7 +12,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.AuditSampling;
-import network.assay.contracts.protocol.inference.WarningRules;
+import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.oracle.node.inference.Strikes;
 import network.assay.testchain.bench.cheats.chain.Keys;
 import network.assay.testchain.bench.cheats.profit.Limit;

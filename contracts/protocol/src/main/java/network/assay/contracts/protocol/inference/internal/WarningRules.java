@@ -1,6 +1,7 @@
-package network.assay.contracts.protocol.inference;
+package network.assay.contracts.protocol.inference.internal;
 
 import java.math.BigInteger;
+import network.assay.contracts.protocol.inference.AuditSampling;
 
 /**
  * The amounts that oracles and agents use for less precise answers. They count the <em>weight</em>

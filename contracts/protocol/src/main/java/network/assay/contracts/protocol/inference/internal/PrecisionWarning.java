@@ -1,4 +1,4 @@
-package network.assay.contracts.protocol.inference;
+package network.assay.contracts.protocol.inference.internal;
 
 import java.util.HashMap;
 import java.util.Map;
