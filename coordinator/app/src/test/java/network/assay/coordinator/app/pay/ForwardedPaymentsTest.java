@@ -21,8 +21,6 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class ForwardedPaymentsTest {
   private static final Supplier<Optional<Fault>> PASSES = Optional::empty;
-  private static final Supplier<Optional<Fault>> REVERTS =
-      () -> Optional.of(new Fault("insufficient_funds", "The wallet is empty."));
 
   private final ForwardingAddress forwarding = new ForwardingAddress(Bytes32.ZERO, Bytes32.ZERO);
   private final ForwardedPayments payments =
@@ -45,6 +43,10 @@ class ForwardedPaymentsTest {
     }
   }
 
+  private static Optional<Fault> reverts() {
+    return Optional.of(new Fault("insufficient_funds", "The wallet is empty."));
+  }
+
   private Admission admitUndeployed(String wallet, Supplier<Optional<Fault>> simulation) {
     Bytes32 id = Keccak.hashUtf8(wallet);
     Address payer = Secp256k1.PrivateKey.of(id.toArray()).address();
@@ -60,7 +62,8 @@ class ForwardedPaymentsTest {
         };
     assertThatThrownBy(() -> admitUndeployed("first", failedDeployment))
         .hasMessage("The deployment failed.");
-    assertThatThrownBy(() -> admitUndeployed("second", REVERTS)).isInstanceOf(Unpaid.class);
+    assertThatThrownBy(() -> admitUndeployed("second", ForwardedPaymentsTest::reverts))
+        .isInstanceOf(Unpaid.class);
 
     assertThat(admitUndeployed("third", PASSES)).isEqualTo(Admission.SEND);
   }
@@ -68,7 +71,8 @@ class ForwardedPaymentsTest {
   @Test
   void aFailedRepetitionKeepsTheClaimOfASentTransfer() {
     assertThat(admitUndeployed("first", PASSES)).isEqualTo(Admission.SEND);
-    assertThatThrownBy(() -> admitUndeployed("first", REVERTS)).isInstanceOf(Unpaid.class);
+    assertThatThrownBy(() -> admitUndeployed("first", ForwardedPaymentsTest::reverts))
+        .isInstanceOf(Unpaid.class);
 
     assertThat(admitUndeployed("second", PASSES)).isEqualTo(Admission.TAKEN);
   }

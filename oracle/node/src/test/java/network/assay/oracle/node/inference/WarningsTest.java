@@ -46,7 +46,7 @@ class WarningsTest {
   }
 
   private List<Opening> sell(String output, int count) throws Exception {
-    TestDevice device = committee.openSession(ALWAYS_SAMPLED, count * 50 * ALWAYS_SAMPLED);
+    TestDevice device = committee.openSession(ALWAYS_SAMPLED, count * 50L * ALWAYS_SAMPLED);
     device.issuedAt = committee.anvil.nowS();
     return commit(Stream.generate(() -> device.serve(output)).limit(count).toList());
   }

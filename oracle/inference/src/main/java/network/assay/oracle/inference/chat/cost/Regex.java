@@ -4,7 +4,9 @@ import java.util.List;
 
 /** The structure of a pattern, without its assertions. */
 sealed interface Regex {
-  Regex EMPTY = new Sequence(List.of());
+  static Regex empty() {
+    return new Sequence(List.of());
+  }
 
   /** The number of steps once all repetitions are unrolled. Nested ones multiply. */
   double size();

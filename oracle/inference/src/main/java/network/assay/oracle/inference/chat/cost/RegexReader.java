@@ -88,11 +88,11 @@ final class RegexReader {
       isUsual &= skip(")");
       String kind = Objects.requireNonNullElse(group.group(1), "");
       // xgrammar ignores a lookahead, and refuses a lookbehind.
-      return kind.endsWith("=") || kind.endsWith("!") ? Regex.EMPTY : inner;
+      return kind.endsWith("=") || kind.endsWith("!") ? Regex.empty() : inner;
     }
     if (skip("^") || skip("$")) {
       isUsual &= !QUANTIFIER.matcher(text).region(at, text.length()).lookingAt();
-      return Regex.EMPTY;
+      return Regex.empty();
     }
     isUsual &= "]{})*+?".indexOf(text.charAt(at)) < 0;
     return new Regex.Step(skip(".") ? Characters.ANY : skip("[") ? characterClass() : member());
