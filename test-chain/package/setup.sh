@@ -5,6 +5,7 @@
 JDK_WANTED=25
 NODE_WANTED=20
 POSTGRES_VERSION=17.12.0
+LOCK_WAIT_MAX_S=3600
 
 cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/assay
 # Tools from conda-forge and the portable PostgreSQL. They exist only if the machine's own were missing or too old.
@@ -129,9 +130,24 @@ apt_offers() {
 }
 
 # Runs a package manager. Its output goes to the log, and sudo asks for a password on the terminal.
+# apt and Homebrew fail at once while another process has their lock, as a new machine's automatic updates do for
+# minutes. apt's own DPkg::Lock::Timeout does not cover `apt-get update`. dnf and conda wait by themselves.
 logged() {
   say "  $*"
-  "$@" >>"$install_log" 2>&1 </dev/null || { say "  That failed. The output is in $install_log." && return 1; }
+  waited_s=0
+  # The empty lines keep an earlier attempt's error out of the lines that are searched.
+  until { printf '\n\n\n\n' && LANGUAGE=C "$@"; } >>"$install_log" 2>&1 </dev/null; do
+    if ! holder=$(tail -n 4 "$install_log" | grep -E 'Could not get lock|has already locked'); then
+      say "  That failed. The output is in $install_log."
+      return 1
+    elif [ "$waited_s" -ge "$LOCK_WAIT_MAX_S" ]; then
+      say "  The package manager is still locked after $LOCK_WAIT_MAX_S s. $holder"
+      return 1
+    fi
+    [ $((waited_s % 60)) != 0 ] || say "  Waiting up to $((LOCK_WAIT_MAX_S - waited_s)) s for another installation. $holder"
+    sleep 5
+    waited_s=$((waited_s + 5))
+  done
 }
 
 # Sets $sudo to what runs a command as root, or fails if nothing can.

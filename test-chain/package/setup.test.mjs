@@ -41,6 +41,8 @@ const MANAGERS = {
 
 function script(file, body) {
   fs.mkdirSync(dirname(file), { recursive: true });
+  // The file may be a link to one of this machine's own utilities.
+  fs.rmSync(file, { force: true });
   fs.writeFileSync(file, `#!/bin/sh\n${body}\n`, { mode: 0o755 });
 }
 
@@ -142,6 +144,33 @@ test("conda-forge supplies what is too old in the distribution", (t) => {
   assert.equal(debian.assay(["demo"]).status, 0);
   assert.match(debian.calls(), /micromamba .* openjdk=25\napt-get install .* maven\nmicromamba .* nodejs>=20\n/);
   assert.doesNotMatch(debian.calls(), /apt-get install .*(jdk|node)/);
+});
+
+/** A machine whose apt-get is locked for its first calls, and then runs `afterwards`. */
+function lockedMachine(t, lockedCalls, afterwards) {
+  const busy = machine(t, { managers: ["apt-get"], uid: 0 });
+  busy.program("sleep", "");
+  busy.program(
+    "apt-get",
+    `echo "$1" >>"$MACHINE/calls"
+    if [ "$(grep -c "$1" "$MACHINE/calls")" -le ${lockedCalls} ]; then
+      echo "E: Could not get lock /var/lib/dpkg/lock-frontend. It is held by process 7 (unattended-upgr)"; exit 100
+    fi; ${afterwards}`,
+  );
+  return busy;
+}
+
+test("an installation waits for the package manager's lock", (t) => {
+  const { status, output } = lockedMachine(t, 2, SYSTEM).assay(["test", "--quick"]);
+  assert.equal(status, 0, output);
+  assert.match(output, /Waiting up to 3600 s for another installation.*unattended-upgr/);
+  assert.doesNotMatch(output, /failed/);
+});
+
+test("another error after a lock is not retried", (t) => {
+  const broken = lockedMachine(t, 1, "exit 100");
+  assert.equal(broken.assay(["test", "--quick"]).status, 3);
+  assert.equal(broken.calls().match(/update/g).length, 2);
 });
 
 test("a JDK from conda-forge trusts the authorities that the administrator added", (t) => {
