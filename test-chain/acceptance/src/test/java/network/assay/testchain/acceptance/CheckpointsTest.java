@@ -160,9 +160,8 @@ class CheckpointsTest {
                 .tier(InferenceTier.REDUCED)
                 .warnings(System.out::println)
                 .open());
-    providers.forEach(provider ->
-        devnet.awaitTokenOffer(
-            client, provider.name(), shared.manifest().name(), DevnetCheckpoint.OFFER_TIMEOUT));
+    providers.forEach(
+        provider -> devnet.awaitTokenOffer(client, provider.name(), shared.manifest().name()));
     proxy = opened(ProxyServer.start(client, 0, true));
   }
 

@@ -203,7 +203,7 @@ class TunedCheckpointsTest {
   private static InferenceReceipt.AuditState auditOfAChat(Devnet devnet, Manifest model)
       throws IOException {
     try (InferenceClient client = devnet.inferenceClient("proxy").open()) {
-      devnet.awaitTokenOffer(client, "honest", model.name(), DevnetCheckpoint.OFFER_TIMEOUT);
+      devnet.awaitTokenOffer(client, "honest", model.name());
       String body =
           "{\"model\": \"%s\", \"max_tokens\": 16, \"messages\": [{\"role\": \"user\", \"content\": \"Name a bird.\"}]}"
               .formatted(model.name());

@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,6 +24,7 @@ import java.util.function.UnaryOperator;
 import network.assay.agent.app.AgentNode;
 import network.assay.agent.app.AgentSettings;
 import network.assay.agent.app.AgentStatus;
+import network.assay.agent.app.inference.EngineOpener;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
 import network.assay.contracts.client.assay.CourtParams;
@@ -47,16 +49,17 @@ import network.assay.coordinator.app.CoordinatorConfig;
 import network.assay.coordinator.app.CoordinatorNode;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.inference.InferenceClient;
+import network.assay.oracle.audit.AuditorFactory;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelRegistration;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.inference.ModelLoader;
 
 /** A whole network on this machine. Everything that it starts ends with it, last started first. */
 public final class Devnet implements AutoCloseable {
-  static final Duration OFFER_TIMEOUT = Duration.ofMinutes(5);
 
   static final BigInteger CONSUMER_DOLLARS = BigInteger.valueOf(1_000_000_000);
   private static final BigInteger PROVIDER_DOLLARS = BigInteger.valueOf(200_000_000);
@@ -78,6 +81,8 @@ public final class Devnet implements AutoCloseable {
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private final Map<String, AgentNode> agents = new LinkedHashMap<>();
   private final Map<Integer, OracleNode> oracles = new LinkedHashMap<>();
+  private final ModelLoads loads = new ModelLoads(InstantSource.system());
+  private ModelLoader.Opener auditors = AuditorFactory::open;
   private volatile Optional<CoordinatorNode> coordinator = Optional.empty();
 
   @SuppressWarnings("NullAway.Init") // set by start, before anybody sees this object
@@ -508,10 +513,19 @@ public final class Devnet implements AutoCloseable {
     }
   }
 
+  /** For a network whose oracles have not started yet, and will stop together. */
+  void shareAuditors() {
+    auditors = new SharedAuditors(auditors);
+  }
+
   /** Starts one oracle in this process. */
   public void startOracle(int index) throws IOException {
-    OracleNode node =
-        opened(OracleNode.start(OracleConfig.read(layout.oracleConfig(index), Map.of())));
+    OracleConfig config = OracleConfig.read(layout.oracleConfig(index), Map.of());
+    ModelLoader.Opener tracked =
+        (model, engines) ->
+            loads.track(
+                "oracle " + index, model.manifest().name(), () -> auditors.open(model, engines));
+    OracleNode node = opened(OracleNode.start(config, UnaryOperator.identity(), tracked));
     synchronized (oracles) {
       oracles.put(index, node);
     }
@@ -519,12 +533,19 @@ public final class Devnet implements AutoCloseable {
 
   @SuppressWarnings("NullAway") // Void has no other value
   private Void startAgent(ProviderSetup provider) {
+    var engines = provider.tokens().orElseGet(TokenSales::honest).engines();
+    EngineOpener tracked =
+        (model, options) ->
+            loads.track(
+                "provider " + provider.name(),
+                model.manifest().name(),
+                () -> engines.apply(model, options));
     AgentNode node =
         opened(
             AgentNode.start(
                 AgentSettings.load(layout.agentConfig(provider.name()), Map.of()),
                 provider.ports(),
-                provider.tokens().orElseGet(TokenSales::honest).engines()));
+                tracked::open));
     synchronized (agents) {
       agents.put(provider.name(), node);
     }
@@ -655,17 +676,11 @@ public final class Devnet implements AutoCloseable {
    * Waits until a provider offers a model, which it does once it and the oracles have loaded it.
    */
   public void awaitTokenOffer(InferenceClient client, String provider, String model) {
-    awaitTokenOffer(client, provider, model, OFFER_TIMEOUT);
-  }
-
-  /** The same with more time, which a checkpoint's long prompt needs on a CPU. */
-  public void awaitTokenOffer(
-      InferenceClient client, String provider, String model, Duration timeout) {
     Address device = deviceAddress(provider);
     progress.say("Waiting for provider " + provider + " and the oracles to load " + model + ".");
-    Waiting.until(
+    loads.await(
         "the provider \"" + provider + "\" to offer " + model,
-        timeout,
+        progress,
         () -> {
           try {
             return client.offers().stream()

@@ -2,7 +2,6 @@ package network.assay.testchain.devnet;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -18,9 +17,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A checkpoint on a development network. One vLLM server stands in for those of all its roles. */
 public record DevnetCheckpoint(Manifest manifest, VllmProcess engine) implements AutoCloseable {
-  /** How long qualification may take on a CPU. */
-  public static final Duration OFFER_TIMEOUT = Duration.ofMinutes(45);
-
   private static final int CONTEXT_TOKENS = 8_192;
 
   /**

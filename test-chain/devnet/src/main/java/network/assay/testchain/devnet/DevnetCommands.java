@@ -6,10 +6,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +38,6 @@ import tools.jackson.databind.json.JsonMapper;
     mixinStandardHelpOptions = true,
     description = "Manage a development network that keeps running and has a funded wallet.")
 final class DevnetCommands implements Runnable {
-  private static final Duration START_LIMIT = Duration.ofMinutes(20);
-
   private static final String IMAGES =
       "Also sell containers, with the OCI layouts in this folder (docs/examples/image.sh makes one). "
           + "Needs root, and podman or bubblewrap.";
@@ -150,12 +148,14 @@ final class DevnetCommands implements Runnable {
       more.add("--simulated-tee");
     }
     if (model.isPresent()) {
-      // A first calibration can take longer than a network may take to start.
+      // A model that cannot be listed then leaves no network behind.
       var _ = HubModels.manifest(model.get(), progress);
       more.addAll(List.of("--model", model.get()));
     }
     Process process = spawn(folder, more);
-    DevnetState state = awaitReady(folder, process);
+    DevnetState state =
+        new NetworkStart(folder, spec.commandLine().getErr(), InstantSource.system())
+            .await(process);
     out()
         .println(
             json
@@ -196,45 +196,8 @@ final class DevnetCommands implements Runnable {
     return new ProcessBuilder(command)
         .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
         .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("serve.log").toFile())
+        .redirectOutput(folder.resolve(NetworkStart.LOG).toFile())
         .start();
-  }
-
-  /** Repeats the network's progress, since its first start downloads and calibrates a model. */
-  private DevnetState awaitReady(Path folder, Process process) throws IOException {
-    long end = System.nanoTime() + START_LIMIT.toNanos();
-    long shown = 0;
-    while (System.nanoTime() < end) {
-      String log =
-          new String(Files.readAllBytes(folder.resolve("serve.log")), StandardCharsets.UTF_8);
-      List<String> lines =
-          log.substring(0, log.lastIndexOf('\n') + 1)
-              .lines()
-              .filter(line -> line.startsWith("["))
-              .toList();
-      lines.stream().skip(shown).forEach(spec.commandLine().getErr()::println);
-      shown = lines.size();
-      Optional<DevnetState> state = DevnetState.read(folder).filter(s -> s.pid() == process.pid());
-      if (state.isPresent()) {
-        return state.get();
-      }
-      try {
-        if (process.waitFor(200, TimeUnit.MILLISECONDS)) {
-          throw new DevnetException(
-              "the network failed to start; see " + folder.resolve("serve.log"));
-        }
-      } catch (InterruptedException e) {
-        process.destroy();
-        Thread.currentThread().interrupt();
-        throw new DevnetException("interrupted; the network was stopped", e);
-      }
-    }
-    process.destroy();
-    throw new DevnetException(
-        "the network was not ready after "
-            + START_LIMIT.toSeconds()
-            + " s; see "
-            + folder.resolve("serve.log"));
   }
 
   @Command(
@@ -281,7 +244,7 @@ final class DevnetCommands implements Runnable {
                     DevnetCheckpoint.start(
                         manifest,
                         DevnetCheckpoint.fastestSetup(),
-                        folder.resolve("vllm"),
+                        folder.resolve(NetworkStart.ENGINE_FOLDER),
                         progress))
                 .orElse(null);
         Devnet devnet =
@@ -296,6 +259,7 @@ final class DevnetCommands implements Runnable {
                 ShortCalendar.MINUTES::applyTo);
         var _ = programs == null ? null : DevnetPrograms.start(devnet, programs)) {
       if (checkpoint != null) {
+        devnet.shareAuditors();
         checkpoint.attachToOracles(devnet);
         checkpoint.attachToProvider(devnet, "one");
       }
@@ -305,20 +269,9 @@ final class DevnetCommands implements Runnable {
         progress.say(
             "Waiting for the models to be downloaded and converted. Only the first start does this.");
       }
-      List<Manifest> models =
-          Stream.concat(
-                  imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest),
-                  chosen.stream())
-              .toList();
-      models.forEach(devnet::list);
-      try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
-        models.forEach(each ->
-            devnet.awaitTokenOffer(
-                client,
-                "one",
-                each.name(),
-                checkpoint == null ? Devnet.OFFER_TIMEOUT : DevnetCheckpoint.OFFER_TIMEOUT));
-      }
+      List<Manifest> defaults =
+          imports.stream().flatMap(each -> each.join().stream()).map(LocalModel::manifest).toList();
+      offerModels(devnet, defaults, chosen, progress);
       DevnetState.of(devnet).write(folder);
       progress.say("ready");
       stop.await();
@@ -327,6 +280,24 @@ final class DevnetCommands implements Runnable {
       stopped.countDown();
     }
     return 0;
+  }
+
+  /** Jobs and containers need no default model, so only the chosen one must succeed. */
+  private static void offerModels(
+      Devnet devnet, List<Manifest> defaults, Optional<Manifest> chosen, Progress progress)
+      throws IOException {
+    defaults.forEach(devnet::list);
+    chosen.ifPresent(devnet::list);
+    try (InferenceClient client = devnet.inferenceClient("readiness").open()) {
+      chosen.ifPresent(model -> devnet.awaitTokenOffer(client, "one", model.name()));
+      for (Manifest model : defaults) {
+        try {
+          devnet.awaitTokenOffer(client, "one", model.name());
+        } catch (DevnetException e) {
+          progress.say("The network starts without " + model.name() + ". " + e.getMessage());
+        }
+      }
+    }
   }
 
   @Command(

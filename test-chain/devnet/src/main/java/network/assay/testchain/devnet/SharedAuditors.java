@@ -1,0 +1,34 @@
+package network.assay.testchain.devnet;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import network.assay.oracle.audit.AuditorFactory;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.node.inference.ModelLoader;
+
+/**
+ * Gives one auditor to all oracles that name the same server for a model, so its self-test runs
+ * once. The first of them that stops closes the auditor, so they must stop together.
+ */
+final class SharedAuditors implements ModelLoader.Opener {
+  private record Key(Manifest manifest, ChatServing.Vllm server) {}
+
+  private final ModelLoader.Opener opener;
+  private final Map<Key, Auditor> auditors = new ConcurrentHashMap<>();
+
+  SharedAuditors(ModelLoader.Opener opener) {
+    this.opener = opener;
+  }
+
+  @Override
+  public Auditor open(LocalModel model, AuditorFactory.Engines engines) {
+    return engines
+        .serverOf(model.manifest())
+        .map(server -> new Key(model.manifest(), server))
+        .map(key -> auditors.computeIfAbsent(key, _ -> opener.open(model, engines)))
+        .orElseGet(() -> opener.open(model, engines));
+  }
+}
