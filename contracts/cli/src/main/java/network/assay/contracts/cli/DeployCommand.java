@@ -21,6 +21,7 @@ import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.FundParams;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.check.DeploymentCheck;
 import network.assay.contracts.client.deploy.Deployer;
 import network.assay.contracts.client.deploy.DeploymentSteps;
@@ -163,13 +164,15 @@ final class DeployCommand implements Callable<Integer> {
       FundParams.selfDealing(plan.funds().oracleBps(), plan.funds().emissionBps())
           .filter(_ -> upgrade.isEmpty())
           .ifPresent(problem -> warnings.add(problem + " Lower funds.emissionBps."));
+      Optional<RpcNeeds> needs = planOnly ? Optional.of(RpcNeeds.measure(rpc)) : Optional.empty();
+      needs.flatMap(RpcNeeds::warning).ifPresent(warnings::add);
       warnings.forEach(warning -> progress("Warning: " + warning));
       if (planOnly) {
         read.models()
             .filter(names -> !names.isEmpty() && upgrade.isEmpty())
             .ifPresent(names -> progress("Two more transactions list each of " + names + "."));
         List<Upgrade.Proposal> proposals = upgrade.map(Upgrade::proposals).orElse(List.of());
-        page.print(spec.commandLine().getOut(), json, proposals, warnings);
+        page.print(spec.commandLine().getOut(), json, proposals, warnings, needs.orElseThrow());
         return 0;
       }
       return upgrade.isPresent()

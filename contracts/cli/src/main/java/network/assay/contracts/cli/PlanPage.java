@@ -7,9 +7,12 @@ import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.DeploymentStep;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.deploy.DeploymentGas;
 import network.assay.contracts.client.deploy.DeploymentGas.Figure;
 import network.assay.contracts.client.deploy.DeploymentSteps;
@@ -67,7 +70,8 @@ final class PlanPage {
       Bytes32 fingerprint,
       List<Transaction> transactions,
       List<Upgrade.Proposal> proposals,
-      List<String> warnings) {}
+      List<String> warnings,
+      Map<String, Long> rpcCallsPerDay) {}
 
   /**
    * Prices what is missing of the steps.
@@ -109,7 +113,11 @@ final class PlanPage {
    * @param proposals the governance proposals of an upgrade; none for a new deployment
    */
   void print(
-      PrintWriter out, boolean json, List<Upgrade.Proposal> proposals, List<String> warnings) {
+      PrintWriter out,
+      boolean json,
+      List<Upgrade.Proposal> proposals,
+      List<String> warnings,
+      RpcNeeds needs) {
     long total = transactions.stream().mapToLong(Transaction::gas).sum();
     BigInteger price = rpc.read("the base fee", RpcNode::head).baseFeePerGas().add(Tips.of(rpc));
     GasLimits limits = gas.limits();
@@ -126,12 +134,21 @@ final class PlanPage {
             steps.fingerprint(),
             transactions,
             proposals,
-            warnings);
+            warnings,
+            callsPerDay(needs));
     if (json) {
       out.println(Json.write(plan));
     } else {
-      text(out, plan);
+      text(out, plan, needs);
     }
+  }
+
+  private static Map<String, Long> callsPerDay(RpcNeeds needs) {
+    Map<String, Long> calls = new TreeMap<>();
+    for (RpcNeeds.Role role : RpcNeeds.Role.values()) {
+      calls.put(role.label(), needs.callsPerDay(role));
+    }
+    return calls;
   }
 
   private List<Transaction> transactions() {
@@ -186,7 +203,7 @@ final class PlanPage {
     return rpc.read("code at " + place, node -> node.code(place.hex())).length() > 2;
   }
 
-  private static void text(PrintWriter out, Plan plan) {
+  private static void text(PrintWriter out, Plan plan, RpcNeeds needs) {
     out.printf(
         Locale.ROOT,
         "Chain %d (at most %,d gas a transaction), from %s with %s ETH%n",
@@ -204,6 +221,9 @@ final class PlanPage {
       }
     }
     UpgradePage.print(out, plan.proposals());
+    for (RpcNeeds.Role role : RpcNeeds.Role.values()) {
+      out.println(needs.summary(role));
+    }
     out.printf(
         Locale.ROOT,
         "What is missing needs about %,d gas, or %s ETH at the current fee%s; nothing was sent. --yes does it%n",

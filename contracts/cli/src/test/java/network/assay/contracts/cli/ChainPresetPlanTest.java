@@ -111,6 +111,18 @@ class ChainPresetPlanTest {
   }
 
   @Test
+  void thePlanStatesTheCallsOfEachRoleAndWarnsAboutANarrowRange() throws IOException {
+    try (FaultProxy hosted = new FaultProxy(chain.url(), new HostedPlan(10, 10, 10, 0, false))) {
+      chain.mine(20);
+      String network = become(ChainPreset.BASE_SEPOLIA);
+      JsonNode plan = deploy(network.replace("" + chain.url(), "" + hosted.url()), "--plan", "b");
+      assertThat(plan.path("warnings").toString()).contains("only 10 blocks", "43,200 calls");
+      assertThat(plan.at("/rpcCallsPerDay/agent").asLong()).isBetween(43_200L, 100_000L);
+      assertThat(plan.at("/rpcCallsPerDay/oracle").asLong()).isGreaterThan(300_000);
+    }
+  }
+
+  @Test
   void anEndpointOfAnotherChainIsRefused() throws IOException {
     String network = become(ChainPreset.BASE_SEPOLIA);
     var _ = become(ChainPreset.OP_SEPOLIA);

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import network.assay.agent.app.AgentSettings.OracleAt;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
@@ -88,6 +89,7 @@ final class InitCommand implements Callable<Integer> {
     }
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
     Optional<InitialSale.Sale> sale = selling.check(checked);
+    checked.ifPresent(this::printRpcNeeds);
     BigInteger stake =
         sale.map(each -> JOB_STAKE.add(each.bond())).orElse(JOB_STAKE).add(containers.stake());
     Map<String, String> hosting =
@@ -104,6 +106,12 @@ final class InitCommand implements Callable<Integer> {
     }
     print(file, device, provider, stake, checked.map(CheckedNetwork::description));
     return 0;
+  }
+
+  private void printRpcNeeds(CheckedNetwork checked) {
+    long chainId = checked.description().deployment().chainId();
+    RpcNeeds.advice(checked.rpc(), chainId, RpcNeeds.Role.AGENT)
+        .forEach(spec.commandLine().getErr()::println);
   }
 
   private static long windowMaxS(CheckedNetwork checked) {

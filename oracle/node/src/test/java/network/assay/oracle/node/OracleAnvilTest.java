@@ -547,6 +547,7 @@ class OracleAnvilTest {
         .contains("LOOK  stake: $0.00 of $10.00 — top it up with assay oracle bond stake")
         .contains("LOOK  endpoints agree: there is only one", "does not respond at 127.0.0.1:")
         .contains("GOOD  contracts: ", "GOOD  peers: all 3 have an address")
+        .contains("GOOD  RPC calls: An idle oracle needs about ")
         .doesNotContain("STOP")
         .endsWith("exit 0");
 

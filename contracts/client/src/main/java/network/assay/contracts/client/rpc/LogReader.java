@@ -3,6 +3,7 @@ package network.assay.contracts.client.rpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 import network.assay.contracts.client.rpc.NodeLogs.Page;
 import org.slf4j.Logger;
@@ -38,6 +39,19 @@ public final class LogReader {
   /** A reader that asks one endpoint, for results that a contract or a hash verifies. */
   public LogReader uncompared() {
     return new LogReader(rpc, false);
+  }
+
+  /**
+   * Tests the endpoints, with at most eleven calls each.
+   *
+   * @return the widest log range among them in blocks, if it is below 500
+   */
+  public OptionalInt narrowRange() {
+    List<OptionalInt> limits =
+        rpc.usableNodes().stream().map(node -> node.logs().limitBelow(WIDE_BLOCKS)).toList();
+    return limits.contains(OptionalInt.empty())
+        ? OptionalInt.empty()
+        : limits.stream().mapToInt(OptionalInt::getAsInt).max();
   }
 
   /** The logs from this block to the head. */

@@ -3,8 +3,10 @@ package network.assay.contracts.client.rpc;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 
 /** Reads logs from one endpoint, within the range limit that it learns from refusals. */
@@ -46,6 +48,41 @@ final class NodeLogs {
 
   int blocksMax() {
     return limit.size();
+  }
+
+  /**
+   * Finds the range limit by bisection. Empty if the endpoint accepts {@code enough} blocks, or the
+   * whole of a shorter chain. It is 0 if the endpoint refuses every log query.
+   */
+  OptionalInt limitBelow(int enough) {
+    long head = node.headNumber();
+    int refused = (int) Math.min(enough, head + 1);
+    if (accepts(refused, head)) {
+      return OptionalInt.empty();
+    }
+    int accepted = 0;
+    while (refused - accepted > 1) {
+      int middle = (accepted + refused) / 2;
+      if (accepts(middle, head)) {
+        accepted = middle;
+      } else {
+        refused = middle;
+      }
+    }
+    return OptionalInt.of(accepted);
+  }
+
+  /** The zero address has no logs, so only the range can be too large. */
+  private boolean accepts(int blocks, long head) {
+    try {
+      var _ = request(LogFilter.of(List.of(Address.ZERO)), head - blocks + 1, head);
+      return true;
+    } catch (RpcException e) {
+      if (RpcConnection.mayBeTooLarge(e)) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   List<ChainLog> between(LogFilter filter, long from, long to) {

@@ -7,9 +7,11 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.testing.AnvilProcess;
 import network.assay.contracts.client.testing.EmitterContract;
 import network.assay.contracts.client.testing.FaultProxy;
@@ -144,6 +146,29 @@ class HostedEndpointTest {
       assertThat(fast.logs().allIfAffordable(filter, 0)).contains(List.of());
       assertThat(wide.calls("eth_getLogs")).isEqualTo(1_101);
     }
+  }
+
+  @Test
+  void theWidestRangeIsReportedOnlyIfItIsNarrow() {
+    try (RpcEndpoints alone = open(narrow);
+        RpcEndpoints both = open(narrow, wide)) {
+      assertThat(alone.logs().narrowRange()).hasValue(5);
+      assertThat(RpcNeeds.measure(both).warning()).isEmpty();
+      narrow.rule(q -> q.contains("eth_getLogs") ? new Fate.Answer(200, REFUSAL) : new Fate.Pass());
+      assertThat(RpcNeeds.measure(alone).warning().orElseThrow()).contains("refuses eth_getLogs");
+    }
+  }
+
+  @Test
+  void theCallsOfARoleDependOnTheBlockTimeAndTheRange() {
+    var slow = new RpcNeeds(Duration.ofSeconds(12), OptionalInt.empty());
+    var fast = new RpcNeeds(Duration.ofMillis(200), OptionalInt.empty());
+    var limited = new RpcNeeds(Duration.ofMillis(200), OptionalInt.of(10));
+    assertThat(slow.summary(RpcNeeds.Role.ORACLE)).contains("19,000 RPC calls a day");
+    assertThat(fast.callsPerDay(RpcNeeds.Role.ORACLE)).isGreaterThan(4 * 86_400);
+    assertThat(fast.callsPerDay(RpcNeeds.Role.AGENT)).isBetween(17_280L, 30_000L);
+    assertThat(limited.callsPerDay(RpcNeeds.Role.AGENT)).isGreaterThan(43_200);
+    assertThat(limited.warning().orElseThrow()).contains("only 10 blocks", "43,200 calls");
   }
 
   @Test

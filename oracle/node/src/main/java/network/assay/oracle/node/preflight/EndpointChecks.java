@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
@@ -109,6 +110,17 @@ final class EndpointChecks {
             "one is " + (highest - lowest) + " blocks behind",
             "fix or replace the slow one: two endpoints are compared before funds move")
         : Finding.good(AGREEMENT, open.size() + " agree on block " + height);
+  }
+
+  /** What the oracle needs from its RPC plan. */
+  static List<Finding> plan(RpcEndpoints rpc) {
+    RpcNeeds needs = RpcNeeds.measure(rpc);
+    List<Finding> found = new ArrayList<>();
+    found.add(Finding.good("RPC calls", needs.summary(RpcNeeds.Role.ORACLE)));
+    needs
+        .rangeProblem()
+        .ifPresent(problem -> found.add(Finding.look("log range", problem, RpcNeeds.RANGE_REMEDY)));
+    return found;
   }
 
   /**

@@ -34,7 +34,7 @@ public final class Preflight {
   }
 
   /**
-   * Without the peers, which may all be starting at this moment.
+   * Without the RPC plan, and without the peers, which may all be starting at this moment.
    *
    * @param fileIsNewest the operator says so: transactions that the file does not know are his own
    */
@@ -48,7 +48,7 @@ public final class Preflight {
             .toList();
   }
 
-  private List<Finding> run(boolean peers) {
+  private List<Finding> run(boolean everything) {
     found.add(MachineChecks.disk(config.dataFolder()));
     Optional<Address> key = file("signing key", () -> ConfiguredFiles.key(config).address());
     Optional<NodeCertificate> tls = file("TLS key", () -> NodeCertificate.load(config.tlsFile()));
@@ -57,7 +57,7 @@ public final class Preflight {
     if (deployment.isPresent()) {
       found.addAll(EndpointChecks.run(config.rpcUrls(), deployment.get().chainId()));
       if (found.stream().noneMatch(Finding::stops) && key.isPresent() && tls.isPresent()) {
-        onChain(deployment.get(), key.get(), tls.get(), peers);
+        onChain(deployment.get(), key.get(), tls.get(), everything);
       }
     }
     return List.copyOf(found);
@@ -78,7 +78,7 @@ public final class Preflight {
     }
   }
 
-  private void onChain(Deployment at, Address key, NodeCertificate tls, boolean peers) {
+  private void onChain(Deployment at, Address key, NodeCertificate tls, boolean everything) {
     Address payer = config.payer().map(OracleConfig.Payer::address).orElse(key);
     config.payer().ifPresent(other -> found.add(MachineChecks.signer(other)));
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), at.chainId()))) {
@@ -95,8 +95,9 @@ public final class Preflight {
         found.add(MachineChecks.memory(rpc, config, key));
       }
       found.addAll(PeerChecks.configured(config, seat.committee(), key));
-      if (peers) {
+      if (everything) {
         found.addAll(PeerChecks.reachable(config, seat.committee(), key, tls));
+        found.addAll(EndpointChecks.plan(rpc));
       }
     } catch (RpcException | ProtocolException e) {
       found.add(
