@@ -33,7 +33,7 @@ import network.assay.oracle.models.vllm.VllmHttp;
 abstract class VllmServer implements ChatBackend {
   private static final String UNKNOWN_SAMPLER =
       "vLLM has an unknown sampler, so its answers would fail audits. Turn off speculative decoding and"
-          + " logits processors, keep the default --logprobs-mode, and on a GPU use model runner V2.";
+          + " logits processors, and keep the default --logprobs-mode. On a GPU, use vLLM 0.36.0.";
   static final int TEST_TOKENS = 24;
   private static final long POLL_S = 2;
 

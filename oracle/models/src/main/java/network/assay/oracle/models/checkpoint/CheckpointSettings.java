@@ -13,7 +13,6 @@ import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelFile;
-import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.models.vllm.RendererSetup;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -118,14 +117,6 @@ public record CheckpointSettings(
 
   /** The model's paths must hold its source files. */
   public RendererSetup rendererOf(LocalModel model) {
-    if (!renderer.equals(RendererInstallation.VERSION)) {
-      throw new ModelException(
-          "%s needs the renderer of vLLM %s, but this release has that of %s."
-              .formatted(
-                  model.manifest().name(),
-                  renderer.replaceAll("[^\\w.]", "?"),
-                  RendererInstallation.VERSION));
-    }
     return new RendererSetup(
         model.manifest().source().files().stream()
             .map(ModelFile::path)
@@ -134,7 +125,8 @@ public record CheckpointSettings(
             .collect(Collectors.toMap(path -> path, model::path)),
         toolParser,
         reasoningParser,
-        date);
+        date,
+        renderer);
   }
 
   private static List<Integer> ids(String text) {

@@ -29,7 +29,7 @@ import network.assay.oracle.models.chat.TranscriptCheck;
 import network.assay.oracle.models.chat.Vocabulary;
 import network.assay.oracle.models.vllm.EnginePrompt;
 import network.assay.oracle.models.vllm.Renderer;
-import network.assay.oracle.models.vllm.RendererInstallation;
+import network.assay.oracle.models.vllm.RendererRelease;
 import network.assay.oracle.models.vllm.RendererServer;
 import network.assay.oracle.verify.Finding;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -77,9 +77,13 @@ public final class RenderingCodec implements PromptCodec {
   public void requireListedRenderer() {
     RendererProbe probe = RendererProbe.of(renderer);
     if (!probe.hash().equals(basic.settings().rendering())) {
+      String reinstall =
+          RendererRelease.find(basic.settings().renderer())
+              .map(release -> ", or delete " + release.home() + " to install it again")
+              .orElse(" of a newer release");
       throw new ModelException(
-          "The renderer (vLLM %s) does not give the manifest's prompts. Start it for this model with \"./assay models render\", or delete %s to install it again."
-              .formatted(probe.model().path("vllm").asString(""), RendererInstallation.home()));
+          "The renderer (vLLM %s) does not give the manifest's prompts. Start it for this model with \"./assay models render\"%s."
+              .formatted(probe.model().path("vllm").asString(""), reinstall));
     }
   }
 

@@ -1,7 +1,10 @@
 package network.assay.oracle.models.checkpoint;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
@@ -10,7 +13,24 @@ import network.assay.oracle.inference.manifest.ManifestJson;
  * The commands that start stock vLLM for a listed checkpoint. Errors and {@code init} print them.
  */
 public final class ServeCommand {
-  public static final List<String> PROVIDER_FLAGS = List.of("--enable-scale-out");
+  /** The workers of vLLM open further ports, which {@code --host} does not cover. */
+  public static final Map<String, String> LOOPBACK =
+      Map.of("VLLM_HOST_IP", "127.0.0.1", "GLOO_SOCKET_IFNAME", "lo", "NCCL_SOCKET_IFNAME", "lo");
+
+  /**
+   * By default, vLLM listens on all interfaces without a key, and does not start unless the model's
+   * whole context fits the GPU.
+   */
+  private static final List<String> COMMON_FLAGS =
+      List.of("--host", "127.0.0.1", "--max-model-len", "auto");
+
+  /**
+   * With linear attention, vLLM needs a block of cache for each sequence. It does not start if its
+   * default of 256 does not fit.
+   */
+  public static final List<String> BATCH_FLAGS = List.of("--max-num-seqs", "32");
+
+  private static final List<String> PROVIDER_FLAGS = List.of("--enable-scale-out");
 
   /** Penalties change logits by their sign and size, which log probabilities do not keep. */
   public static final List<String> ORACLE_FLAGS =
@@ -38,22 +58,41 @@ public final class ServeCommand {
     return command(manifest, PROVIDER_FLAGS);
   }
 
+  /** For a checkpoint that is in this folder. */
+  public static String forProvider(Manifest manifest, Path folder) {
+    return command(manifest, "'" + folder.toString().replace("'", "'\\''") + "'", PROVIDER_FLAGS);
+  }
+
   public static String forOracle(Manifest manifest) {
     return command(manifest, ORACLE_FLAGS);
   }
 
   private static String command(Manifest manifest, List<String> roleFlags) {
+    Manifest.Source source = manifest.source();
+    if (source.repository().isEmpty()) {
+      return "%s, with the folder that \"assay models pull %s\" prints"
+          .formatted(command(manifest, "FOLDER", roleFlags), ManifestJson.id(manifest).hex());
+    }
+    return command(manifest, source.repository() + " --revision " + source.revision(), roleFlags);
+  }
+
+  private static String command(Manifest manifest, String model, List<String> roleFlags) {
     // A listing of release 0.4.0 does not state its architecture.
     String architecture =
         manifest.calibration().getOrDefault(ARCHITECTURE, manifest.source().repository());
-    List<String> flags =
-        Stream.concat(roleFlags.stream(), exactFlags(architecture).stream()).toList();
-    if (manifest.source().repository().isEmpty()) {
-      return "vllm serve FOLDER %s, with the folder that \"assay models pull %s\" prints"
-          .formatted(String.join(" ", flags), ManifestJson.id(manifest).hex());
-    }
-    return "vllm serve %s --revision %s %s"
-        .formatted(
-            manifest.source().repository(), manifest.source().revision(), String.join(" ", flags));
+    List<String> variables =
+        LOOPBACK.entrySet().stream()
+            .map(each -> each.getKey() + "=" + each.getValue())
+            .sorted()
+            .toList();
+    return Stream.of(
+            variables,
+            List.of("vllm", "serve", model),
+            COMMON_FLAGS,
+            BATCH_FLAGS,
+            roleFlags,
+            exactFlags(architecture))
+        .flatMap(List::stream)
+        .collect(Collectors.joining(" "));
   }
 }

@@ -60,7 +60,11 @@ public record Calibration(
 
   /** Runs each engine in turn, so the machine needs memory for only one. */
   static Calibration measure(CalibrationRuns runs, PublishedFiles files, ListingOptions options) {
-    ModelConfig config = new ModelConfig(files.json(PublishedFiles.CONFIG));
+    ModelConfig config = files.config();
+    if (!runs.manifest().modelKind().readsImages()) {
+      options.contextTokens().ifPresent(ReferenceCalibration::requireContext);
+    }
+    runs.requireEffect(EngineSetup.fewerBits(config));
     boolean isSmall = !config.isQuantized() && files.weightBytes() <= FLOAT32_BYTES_MAX;
     List<EngineSetup> honest =
         Stream.concat(
@@ -68,35 +72,59 @@ public record Calibration(
                 options.honestSetups().stream().map(EngineSetup::honest))
             .toList();
     List<EngineSetup> lessPrecise =
-        isSmall || honest.size() > 1
-            ? List.of()
-            : List.of(EngineSetup.honest("--kv-cache-dtype fp8"));
-    CalibrationRuns.ReferenceCheck check = runs.checkReference();
+        honest.size() > 1 ? List.of() : List.of(EngineSetup.honest("--kv-cache-dtype fp8"));
+    CalibrationRuns.ReferenceCheck check = runs.checkReference(config);
     if (check.obstacle().isEmpty()) {
-      return new ReferenceCalibration(runs, config, options, check).measure(honest, lessPrecise);
+      return new ReferenceCalibration(runs, config, options, check)
+          .measure(honest, isSmall ? List.of() : lessPrecise);
     }
     runs.say(
         "Warning: "
             + check.obstacle().get()
             + " The listing gets only a band, and its oracles need vLLM.");
-    return onVllm(
-        runs, config, Stream.concat(honest.stream(), lessPrecise.stream()).toList(), isSmall);
+    if (isSmall && runsInFloat32(runs, honest)) {
+      return onVllm(runs, config, honest, EngineSetup.FLOAT32);
+    }
+    return onVllm(runs, config, joined(honest, lessPrecise), EngineSetup.honest("--enforce-eager"));
+  }
+
+  /**
+   * Some kernels refuse 32 bits, at the start or only at the first request. The runs are kept, so
+   * this test costs nothing if it succeeds.
+   */
+  private static boolean runsInFloat32(CalibrationRuns runs, List<EngineSetup> honest) {
+    List<CalibrationRuns.Trace> answers = tracesOf(honest.stream().map(runs::generate).toList());
+    try {
+      var _ = runs.evaluate(EngineSetup.FLOAT32, answers);
+      return true;
+    } catch (ModelException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      // The next start replaces the log.
+      runs.say(
+          "Warning: vLLM does not run this model in 32 bits, so the reference is --enforce-eager. "
+              + String.valueOf(e.getMessage()).replaceFirst(" Its log is .*", ""));
+      return false;
+    }
+  }
+
+  private static List<CalibrationRuns.Trace> tracesOf(List<CalibrationRuns.Run> runs) {
+    return runs.stream().flatMap(run -> run.traces().stream()).toList();
   }
 
   private static Calibration onVllm(
-      CalibrationRuns runs, ModelConfig config, List<EngineSetup> setups, boolean isSmall) {
+      CalibrationRuns runs, ModelConfig config, List<EngineSetup> setups, EngineSetup exactly) {
     List<CalibrationRuns.Run> honest = setups.stream().map(runs::generate).toList();
     List<CalibrationRuns.Trace> answers = honest.getFirst().traces();
     // With the reference's arithmetic, a control lies as near as a cheat can get.
-    EngineSetup exactly = isSmall ? EngineSetup.FLOAT32 : EngineSetup.honest("--enforce-eager");
     List<CalibrationRuns.Run> controls =
         (config.experts() > 1
-                ? Stream.of(EngineSetup.FOUR_BIT, EngineSetup.FEWER_EXPERTS)
-                : Stream.of(EngineSetup.FOUR_BIT))
+                ? Stream.of(EngineSetup.fewerBits(config), EngineSetup.FEWER_EXPERTS)
+                : Stream.of(EngineSetup.fewerBits(config)))
             .map(setup -> runs.evaluate(setup.like(exactly), answers))
             .toList();
-    CalibrationRuns.Run reference =
-        runs.evaluate(exactly, honest.stream().flatMap(run -> run.traces().stream()).toList());
+    CalibrationRuns.Run reference = runs.evaluate(exactly, tracesOf(honest));
     List<CalibrationRuns.Trace> exact = reference.traces();
     return new Calibration(
         describe(reference),

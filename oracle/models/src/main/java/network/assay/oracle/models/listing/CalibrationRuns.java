@@ -153,6 +153,11 @@ final class CalibrationRuns {
     progress.accept(line);
   }
 
+  /** Downloads the weights, and fails if this control would equal them. */
+  void requireEffect(EngineSetup control) {
+    control.requireEffect(files.get());
+  }
+
   Run generate(EngineSetup setup) {
     return onVllm(setup, "", this::generateAll);
   }
@@ -207,7 +212,11 @@ final class CalibrationRuns {
   }
 
   /** Starts the reference server once, to learn whether it reads this checkpoint. */
-  ReferenceCheck checkReference() {
+  ReferenceCheck checkReference(ModelConfig config) {
+    if (PackedRounding.of(config.quantization()).isPresent()) {
+      return new ReferenceCheck(
+          Optional.of("The reference server does not read this quantisation."), false, 0);
+    }
     if (model.manifest().modelKind().readsImages()) {
       return new ReferenceCheck(Optional.of("The reference server reads no images."), false, 0);
     }

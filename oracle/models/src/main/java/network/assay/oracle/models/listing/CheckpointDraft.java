@@ -32,7 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
  * Makes a checkpoint's manifest, apart from its bands. The pinned vLLM decides whether it knows the
  * model.
  */
-public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate date) {
+public record CheckpointDraft(
+    PublishedFiles files, Parsers parsers, LocalDate date, String rendererVersion) {
   /** Tokens with such names are the least likely to mean something to a renderer. */
   private static final Pattern SPARE =
       Pattern.compile("(?i)reserved|unused|place.?holder|fim|repo|file|jupyter");
@@ -40,18 +41,21 @@ public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate d
   private static final Pattern MEDIA =
       Pattern.compile("(?i)image|img|vision|video|audio|media|patch|row_");
 
+  /** A new listing gets the newest renderer. */
+  public CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate date) {
+    this(files, parsers, date, RendererInstallation.VERSION);
+  }
+
   public static CheckpointDraft of(PublishedFiles files, ListingOptions options, LocalDate date) {
     return new CheckpointDraft(
         files,
-        options.override(
-            Parsers.of(
-                new ModelConfig(files.json(PublishedFiles.CONFIG)).architecture(),
-                files.templates())),
+        options.override(Parsers.of(files.config().architecture(), files.templates())),
         date);
   }
 
   public RendererSetup setup() {
-    return new RendererSetup(files.small(), parsers.tool(), parsers.reasoning(), date);
+    return new RendererSetup(
+        files.small(), parsers.tool(), parsers.reasoning(), date, rendererVersion);
   }
 
   public LocalModel describe(Renderer renderer, Consumer<String> progress) {
@@ -60,7 +64,7 @@ public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate d
       throw new ModelException(
           files.name() + " is not a chat model: it generates no text, or has no chat template.");
     }
-    ModelConfig config = new ModelConfig(files.json(PublishedFiles.CONFIG));
+    ModelConfig config = files.config();
     AddedTokens added =
         new AddedTokens(
             files.json(PublishedFiles.TOKENIZER).path("added_tokens"),
@@ -71,7 +75,7 @@ public record CheckpointDraft(PublishedFiles files, Parsers parsers, LocalDate d
     List<Integer> endTokens = endTokens(probe);
     CheckpointSettings settings =
         new CheckpointSettings(
-            RendererInstallation.VERSION,
+            rendererVersion,
             probe.hash(),
             parsers.tool(),
             parsers.reasoning(),

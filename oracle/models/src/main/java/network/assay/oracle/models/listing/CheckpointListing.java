@@ -116,6 +116,8 @@ public record CheckpointListing(Hub hub, Path folder) {
         own,
         () -> {
           if (!Files.exists(kept)) {
+            // Refuses a format without a control, before anyone rents a server for it.
+            var _ = EngineSetup.fewerBits(files.config());
             requireEngine(source, options);
             CacheFiles.write(
                 kept,
@@ -167,7 +169,10 @@ public record CheckpointListing(Hub hub, Path folder) {
     CheckpointSettings settings = CheckpointSettings.of(listed);
     CheckpointDraft draft =
         new CheckpointDraft(
-            files, new Parsers(settings.toolParser(), settings.reasoningParser()), settings.date());
+            files,
+            new Parsers(settings.toolParser(), settings.reasoningParser()),
+            settings.date(),
+            settings.renderer());
     Path own = folderOf(List.of(ManifestJson.id(listed)));
     return locked(
         own,
@@ -231,8 +236,7 @@ public record CheckpointListing(Hub hub, Path folder) {
       Path own,
       Consumer<String> progress,
       BiFunction<LocalModel, CalibrationRuns, T> work) {
-    try (RendererServer server =
-        RendererServer.acquire(draft.setup(), Optional.empty(), progress)) {
+    try (RendererServer server = startRenderer(draft, progress)) {
       LocalModel model = draft.describe(new Renderer(server::url, RENDER_TIMEOUT), progress);
       try (RenderingCodec codec =
           new RenderingCodec(model, Optional.empty(), RENDER_TIMEOUT, progress)) {
@@ -241,6 +245,20 @@ public record CheckpointListing(Hub hub, Path folder) {
             new CalibrationRuns(
                 model, codec, options, () -> draft.files().download(hub, progress), own, progress));
       }
+    }
+  }
+
+  /** vLLM's own error would advise a flag that no node accepts. */
+  private static RendererServer startRenderer(CheckpointDraft draft, Consumer<String> progress) {
+    try {
+      return RendererServer.acquire(draft.setup(), Optional.empty(), progress);
+    } catch (ModelException e) {
+      if (String.valueOf(e.getMessage()).contains("custom code")) {
+        throw new ModelException(
+            "This checkpoint cannot be listed: vLLM needs the repository's own code for it, which Assay never runs.",
+            e);
+      }
+      throw e;
     }
   }
 

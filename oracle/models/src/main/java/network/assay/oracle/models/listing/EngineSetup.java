@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param rounding applied to a copy of the weights
  */
 public record EngineSetup(
-    String name, List<String> flags, Optional<Rounding> rounding, boolean fewerExperts) {
+    String name, List<String> flags, Optional<WeightEdit> rounding, boolean fewerExperts) {
   public static final EngineSetup PUBLISHED = honest("");
   public static final EngineSetup FLOAT32 = honest("--dtype float32");
   public static final EngineSetup FOUR_BIT =
@@ -43,6 +44,15 @@ public record EngineSetup(
         Pattern.compile("\\s+").splitAsStream(flags).filter(word -> !word.isEmpty()).toList(),
         Optional.empty(),
         false);
+  }
+
+  /** The control with cheaper weights. Refuses a format for which there is none. */
+  static EngineSetup fewerBits(ModelConfig config) {
+    return PackedRounding.of(config.quantization())
+        .map(packed ->
+            new EngineSetup(
+                packed.remainingBits() + "-bit weights", List.of(), Optional.of(packed), false))
+        .orElse(FOUR_BIT);
   }
 
   /** These weights with another set-up's flags. */
@@ -73,12 +83,21 @@ public record EngineSetup(
         new ModelConfig(JsonMapper.shared().readTree(model.resolve(PublishedFiles.CONFIG)))
             .architecture();
     Stream.of(
+            ServeCommand.BATCH_FLAGS,
             ServeCommand.ORACLE_FLAGS,
             ServeCommand.exactFlags(architecture),
             options.engineArguments(),
             flags)
         .forEach(command::addAll);
-    return VllmProcess.start(command, VllmProcess.ANY_PORT, Map.of(), folder.resolve("vllm.log"));
+    return VllmProcess.start(
+        command, VllmProcess.ANY_PORT, environment(), folder.resolve("vllm.log"));
+  }
+
+  /** An operator who has set one of these variables runs vLLM across several hosts. */
+  private static Map<String, String> environment() {
+    return Collections.disjoint(System.getenv().keySet(), ServeCommand.LOOPBACK.keySet())
+        ? ServeCommand.LOOPBACK
+        : Map.of();
   }
 
   /** Returns a folder inside the given one, with this set-up's copy of the checkpoint. */
@@ -88,7 +107,7 @@ public record EngineSetup(
       CacheFiles.deleteTree(model);
       for (Map.Entry<String, Path> file : files.entrySet()) {
         CacheFiles.createParent(model.resolve(file.getKey()));
-        stage(file.getKey(), file.getValue().toRealPath(), model.resolve(file.getKey()));
+        stageFile(files, file.getKey(), model.resolve(file.getKey()));
       }
       return model;
     } catch (IOException e) {
@@ -96,16 +115,39 @@ public record EngineSetup(
     }
   }
 
-  private void stage(String name, Path published, Path target) throws IOException {
-    if (rounding.isPresent() && name.endsWith(".safetensors")) {
-      DiskSpace.require(Objects.requireNonNull(target.getParent()), Files.size(published));
+  private void stageFile(Map<String, Path> files, String name, Path target) throws IOException {
+    Path published = Objects.requireNonNull(files.get(name)).toRealPath();
+    boolean isWeights = name.endsWith(".safetensors");
+    if (rounding.isPresent() && isWeights) {
+      requireRoom(published, target);
       rounding.get().copy(published, target);
+    } else if (fewerExperts && isWeights && ExpertTables.areIn(published)) {
+      requireRoom(published, target);
+      ExpertTables.copy(published, target, withFewerExperts(files).experts());
     } else if (fewerExperts && name.equals(PublishedFiles.CONFIG)) {
-      JsonMapper.shared()
-          .writeValue(
-              target, new ModelConfig(JsonMapper.shared().readTree(published)).withFewerExperts());
+      JsonMapper.shared().writeValue(target, withFewerExperts(files).json());
     } else {
       Files.createSymbolicLink(target, published);
+    }
+  }
+
+  private static void requireRoom(Path published, Path target) throws IOException {
+    DiskSpace.require(Objects.requireNonNull(target.getParent()), Files.size(published));
+  }
+
+  private static ModelConfig withFewerExperts(Map<String, Path> files) {
+    Path file = Objects.requireNonNull(files.get(PublishedFiles.CONFIG));
+    return new ModelConfig(new ModelConfig(JsonMapper.shared().readTree(file)).withFewerExperts());
+  }
+
+  /** Fails if rounding would leave all weights as they are. It reads only the files' headers. */
+  void requireEffect(Map<String, Path> files) {
+    if (files.entrySet().stream()
+        .filter(file -> file.getKey().endsWith(".safetensors"))
+        .noneMatch(file -> rounding.orElseThrow().changes(file.getValue()))) {
+      throw new ModelException(
+          "This checkpoint cannot be listed: Assay does not know how its matrices are stored, so it cannot compare them with %s. Choose another quantisation of the model."
+              .formatted(name));
     }
   }
 }

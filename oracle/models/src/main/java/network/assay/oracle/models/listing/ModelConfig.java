@@ -5,10 +5,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What listing reads from a checkpoint's config.json. No architecture or quantisation is special
- * here.
+ * What listing reads from a checkpoint's config.json.
+ *
+ * @param quantization a missing node for an unquantised model
  */
-public record ModelConfig(JsonNode json) {
+public record ModelConfig(JsonNode json, JsonNode quantization) {
   private static final List<String> EXPERTS_KEYS =
       List.of(
           "num_experts_per_tok",
@@ -19,19 +20,23 @@ public record ModelConfig(JsonNode json) {
           "moe_topk",
           "moe_k");
 
+  public ModelConfig(JsonNode json) {
+    this(json, json.findPath("quantization_config"));
+  }
+
   public String architecture() {
     return json.at("/architectures/0").asString("");
   }
 
   public boolean isQuantized() {
-    return json.findPath("quantization_config").isObject();
+    return quantization.isObject();
   }
 
   /** The quantisation method, or else the type of the weights. */
   public String precision() {
     String name =
         isQuantized()
-            ? json.findPath("quantization_config").path("quant_method").asString("quantized")
+            ? quantization.path("quant_method").asString("quantized")
             : json.findPath("dtype").asString(json.findPath("torch_dtype").asString("unknown"));
     String word = name.replace("bfloat", "bf").replace("float", "fp").replaceAll("\\W", "_");
     return word.isEmpty() ? "unknown" : word.substring(0, Math.min(word.length(), 32));

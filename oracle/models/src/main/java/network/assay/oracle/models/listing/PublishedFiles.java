@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -46,6 +47,9 @@ public record PublishedFiles(
   static final String CONFIG = "config.json";
   static final String TOKENIZER = "tokenizer.json";
 
+  /** Where older versions of NVIDIA's ModelOpt describe their quantisation. */
+  private static final String QUANTIZATION = "hf_quant_config.json";
+
   /** The weights' index is not among them: it can be large, and only an engine reads it. */
   private static final Pattern SMALL =
       Pattern.compile(
@@ -66,7 +70,7 @@ public record PublishedFiles(
         .orElseThrow(() ->
             new ModelException(
                 source
-                    + " is not a checkpoint that can be listed. It needs safetensors weights, config.json and tokenizer.json. A repository's own code is never run."));
+                    + " is not a checkpoint that can be listed. It needs safetensors weights, config.json and tokenizer.json. A repository's own code is never run, so a tokenizer that needs it, such as Kimi's tiktoken.model, is not supported."));
   }
 
   static Optional<PublishedFiles> find(Hub hub, String source, Consumer<String> progress) {
@@ -85,13 +89,10 @@ public record PublishedFiles(
     if (!hasPublishedWeights(listing)) {
       return Optional.empty();
     }
-    Map<String, Path> small = new TreeMap<>();
-    listing.stream()
-        .filter(SMALL.asMatchPredicate())
-        .forEach(path ->
-            small.put(
-                path, hub.file(repository, snapshot.commit(), path, SMALL_BYTES_MAX, progress)));
-
+    Map<String, Path> small =
+        smallFiles(
+            listing,
+            path -> hub.file(repository, snapshot.commit(), path, SMALL_BYTES_MAX, progress));
     return Optional.of(
         new PublishedFiles(
             repository,
@@ -111,10 +112,7 @@ public record PublishedFiles(
       if (!hasPublishedWeights(listing)) {
         return Optional.empty();
       }
-      Map<String, Path> small = new TreeMap<>();
-      listing.stream()
-          .filter(SMALL.asMatchPredicate())
-          .forEach(path -> small.put(path, folder.resolve(path)));
+      Map<String, Path> small = smallFiles(listing, folder::resolve);
       List<ModelFile> weights = new ArrayList<>();
       for (String path : weightPaths(listing).toList()) {
         weights.add(FileHashes.describe(path, folder.resolve(path)));
@@ -123,6 +121,18 @@ public record PublishedFiles(
     } catch (IOException e) {
       throw new ModelException("The folder " + folder + " cannot be read: " + e, e);
     }
+  }
+
+  private static Map<String, Path> smallFiles(List<String> listing, Function<String, Path> fetch) {
+    Map<String, Path> small = new TreeMap<>();
+    listing.stream()
+        .filter(SMALL.asMatchPredicate())
+        .forEach(path -> small.put(path, fetch.apply(path)));
+    // vLLM prefers config.json, and existing listings of repositories with both pin only that.
+    if (listing.contains(QUANTIZATION) && !new ModelConfig(json(small, CONFIG)).isQuantized()) {
+      small.put(QUANTIZATION, fetch.apply(QUANTIZATION));
+    }
+    return small;
   }
 
   private static boolean hasPublishedWeights(List<String> listing) {
@@ -153,7 +163,8 @@ public record PublishedFiles(
 
   /** Whether a manifest may name this file as a source. Such files are data, and never code. */
   public static boolean isSmall(ModelFile file) {
-    return SMALL.matcher(file.path()).matches() && file.bytes() <= SMALL_BYTES_MAX;
+    return (SMALL.matcher(file.path()).matches() || file.path().equals(QUANTIZATION))
+        && file.bytes() <= SMALL_BYTES_MAX;
   }
 
   /** Without a commit that lists the weights, the manifest must name them too. */
@@ -211,14 +222,24 @@ public record PublishedFiles(
     return all;
   }
 
+  ModelConfig config() {
+    return small.containsKey(QUANTIZATION)
+        ? new ModelConfig(json(CONFIG), json(QUANTIZATION))
+        : new ModelConfig(json(CONFIG));
+  }
+
   /** A missing node if there is no such file. */
   JsonNode json(String path) {
+    return json(small, path);
+  }
+
+  private static JsonNode json(Map<String, Path> small, String path) {
     try {
       return small.containsKey(path)
           ? JsonMapper.shared().readTree(small.get(path))
           : JsonMapper.shared().missingNode();
     } catch (JacksonException e) {
-      throw new ModelException("The file " + path + " of " + name() + " is not valid JSON.", e);
+      throw new ModelException("The checkpoint's " + path + " is not valid JSON.", e);
     }
   }
 

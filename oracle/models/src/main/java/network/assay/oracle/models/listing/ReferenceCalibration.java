@@ -58,7 +58,7 @@ final class ReferenceCalibration {
     int wanted =
         options.contextTokens().orElse(check.hasGpu() ? GPU_CONTEXT_TOKENS : CONTEXT_TOKENS_MIN);
     int context = Math.min(wanted, plain.manifest().contextTokens());
-    requireContext(wanted, context, check);
+    requireMemory(context, check);
     int promptMax = context - 2 * LongSample.POSITIONS;
     this.config = config;
     this.bandPrompts = plain.tasks().size();
@@ -77,12 +77,14 @@ final class ReferenceCalibration {
     this.runs = plain.followedBy(more);
   }
 
-  private static void requireContext(
-      int wanted, int context, CalibrationRuns.ReferenceCheck check) {
+  static void requireContext(int wanted) {
     if (wanted < CONTEXT_TOKENS_MIN) {
       throw new ModelException(
           "The context must have at least %,d tokens.".formatted(CONTEXT_TOKENS_MIN));
     }
+  }
+
+  private static void requireMemory(int context, CalibrationRuns.ReferenceCheck check) {
     if (context > check.contextTokens()) {
       throw new ModelException(
           "This machine's memory lets the reference server evaluate %,d tokens, and not %,d. Lower --context."

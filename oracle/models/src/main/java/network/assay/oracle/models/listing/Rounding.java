@@ -1,12 +1,8 @@
 package network.assay.oracle.models.listing;
 
-import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -16,11 +12,11 @@ import network.assay.oracle.models.safetensors.SafeTensors;
  * Gives a checkpoint's matrices the values of a cheaper format, and stores them in their own. Any
  * engine can then run the copy, whether or not it has kernels for that format.
  */
-public enum Rounding {
+public enum Rounding implements WeightEdit {
   /** Sixteen levels for each group of 32 weights, as in llama.cpp's Q4_0. */
   FOUR_BIT {
     @Override
-    void apply(float[] row) {
+    void roundRow(float[] row) {
       toIntegers(row, 8);
     }
   },
@@ -28,7 +24,7 @@ public enum Rounding {
   /** The same with 64 levels. */
   SIX_BIT {
     @Override
-    void apply(float[] row) {
+    void roundRow(float[] row) {
       toIntegers(row, 32);
     }
   },
@@ -36,7 +32,7 @@ public enum Rounding {
   /** E4M3 with one scale for each row. */
   FP8 {
     @Override
-    void apply(float[] row) {
+    void roundRow(float[] row) {
       float scale = Math.abs(largest(row, 0, row.length)) / E4M3_MAX;
       for (int i = 0; scale != 0 && i < row.length; i++) {
         row[i] = scale * fromE4m3(toE4m3(row[i] / scale));
@@ -55,9 +51,11 @@ public enum Rounding {
    */
   private static final Pattern KEPT =
       Pattern.compile(
-          "embed|lm_head|wte|router|\\.gate\\.weight|scale|bias|vision|visual|connector|projector");
+          "embed|lm_head|wte|router|\\.gate\\.weight|scale|bias|vision|visual|connector|projector"
+              // DeepSeek V4's output matrix, hyper-connections and position biases.
+              + "|^head\\.|(^|\\.)hc_|\\.ape$");
 
-  abstract void apply(float[] row);
+  abstract void roundRow(float[] row);
 
   private static void toIntegers(float[] row, int magnitude) {
     for (int start = 0; start < row.length; start += GROUP) {
@@ -68,21 +66,23 @@ public enum Rounding {
     }
   }
 
-  /** Writes a rounded copy of one safetensors file. */
-  public void copy(Path source, Path target) throws IOException {
-    Files.copy(source, target, StandardCopyOption.REPLACE_EXISTING);
-    target.toFile().setWritable(true);
-    try (SafeTensors tensors = SafeTensors.openForWriting(target)) {
-      for (String name : tensors.names()) {
-        long[] shape = tensors.shape(name);
-        if (shape.length >= 2
-            && shape[shape.length - 1] % GROUP == 0
-            && WIDTHS.containsKey(tensors.dtype(name))
-            && !KEPT.matcher(name).find()) {
-          round(tensors.raw(name), tensors.dtype(name), Math.toIntExact(shape[shape.length - 1]));
-        }
-      }
-    }
+  static boolean isKept(String tensor) {
+    return KEPT.matcher(tensor).find();
+  }
+
+  @Override
+  public boolean appliesTo(SafeTensors tensors, String name) {
+    long[] shape = tensors.shape(name);
+    return shape.length >= 2
+        && shape[shape.length - 1] % GROUP == 0
+        && WIDTHS.containsKey(tensors.dtype(name))
+        && !isKept(name);
+  }
+
+  @Override
+  public void apply(SafeTensors tensors, String name) {
+    long[] shape = tensors.shape(name);
+    round(tensors.raw(name), tensors.dtype(name), Math.toIntExact(shape[shape.length - 1]));
   }
 
   private void round(MemorySegment tensor, String type, int columns) {
@@ -99,7 +99,7 @@ public enum Rounding {
       for (int i = 0; i < columns; i++) {
         row[i] = read(bytes, width, type.charAt(0) == 'B');
       }
-      apply(row);
+      roundRow(row);
       bytes.rewind();
       for (float value : row) {
         write(bytes, width, type.charAt(0) == 'B', value);

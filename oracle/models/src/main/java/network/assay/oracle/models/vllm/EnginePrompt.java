@@ -47,9 +47,7 @@ public record EnginePrompt(int[] tokens, int[] unexpanded, List<String> images) 
     if (!Arrays.equals(
         tokens, engines.valueStream().limit(tokens.length).mapToInt(JsonNode::asInt).toArray())) {
       throw new ModelException(
-          "vLLM turns an image into other tokens than the model's renderer. Use vLLM "
-              + RendererInstallation.VERSION
-              + " without --mm-processor-kwargs.");
+          "vLLM turns an image into other tokens than the model's renderer. Use the version in the manifest's settings.renderer, without --mm-processor-kwargs.");
     }
   }
 }

@@ -12,19 +12,10 @@ import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.manifest.ModelException;
 
-/** Installs the pinned vLLM from PyPI into Assay's cache, without its GPU kernels. */
+/** Installs a pinned vLLM from PyPI into Assay's cache, without its GPU kernels. */
 public final class RendererInstallation {
-  public static final String VERSION = "0.36.0";
-
-  /** vLLM leaves these open, but they decide a prompt's tokens. */
-  private static final List<String> PINS =
-      List.of(
-          "transformers==5.27.1",
-          "tokenizers==0.23.3",
-          "jinja2==3.1.6",
-          "pillow==13.0.0",
-          "oss-harmony==0.0.12",
-          "mistral_common==1.13.1");
+  /** What new listings name. The static methods without a version are about this one. */
+  public static final String VERSION = RendererRelease.NEWEST.version();
 
   private static final Pattern UNUSED =
       Pattern.compile(
@@ -35,18 +26,37 @@ public final class RendererInstallation {
       "import sys, ensurepip; sys.exit(not (3, 11) <= sys.version_info[:2] <= (3, 14))";
   private static final long DISK_BYTES = 8L << 30;
 
-  private RendererInstallation() {}
+  private final RendererRelease release;
+  private final Path home;
 
-  public static Path home() {
-    return CacheFiles.cacheHome(System.getenv()).resolve("assay/renderer-" + VERSION);
+  private RendererInstallation(RendererRelease release) {
+    this.release = release;
+    this.home = release.home();
   }
 
-  public static boolean isInstalled() {
-    return Files.exists(home().resolve("complete"));
+  /** The installation of the version that a manifest names. */
+  static RendererInstallation of(String version) {
+    return new RendererInstallation(RendererRelease.named(version));
+  }
+
+  public static Path home() {
+    return of(VERSION).home;
   }
 
   /** Why the renderer is missing and cannot be installed here. */
   public static Optional<String> obstacle() {
+    return of(VERSION).findObstacle();
+  }
+
+  public static Path require(Consumer<String> progress) {
+    return of(VERSION).program(progress);
+  }
+
+  private boolean isInstalled() {
+    return Files.exists(home.resolve("complete"));
+  }
+
+  private Optional<String> findObstacle() {
     String attach =
         " Or run \"./assay models render\" on another host, and set vllm.renderer to its URL.";
     if (isInstalled()) {
@@ -65,22 +75,22 @@ public final class RendererInstallation {
   }
 
   /** The {@code vllm} program. The first call downloads about 4 GB. */
-  public static Path require(Consumer<String> progress) {
-    obstacle()
+  Path program(Consumer<String> progress) {
+    findObstacle()
         .ifPresent(cause -> {
           throw new ModelException(cause);
         });
     try {
       return CacheFiles.locked(
-          Path.of(home() + ".lock"),
+          Path.of(home + ".lock"),
           () -> {
             if (!isInstalled()) {
               progress.accept(
                   "Installing the renderer of vLLM %s into %s (7 GB; log: %s)"
-                      .formatted(VERSION, home(), log()));
+                      .formatted(release.version(), home, log()));
               install();
             }
-            return home().resolve("bin/vllm");
+            return home.resolve("bin/vllm");
           });
     } catch (IOException e) {
       throw new ModelException(
@@ -88,14 +98,21 @@ public final class RendererInstallation {
     }
   }
 
-  private static void install() throws IOException {
-    CacheFiles.deleteTree(home());
-    DiskSpace.require(Files.createDirectories(home()), DISK_BYTES);
+  private void install() throws IOException {
+    CacheFiles.deleteTree(home);
+    DiskSpace.require(Files.createDirectories(home), DISK_BYTES);
     Files.deleteIfExists(log());
-    String pip = home().resolve("bin/pip").toString();
-    run(List.of(python().orElseThrow(), "-m", "venv", home().toString()));
-    run(List.of(pip, "install", "--no-compile", "--no-cache-dir", "--no-deps", "vllm==" + VERSION));
-    Path requirements = Files.write(home().resolve("requirements.txt"), requirements());
+    String pip = home.resolve("bin/pip").toString();
+    run(List.of(python().orElseThrow(), "-m", "venv", home.toString()));
+    run(
+        List.of(
+            pip,
+            "install",
+            "--no-compile",
+            "--no-cache-dir",
+            "--no-deps",
+            "vllm==" + release.version()));
+    Path requirements = Files.write(home.resolve("requirements.txt"), requirements());
     run(
         List.of(
             pip,
@@ -104,16 +121,16 @@ public final class RendererInstallation {
             "--no-cache-dir",
             "--requirement",
             requirements.toString()));
-    Files.createFile(home().resolve("complete"));
+    Files.createFile(home.resolve("complete"));
   }
 
-  private static List<String> requirements() throws IOException {
+  private List<String> requirements() throws IOException {
     String prefix = "Requires-Dist: ";
     try (Stream<Path> found =
         Files.find(
-            home().resolve("lib"),
+            home.resolve("lib"),
             4,
-            (path, _) -> path.endsWith("vllm-" + VERSION + ".dist-info/METADATA"))) {
+            (path, _) -> path.endsWith("vllm-" + release.version() + ".dist-info/METADATA"))) {
       Stream<String> own =
           Files.readAllLines(
                   found.findAny().orElseThrow(() -> new IOException("vLLM has no metadata")))
@@ -121,7 +138,7 @@ public final class RendererInstallation {
               .filter(line -> line.startsWith(prefix))
               .map(line -> line.substring(prefix.length()))
               .filter(UNUSED.asPredicate().negate());
-      return Stream.concat(own, PINS.stream()).toList();
+      return Stream.concat(own, release.pins().stream()).toList();
     }
   }
 
@@ -138,7 +155,7 @@ public final class RendererInstallation {
         .findFirst();
   }
 
-  private static void run(List<String> command) throws IOException {
+  private void run(List<String> command) throws IOException {
     Process process =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
@@ -149,7 +166,7 @@ public final class RendererInstallation {
     }
   }
 
-  private static Path log() {
-    return Path.of(home() + ".log");
+  private Path log() {
+    return Path.of(home + ".log");
   }
 }

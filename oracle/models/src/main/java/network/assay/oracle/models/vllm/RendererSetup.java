@@ -31,9 +31,14 @@ import tools.jackson.databind.node.ObjectNode;
  * @param files the checkpoint without its weights, by relative path
  * @param toolParser vLLM's name for it; empty for none
  * @param date what the template takes for today, so that all nodes get the same prompt
+ * @param version of vLLM
  */
 public record RendererSetup(
-    Map<String, Path> files, String toolParser, String reasoningParser, LocalDate date) {
+    Map<String, Path> files,
+    String toolParser,
+    String reasoningParser,
+    LocalDate date,
+    String version) {
   private static final String ROUTES = "assay_routes.py";
   private static final String TEMPLATE = "chat_template";
 
@@ -56,12 +61,17 @@ public record RendererSetup(
               Map.entry("%M", "mm"),
               Map.entry("%S", "ss")));
 
+  public RendererSetup(
+      Map<String, Path> files, String toolParser, String reasoningParser, LocalDate date) {
+    this(files, toolParser, reasoningParser, date, RendererInstallation.VERSION);
+  }
+
   /**
    * Starts {@code vllm launch render} on a copy of the files. It is offline, and runs no code of
    * the repository.
    */
   public VllmProcess start(int port, Consumer<String> progress) {
-    Path program = RendererInstallation.require(progress);
+    Path program = RendererInstallation.of(version).program(progress);
     Path folder = stage();
     List<String> command =
         new ArrayList<>(

@@ -6,7 +6,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The most used open chat models of August 2026, with the parsers and precision that vLLM's recipes
- * give for them. Their weights have never run here.
+ * give for them. Their weights have never run here. Kimi and MiMo need their own code as published,
+ * so their rows apply only to a copy that does not.
  */
 record LeadingModels(String name, String architecture, String quantization, Parsers parsers) {
   static List<LeadingModels> all() {

@@ -3,6 +3,7 @@ package network.assay.oracle.models.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,20 @@ class RatioCalibrationTest {
         .singleElement()
         .asString()
         .contains(problem);
+  }
+
+  @Test
+  void printedCommandsStayOnLoopbackAndFitTheContextToTheCard() {
+    Manifest manifest = draft("acme/tiny", Map.of());
+    String fromFolder = ServeCommand.forProvider(manifest, Path.of("/Jo's models"));
+    assertThat(
+            List.of(
+                ServeCommand.forProvider(manifest), ServeCommand.forOracle(manifest), fromFolder))
+        .allSatisfy(command ->
+            assertThat(command)
+                .contains(
+                    "VLLM_HOST_IP=127.0.0.1 ", " --host 127.0.0.1 ", " --max-model-len auto "));
+    assertThat(fromFolder).contains("vllm serve '/Jo'\\''s models' ");
   }
 
   @Test

@@ -224,8 +224,8 @@ public final class ModelCommands implements Runnable {
           options.json(),
           new TreeMap<>(
               Map.of("model", model.id().hex(), "name", model.manifest().name(), "folder", folder)),
-          "The checkpoint is in %s%nServe it with: vllm serve FOLDER %s"
-              .formatted(folder, String.join(" ", ServeCommand.PROVIDER_FLAGS)));
+          "The checkpoint is in %s%nServe it with: %s"
+              .formatted(folder, ServeCommand.forProvider(model.manifest(), Path.of(folder))));
       return 0;
     }
     LocalModel local =
