@@ -22,12 +22,15 @@ import network.assay.contracts.client.assay.DeploymentPlan;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.contracts.client.assay.ModelCalls;
 import network.assay.contracts.client.deploy.Deployer;
+import network.assay.contracts.client.rpc.RpcConfig;
+import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.SenderConfig;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.client.send.TxIntent;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.client.store.SqliteStore;
 import network.assay.contracts.client.testing.AnvilProcess;
+import network.assay.contracts.client.testing.FaultProxy;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Hex;
@@ -266,6 +269,29 @@ class ModelRegistrationTest {
     assertThat(ProgramCatalog.listed(contracts))
         .filteredOn(ProgramCatalog.matching(real.id().hex()))
         .containsExactly(real);
+  }
+
+  @Test
+  void programsAndBuiltInModelsAreFoundWithoutLogs() throws IOException {
+    ProgramManifest stored = program("stored");
+    try (Wallet wallet = Wallet.open("storer");
+        FaultProxy proxy = new FaultProxy(anvil.url());
+        RpcEndpoints rpc =
+            RpcEndpoints.open(RpcConfig.of(List.of(proxy.url()), AnvilProcess.CHAIN_ID))) {
+      wallet.receiveDeposits(1);
+      new ModelRegistration(contracts, wallet.sender()).register(stored, _ -> {});
+      Bytes32 hash = Keccak.hashUtf8("built in");
+      var builtIn = new ModelCalls.Terms(hash, hash, hash, "fp32", 1, 1);
+      as(contracts.models().governor(), contracts.models().register("-", builtIn));
+
+      assertThat(
+              StoredEntries.read(
+                  new AssayContracts(rpc, contracts.deployment()), List.of("built in")))
+          .isSubsetOf(contracts.models().all())
+          .extracting(ModelCalls.Entry::id)
+          .contains(stored.id(), builtIn.id());
+      assertThat(proxy.calls("eth_getLogs")).isZero();
+    }
   }
 
   @Test

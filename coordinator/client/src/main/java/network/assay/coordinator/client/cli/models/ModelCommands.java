@@ -34,6 +34,7 @@ import network.assay.coordinator.client.cli.options.RpcOptions;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.catalog.ModelRegistration;
+import network.assay.oracle.inference.catalog.StoredEntries;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -91,7 +92,14 @@ public final class ModelCommands implements Runnable {
       name = "ls",
       mixinStandardHelpOptions = true,
       description = "List the registered models, with the bond of each third-party entry.")
-  int ls(@Mixin ClientOptions options, @Mixin RpcOptions endpoint) {
+  int ls(
+      @Mixin ClientOptions options,
+      @Mixin RpcOptions endpoint,
+      @Option(
+              names = "--all-events",
+              description =
+                  "Find entries without a manifest even if narrow log ranges make that take hours.")
+          boolean allEvents) {
     Deployment at = options.addressBook();
     List<Map<String, Object>> out = new ArrayList<>();
     try (RpcEndpoints endpoints =
@@ -101,7 +109,7 @@ public final class ModelCommands implements Runnable {
       List<ListedModel> published = catalog.published();
       List<ListedModel> listed = catalog.listed();
       Address governor = contracts.models().governor();
-      for (ModelCalls.Entry entry : entries(contracts, published, governor)) {
+      for (ModelCalls.Entry entry : allEvents ? contracts.models().all() : entries(contracts)) {
         Map<String, Object> members = members(entry, entry.registrar().equals(governor));
         published.stream()
             .filter(model -> model.id().equals(entry.id()))
@@ -167,23 +175,16 @@ public final class ModelCommands implements Runnable {
   }
 
   /** Only the registry's logs list every entry. Without them, its state gives the usable ones. */
-  private List<ModelCalls.Entry> entries(
-      AssayContracts contracts, List<ListedModel> published, Address governor) {
-    ModelCalls registry = contracts.models();
-    Optional<List<ModelCalls.Entry>> all = registry.allIfAffordable();
+  private List<ModelCalls.Entry> entries(AssayContracts contracts) {
+    Optional<List<ModelCalls.Entry>> all = contracts.models().allIfAffordable();
     if (all.isPresent()) {
       return all.get();
     }
     Output.progress(spec)
         .accept(
-            "The RPC endpoint's log range is too narrow to search the registry. Showing the built-in"
-                + " models and those with a manifest. Use another endpoint to see every entry.");
-    return Stream.concat(
-            ModelNames.all().stream()
-                .flatMap(name -> registry.versions(governor, Keccak.hashUtf8(name)).stream()),
-            published.stream().flatMap(each -> registry.find(each.registrar(), each.id()).stream()))
-        .distinct()
-        .toList();
+            "The RPC endpoint's log range is too narrow to search the registry. Every model and"
+                + " program that nodes can run is shown. Add --all-events for entries without a manifest.");
+    return StoredEntries.read(contracts, List.copyOf(ModelNames.all()));
   }
 
   private static Map<String, Object> members(ModelCalls.Entry entry, boolean isOfNetwork) {
