@@ -415,6 +415,9 @@ class GovernanceCommandTest {
           .contains("note  roles: Roles and modules were NOT checked")
           .contains("note  FeeRouter.split.oracleBps: 7000 (deployed with 6000)")
           .contains("note  reports: only the last 500 blocks")
+          .contains("Skipped: governance, roles of the access manager,", "markets of the guardian.")
+          .contains("the last report and older overdue jobs were NOT checked")
+          .doesNotContain("no job was accepted yet")
           .endsWith("exit 0");
     } finally {
       proxy.plan(HostedPlan.FREE.withoutThrottling());

@@ -155,10 +155,10 @@ final class CommitteeChecks {
     findings.guarded(
         "reports",
         () -> {
-          List<ChainLog> logs = recentEvents(rpc);
+          Searched searched = recentEvents(rpc);
           ChainLog last = null;
           Map<Long, Long> runUntil = new LinkedHashMap<>();
-          for (ChainLog log : logs) {
+          for (ChainLog log : searched.logs()) {
             if (log.is(REPORT)) {
               last = log;
             }
@@ -173,15 +173,23 @@ final class CommitteeChecks {
                   }
                 });
           }
-          findings.add(lastReport(rpc, last, runUntil.size(), nowS));
-          findings.add(overdue(runUntil, nowS));
+          if (searched.isComplete()) {
+            findings.add(lastReport(rpc, last, runUntil.size(), nowS));
+          }
+          CheckResult overdue = overdue(runUntil, nowS);
+          // A partial search can find an overdue job, but cannot show that there is none.
+          if (searched.isComplete() || !(overdue instanceof CheckResult.Accepted)) {
+            findings.add(overdue);
+          }
         });
   }
+
+  private record Searched(List<ChainLog> logs, boolean isComplete) {}
 
   /**
    * The events back to the last report. On an endpoint with narrow ranges, only the recent ones.
    */
-  private List<ChainLog> recentEvents(RpcEndpoints rpc) {
+  private Searched recentEvents(RpcEndpoints rpc) {
     LogFilter filter =
         LogFilter.of(List.of(at.settlement(), at.market()))
             .events(REPORT, INCOMPLETE, JobMarketAbi.JobAccepted.TYPE, JobMarketAbi.JobOpened.TYPE);
@@ -189,18 +197,20 @@ final class CommitteeChecks {
     long from = Math.max(at.deployBlock(), rpc.heads().latest().number() - RECENT_BLOCKS);
     List<ChainLog> recent = rpc.logs().newest(filter, from, isReport);
     if (from == at.deployBlock() || recent.stream().anyMatch(isReport)) {
-      return recent;
+      return new Searched(recent, true);
     }
     // This event is rare, so reading all of them only tests whether a full scan is affordable.
     LogFilter rare = LogFilter.of(List.of(at.settlement())).events(INCOMPLETE);
     if (rpc.logs().allIfAffordable(rare, at.deployBlock()).isPresent()) {
-      return rpc.logs().newest(filter, at.deployBlock(), isReport);
+      return new Searched(rpc.logs().newest(filter, at.deployBlock(), isReport), true);
     }
     findings.add(
         new CheckResult.Noted(
             "reports",
-            "only the last " + RECENT_BLOCKS + " blocks were searched on this endpoint"));
-    return recent;
+            "only the last "
+                + RECENT_BLOCKS
+                + " blocks were searched on this endpoint, so the last report and older overdue jobs were NOT checked"));
+    return new Searched(recent, false);
   }
 
   private static CheckResult lastReport(

@@ -112,7 +112,10 @@ public final class DeploymentCheck {
             new CheckResult.Noted(
                 "roles",
                 "Roles and modules were NOT checked, because this endpoint serves too few blocks of"
-                    + " events for each request. Use another, or run doctor with --all-events."));
+                    + " events for each request. Use another, or run doctor with --all-events."
+                    + " Skipped: "
+                    + RoleChecks.names()
+                    + "."));
       }
       return history;
     } catch (RpcException e) {

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.AccessManagerAbi;
 import network.assay.contracts.bindings.abi.Bounds;
@@ -37,6 +39,18 @@ import network.assay.contracts.protocol.Bytes32;
 final class RoleChecks {
   private static final int GUARDED_MARKETS_MAX = 8;
 
+  private record Check(String name, Consumer<RoleChecks> body) {}
+
+  private static final List<Check> CHECKS =
+      List.of(
+          new Check("governance", RoleChecks::governance),
+          new Check("roles of the access manager", RoleChecks::manager),
+          new Check("what roles may call", RoleChecks::functions),
+          new Check("roles of the timelock", RoleChecks::timelock),
+          new Check("modules of the vault", RoleChecks::vaultModules),
+          new Check("modules of the stake manager", RoleChecks::stakeModules),
+          new Check("markets of the guardian", RoleChecks::guardian));
+
   private final AssayContracts contracts;
   private final Deployment at;
   private final ContractReader reader;
@@ -59,13 +73,12 @@ final class RoleChecks {
   }
 
   void run() {
-    findings.guarded("governance", this::governance);
-    findings.guarded("roles of the access manager", this::manager);
-    findings.guarded("what roles may call", this::functions);
-    findings.guarded("roles of the timelock", this::timelock);
-    findings.guarded("modules of the vault", this::vaultModules);
-    findings.guarded("modules of the stake manager", this::stakeModules);
-    findings.guarded("markets of the guardian", this::guardian);
+    CHECKS.forEach(check -> findings.guarded(check.name(), () -> check.body().accept(this)));
+  }
+
+  /** What is left out where the history cannot be read. */
+  static String names() {
+    return CHECKS.stream().map(Check::name).collect(Collectors.joining(", "));
   }
 
   private void governance() {
