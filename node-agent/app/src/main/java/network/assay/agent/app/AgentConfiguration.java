@@ -103,7 +103,10 @@ class AgentConfiguration {
 
   @Bean
   RpcEndpoints rpc(LoadedAgent config) {
-    return RpcEndpoints.open(RpcConfig.of(config.settings().rpc(), config.deployment().chainId()));
+    RpcEndpoints rpc =
+        RpcEndpoints.open(RpcConfig.of(config.settings().rpc(), config.deployment().chainId()));
+    rpc.heads().allowIdle();
+    return rpc;
   }
 
   @Bean

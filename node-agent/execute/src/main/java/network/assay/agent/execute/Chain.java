@@ -21,12 +21,23 @@ import network.assay.contracts.protocol.payment.Voucher;
  */
 public interface Chain {
 
-  /** The latest block's timestamp, Unix seconds. */
+  /** The latest block's timestamp, Unix seconds. An idle agent estimates it between readings. */
   long chainTimeS() throws PortException;
 
   /** The block interval, as observed so far. This makes no request. */
   default BlockPace pace() {
     return BlockPace.UNKNOWN;
+  }
+
+  /** Says that a job needs the chain at its normal pace. This makes no request. */
+  default void keepAwake() {}
+
+  /**
+   * The chain time between two readings of a job that only waits for a window to end. It is 0 if
+   * such a job needs the normal pace too.
+   */
+  default long waitingPauseS() {
+    return 0;
   }
 
   /** The job as it stands at the latest block. */

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +27,15 @@ public final class HeadSource {
   /** How long a fast chain's subscription may be silent before a poll. */
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
 
+  private static final int STATE_AGE_BLOCKS = 50;
+  private static final Duration STATE_AGE = Duration.ofSeconds(50);
+
+  /** As long as 50 blocks of Ethereum. */
+  private static final Duration IDLE_STATE_AGE = Duration.ofMinutes(10);
+
+  /** A push is taken slightly before a poll would be due, so that it replaces the poll. */
+  private static final int PUSH_DUE_PERCENT = 90;
+
   /** Ends the notifications of one listener. */
   public interface Registration extends AutoCloseable {
     @Override
@@ -32,8 +43,10 @@ public final class HeadSource {
   }
 
   private final RpcEndpoints rpc;
+  private final LongSupplier clockNs;
   private final PollSchedule schedule = new PollSchedule();
   private final FastPace fast = new FastPace();
+  private final IdlePace idle = new IdlePace();
   private final HeadSubscription subscription;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final ReentrantLock polling = new ReentrantLock();
@@ -43,8 +56,9 @@ public final class HeadSource {
   private boolean wasPushed;
   private boolean historyRead;
 
-  HeadSource(RpcEndpoints rpc) {
+  HeadSource(RpcEndpoints rpc, LongSupplier clockNs) {
     this.rpc = rpc;
+    this.clockNs = clockNs;
     this.subscription = new HeadSubscription(rpc, this::pushed);
   }
 
@@ -73,18 +87,54 @@ public final class HeadSource {
   }
 
   /**
-   * The interval that polling follows: that of the blocks, or a second on a fast chain. Zero while
+   * The interval that polling follows: that of the blocks, or a step on a fast chain. Zero while
    * blocks are irregular.
    */
   public synchronized Duration interval() {
-    return isFast()
-        ? FastPace.STEP
-        : Duration.ofNanos(listeners.isEmpty() ? 0 : schedule.intervalNs());
+    return isFast() ? step() : Duration.ofNanos(listeners.isEmpty() ? 0 : schedule.intervalNs());
   }
 
   /** Whether the chain has steadily made several blocks a second. It is then read in steps. */
   public synchronized boolean isFast() {
     return !listeners.isEmpty() && fast.rate() > 0;
+  }
+
+  /**
+   * Lets this process read a fast chain only every 20 s, once nothing has called {@link #keepAwake}
+   * for 30 s. It suits a process that learns of new work in another way.
+   */
+  public synchronized void allowIdle() {
+    idle.allow(clockNs.getAsLong());
+  }
+
+  /** Returns to the normal pace at once, for at least 30 s. Makes no request. */
+  public synchronized void keepAwake() {
+    idle.keepAwake(clockNs.getAsLong());
+  }
+
+  private synchronized boolean isIdle() {
+    return isFast() && idle.isIdle(clockNs.getAsLong());
+  }
+
+  private Duration step() {
+    return isIdle() ? IdlePace.STEP : FastPace.STEP;
+  }
+
+  /** The newest block's timestamp. At the idle pace, the time since its reading is added. */
+  public long timeS() {
+    BlockHeader newest = latest();
+    synchronized (this) {
+      BlockHeader shared = head;
+      return shared != null && isIdle()
+          ? shared.timestampS()
+              + TimeUnit.NANOSECONDS.toSeconds(clockNs.getAsLong() - schedule.polledNs())
+          : newest.timestampS();
+    }
+  }
+
+  /** After this many blocks, cached state is read again even if no event has changed it. */
+  public long stateAgeBlocks() {
+    return blocksIn(isIdle() ? IDLE_STATE_AGE : STATE_AGE, STATE_AGE_BLOCKS);
   }
 
   /** The blocks that a fast chain makes in this time, and at least {@code minimum}. */
@@ -111,19 +161,19 @@ public final class HeadSource {
     }
     subscription.maintain();
     if (isFast()) {
-      return System.nanoTime() - requestedNs < FastPace.STEP.toNanos() ? head : null;
+      return clockNs.getAsLong() - requestedNs < step().toNanos() ? head : null;
     }
     boolean subscribed = wasPushed && subscription.isActive();
     long dueNs =
         schedule.intervalNs() > 0
             ? schedule.dueNs(subscribed)
             : schedule.polledNs() + (subscribed ? SILENCE_MAX : ageMax).toNanos();
-    return System.nanoTime() - dueNs < 0 ? head : null;
+    return clockNs.getAsLong() - dueNs < 0 ? head : null;
   }
 
   /** Reads the head from an endpoint now, and shares it. */
   public BlockHeader poll() {
-    long startedNs = System.nanoTime();
+    long startedNs = clockNs.getAsLong();
     BlockHeader read = rpc.read("the latest block", RpcNode::head);
     update(read, startedNs, false);
     return read;
@@ -131,12 +181,13 @@ public final class HeadSource {
 
   private void pushed(BlockHeader header) {
     if (isPushDue()) {
-      update(header, System.nanoTime(), true);
+      update(header, clockNs.getAsLong(), true);
     }
   }
 
   private synchronized boolean isPushDue() {
-    return !isFast() || System.nanoTime() - requestedNs >= FastPace.STEP.toNanos() * 9 / 10;
+    return !isFast()
+        || clockNs.getAsLong() - requestedNs >= step().toNanos() * PUSH_DUE_PERCENT / 100;
   }
 
   private void update(BlockHeader header, long startedNs, boolean isPush) {
@@ -150,9 +201,13 @@ public final class HeadSource {
       }
       previous = isNew ? before : previous;
       head = header;
-      fast.observe(header.number(), System.nanoTime());
+      fast.observe(header.number(), clockNs.getAsLong());
+      if (!isFast()) {
+        // A short burst of blocks on another chain must not start the idle pace.
+        keepAwake();
+      }
       requestedNs = startedNs;
-      schedule.observe(header.number(), header.timestampS(), System.nanoTime(), isPush);
+      schedule.observe(header.number(), header.timestampS(), clockNs.getAsLong(), isPush);
       if (!isNew) {
         return;
       }

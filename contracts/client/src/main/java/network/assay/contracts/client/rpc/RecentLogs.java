@@ -24,8 +24,8 @@ public final class RecentLogs {
 
   private static final int BLOCKS_MIN = 4;
 
-  /** Longer steps are read as ranges of old blocks. */
-  private static final int STEP_BLOCKS_MAX = 128;
+  /** Covers an idle step at 20 blocks a second. Longer steps are read as ranges of old blocks. */
+  private static final int STEP_BLOCKS_MAX = 512;
 
   /** The logs after the block {@code base}, up to the header's: one block, or a step of several. */
   private record Block(

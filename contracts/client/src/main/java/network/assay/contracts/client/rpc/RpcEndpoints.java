@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import network.assay.contracts.client.HealthReading;
@@ -30,10 +31,11 @@ public final class RpcEndpoints implements AutoCloseable {
   private final RpcConfig config;
   private final List<Endpoint> endpoints;
   private final Failover failover;
-  private final HeadSource heads = new HeadSource(this);
+  private final HeadSource heads;
   private final RecentLogs recentLogs = new RecentLogs();
 
-  private RpcEndpoints(RpcConfig config) {
+  private RpcEndpoints(RpcConfig config, LongSupplier clockNs) {
+    this.heads = new HeadSource(this, clockNs);
     this.config = config;
     this.endpoints =
         config.urls().stream().map(url -> new Endpoint(new RpcNode(url, config), config)).toList();
@@ -48,7 +50,12 @@ public final class RpcEndpoints implements AutoCloseable {
    * @throws RpcException.Unavailable where none answers
    */
   public static RpcEndpoints open(RpcConfig config) {
-    RpcEndpoints endpoints = new RpcEndpoints(config);
+    return open(config, System::nanoTime);
+  }
+
+  /** The same with the monotonic clock that paces the polling. */
+  static RpcEndpoints open(RpcConfig config, LongSupplier clockNs) {
+    RpcEndpoints endpoints = new RpcEndpoints(config, clockNs);
     try {
       endpoints.checkStart();
       return endpoints;
@@ -160,8 +167,8 @@ public final class RpcEndpoints implements AutoCloseable {
 
   /**
    * Caches a reading of contract state, so that a loop may ask for it at any rate. It is read again
-   * after one of the contracts has logged an event, and at the latest after 50 blocks, or 50 s on a
-   * fast chain.
+   * after one of the contracts has logged an event, and at the latest after {@link
+   * HeadSource#stateAgeBlocks}.
    *
    * @param contracts those whose events change the reading; never a busy one such as the token
    */

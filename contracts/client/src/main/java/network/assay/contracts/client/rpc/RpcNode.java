@@ -67,7 +67,9 @@ public final class RpcNode implements AutoCloseable {
   }
 
   public BlockHeader head() {
-    return call("eth_getBlockByNumber", List.of("latest", false), Answers::header);
+    BlockHeader head = call("eth_getBlockByNumber", List.of("latest", false), Answers::header);
+    knownHead = head.number();
+    return head;
   }
 
   /** Fails if the node lacks this block. Some nodes would answer a log query with no logs. */

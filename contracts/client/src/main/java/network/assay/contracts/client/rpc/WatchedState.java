@@ -11,25 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /** See {@link RpcEndpoints#watch}. Thread-safe. */
 final class WatchedState<T> implements Supplier<T> {
-  /** State can also change with time alone. */
-  private static final Duration AGE_MAX = Duration.ofSeconds(50);
-
-  private static final int AGE_MAX_BLOCKS = 50;
 
   /** A compared read sees an event only once the slower endpoint has it. */
   private static final Duration LAG_MAX = Duration.ofSeconds(ComparedRead.HEAD_SKEW_MAX_S);
 
   /**
    * @param validAt the newest block at which the value is known to hold
-   * @param expiresAt the height at which it is read again in any case
+   * @param readAt the height at which it was read
    */
-  private record Cached<T>(T value, String validAt, long expiresAt) {}
+  private record Cached<T>(T value, String validAt, long readAt) {}
 
   private final RpcEndpoints rpc;
   private final Set<String> addresses;
   private final Supplier<T> reading;
   private @Nullable Cached<T> cached;
   private long unsettledUntil;
+  private boolean followsEvent;
 
   WatchedState(RpcEndpoints rpc, Collection<Address> contracts, Supplier<T> reading) {
     this.rpc = rpc;
@@ -47,21 +44,23 @@ final class WatchedState<T> implements Supplier<T> {
     }
     if (known != null && !isSilent(head, known)) {
       // A load balancer may answer from a node that lacks the event, so the next block reads too.
-      known = new Cached<>(reading.get(), head.hash(), head.number() + 1);
+      known = new Cached<>(reading.get(), head.hash(), head.number());
+      followsEvent = true;
       unsettledUntil = rpc.size() > 1 ? head.number() + rpc.heads().blocksIn(LAG_MAX, 0) : 0;
-    } else if (known == null
-        || head.number() < unsettledUntil
-        || head.number() >= known.expiresAt()) {
-      known =
-          new Cached<>(
-              reading.get(),
-              head.hash(),
-              head.number() + rpc.heads().blocksIn(AGE_MAX, AGE_MAX_BLOCKS));
+    } else if (known == null || isDue(head, known)) {
+      known = new Cached<>(reading.get(), head.hash(), head.number());
+      followsEvent = false;
     } else {
-      known = new Cached<>(known.value(), head.hash(), known.expiresAt());
+      known = new Cached<>(known.value(), head.hash(), known.readAt());
     }
     cached = known;
     return known.value();
+  }
+
+  /** State can also change with time alone. */
+  private boolean isDue(BlockHeader head, Cached<T> known) {
+    long ageMax = followsEvent ? 1 : rpc.heads().stateAgeBlocks();
+    return head.number() < unsettledUntil || head.number() - known.readAt() >= ageMax;
   }
 
   /** Without regular blocks, reading the value costs less than reading the logs of every block. */

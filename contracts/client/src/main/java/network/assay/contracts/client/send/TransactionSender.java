@@ -248,6 +248,9 @@ public final class TransactionSender implements AutoCloseable {
 
   private boolean tick(View view) {
     int inFlight = dispatcher.run(view);
+    if (inFlight > 0) {
+      rpc.heads().keepAwake();
+    }
     settleWaiting(view);
     @Nullable String trouble = dispatcher.trouble();
     health =

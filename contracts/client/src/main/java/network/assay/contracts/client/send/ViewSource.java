@@ -1,6 +1,5 @@
 package network.assay.contracts.client.send;
 
-import java.time.Duration;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.send.JournalEntry.State;
@@ -10,10 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when the sender must read its account, so that an idle sender makes no requests. */
 final class ViewSource {
-  /** An idle account's nonce changes only by a deep reorganisation, or by another program. */
-  private static final Duration IDLE = Duration.ofSeconds(50);
-
-  private static final int IDLE_BLOCKS = 50;
 
   /** What a sender's round depends on: the head, and the oldest intent that waits. */
   private record Inputs(String head, String queued) {}
@@ -40,12 +35,15 @@ final class ViewSource {
     return view;
   }
 
-  /** The view at this head. It reuses the nonce while no transaction is open. */
+  /**
+   * The view at this head. It reuses the nonce while no transaction is open: only a deep
+   * reorganisation or another program can then change it.
+   */
   View at(BlockHeader head) {
     View known = last;
     if (known == null
         || rpc.heads().interval().isZero()
-        || head.number() - known.head() >= rpc.heads().blocksIn(IDLE, IDLE_BLOCKS)
+        || head.number() - known.head() >= rpc.heads().stateAgeBlocks()
         || hasOpenTransactions()) {
       return read();
     }

@@ -60,6 +60,7 @@ public final class ContractsChain implements Chain {
   private final Set<Long> bound = ConcurrentHashMap.newKeySet();
 
   private final Optional<MeteredChain> metered;
+  private final long waitingPauseS;
 
   /** A device's number never changes. */
   private final Map<Address, Long> indices = new ConcurrentHashMap<>();
@@ -73,6 +74,7 @@ public final class ContractsChain implements Chain {
     this.rpc = rpc;
     this.contracts = contracts;
     this.provider = provider;
+    this.waitingPauseS = WaitingPause.of(contracts);
     this.transactions = new ChainTransactions(sender, PATIENCE);
     this.metered =
         contracts
@@ -93,7 +95,17 @@ public final class ContractsChain implements Chain {
       readPace();
     }
     pace.updateAndGet(known -> known.observe(head.number(), head.timestampS()));
-    return head.timestampS();
+    return rpc.heads().isFast() ? read(rpc.heads()::timeS) : head.timestampS();
+  }
+
+  @Override
+  public void keepAwake() {
+    rpc.heads().keepAwake();
+  }
+
+  @Override
+  public long waitingPauseS() {
+    return rpc.heads().isFast() ? waitingPauseS : 0;
   }
 
   /** Past blocks give the margins at once, which matters after a restart close to a deadline. */

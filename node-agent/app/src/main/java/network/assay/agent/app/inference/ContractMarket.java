@@ -77,7 +77,12 @@ public final class ContractMarket implements Market {
 
   @Override
   public long timeS() {
-    return rpc.heads().latest().timestampS();
+    return rpc.heads().timeS();
+  }
+
+  @Override
+  public void keepAwake() {
+    rpc.heads().keepAwake();
   }
 
   @Override

@@ -37,8 +37,11 @@ interface Market {
 
   Address provider();
 
-  /** The timestamp of the latest block. */
+  /** The timestamp of the latest block. An idle agent estimates it between readings. */
   long timeS();
+
+  /** Says that paid work needs the chain at its normal pace. This makes no request. */
+  default void keepAwake() {}
 
   long epoch();
 

@@ -68,6 +68,8 @@ final class SessionBudgets {
 
     void charge(BigInteger total) {
       charged = total;
+      // A provider that sells must learn quickly of a debt or a suspension.
+      context.market().keepAwake();
     }
 
     @Override

@@ -152,6 +152,8 @@ final class WindowClaim {
 
   /** A window that is committed after all must still be opened, so a pending commit keeps it. */
   private boolean isLost(List<Charge> charges) {
+    // Pay is given up only by a block's own time, never by an estimate.
+    context.market().keepAwake();
     long timeS = context.market().timeS();
     return charges.stream()
             .map(charge -> context.market().session(charge.session()))

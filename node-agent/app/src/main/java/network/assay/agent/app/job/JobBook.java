@@ -3,9 +3,11 @@ package network.assay.agent.app.job;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import network.assay.agent.evidence.TelemetryPlan;
 import network.assay.agent.execute.Admission;
 import network.assay.agent.execute.AgentJob;
@@ -53,6 +55,7 @@ public final class JobBook {
   private final DeviceSigner signer;
   private final JobMachine machine;
   private final Worker worker;
+  private final UnpaidOrders unpaid;
   private final int jobsMax;
   private final ExecutorService executor;
   private final Supplier<Moment> now;
@@ -90,6 +93,7 @@ public final class JobBook {
     // against a flood.
     this.jobsMax = 1_000 + concurrentMax;
     this.executor = executor;
+    this.unpaid = new UnpaidOrders(ports.chain(), self.device());
     this.now = now;
   }
 
@@ -244,22 +248,25 @@ public final class JobBook {
       // A job that was opened and expired while the agent was offline still locks its stake.
       if (facts.bound() && (facts.state() == JobState.RUNNING || facts.liableUntilS() > 0)) {
         begin(promise, ticket);
-      } else if (facts.state() != JobState.NONE || isPast(ticket)) {
+      } else if (facts.state() != JobState.NONE || isPast(promise)) {
         // Opened without our Accept, or never: then it is assigned to us as any other, or not.
         forget(promise);
       }
     } catch (PortException e) {
+      unpaid.failed();
       LOG.debug("promised job {}: the chain was not read", JobIds.text(ticket.jobId()), e);
     }
   }
 
-  private boolean isPast(Ticket ticket) {
-    long untilS = Math.min(ticket.order().orderDeadline(), ticket.offer().expiry());
+  private boolean isPast(Promise promise) {
+    Assignment asked = promise.assignment();
+    long untilS = Math.min(asked.order().orderDeadline(), asked.offer().message().expiry());
     return now.get().chainTimeS() > untilS + PROMISE_SLACK_S;
   }
 
   private void begin(Promise promise, Ticket ticket) {
     ports.journal().openPromised(promise);
+    unpaid.paid();
     promises.remove(ticket.jobId());
     start(AgentJob.admitted(ticket, now.get()));
   }
@@ -280,15 +287,39 @@ public final class JobBook {
 
   /** Reads the chain for every job and tells it; to be called every block or so. */
   public void look() {
-    promises.values().forEach(this::look);
+    boolean arePromisesDue = arePromisesDue();
+    promises.values().stream().filter(each -> arePromisesDue || isPast(each)).forEach(this::look);
+    if (!drivers.values().stream().allMatch(this::mayRest)) {
+      ports.chain().keepAwake();
+    }
     lastLooks.keySet().retainAll(drivers.keySet());
     drivers.values().stream().filter(this::isLookDue).forEach(this::look);
+  }
+
+  private boolean arePromisesDue() {
+    Set<Integer> units =
+        promises.values().stream()
+            .map(promise -> promise.assignment().offer().message().unit())
+            .collect(Collectors.toSet());
+    try {
+      return unpaid.areDue(promises.size(), units, now.get().monotonicMs());
+    } catch (PortException e) {
+      LOG.debug("The device's volume was not read: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private boolean mayRest(JobDriver driver) {
+    return ports.chain().waitingPauseS() > 0 && driver.onlyWaits();
   }
 
   /** A job's facts change only with a block, so a slow chain is read once for each. */
   private boolean isLookDue(JobDriver driver) {
     Moment last = lastLooks.get(driver.job().jobId());
     Moment current = now.get();
+    if (last != null && mayRest(driver)) {
+      return current.chainTimeS() - last.chainTimeS() >= ports.chain().waitingPauseS();
+    }
     long intervalMs = current.pace().intervalMs();
     return last == null
         || intervalMs < SLOW_BLOCK_MS

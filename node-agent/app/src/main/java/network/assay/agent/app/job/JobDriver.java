@@ -74,6 +74,19 @@ final class JobDriver {
     return trouble;
   }
 
+  /** Whether the job has ended uncontested, and has no transaction to send until a window ends. */
+  synchronized boolean onlyWaits() {
+    return job.chain()
+        .filter(facts ->
+            switch (facts.state()) {
+              case REPORTED -> !facts.fraud();
+              case FINAL -> !facts.claimable();
+              case REFUNDED -> now.get().chainTimeS() <= facts.liableUntilS();
+              default -> false;
+            })
+        .isPresent();
+  }
+
   /** Whether nothing is left to do for this job. */
   synchronized boolean isOver() {
     return forgotten;

@@ -265,6 +265,8 @@ public final class SessionLoop implements AutoCloseable {
               ? answer(model, input)
               : embed(model, input, request.getLongPassages());
       done = true;
+      // The offer by the second must make room for this session soon.
+      chain.keepAwake();
       return result;
     } finally {
       if (!done) {

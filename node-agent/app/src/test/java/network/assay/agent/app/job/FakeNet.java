@@ -113,6 +113,10 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   Fail failed = new Fail(0, Bytes32.ZERO);
 
   volatile BlockPace pace = BlockPace.UNKNOWN;
+  volatile long waitingPauseS;
+  volatile BigInteger volume = BigInteger.ZERO;
+  final AtomicInteger wakes = new AtomicInteger();
+  final AtomicInteger reads = new AtomicInteger();
   long liabilityWindowS;
 
   // How it misbehaves.
@@ -255,6 +259,7 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
 
   @Override
   public synchronized ChainFacts facts(Ticket ticket) {
+    reads.incrementAndGet();
     long epoch = state == JobState.ASSIGNED || state == JobState.NONE ? 0 : EPOCH;
     return new ChainFacts(
         state,
@@ -279,7 +284,17 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
 
   @Override
   public BigInteger volumeOf(Address device) {
-    return BigInteger.ZERO;
+    return volume;
+  }
+
+  @Override
+  public void keepAwake() {
+    wakes.incrementAndGet();
+  }
+
+  @Override
+  public long waitingPauseS() {
+    return waitingPauseS;
   }
 
   @Override

@@ -211,6 +211,7 @@ class OrdinaryContainersTest {
             "--rent=0.36");
 
     assertThat(code).as("%s", notes).isZero();
+    assertThat(notes.toString()).contains("An idle agent needs about ");
     assertThat(home.resolve("agent.json"))
         .content()
         .contains("\"pricePerSecond\": \"100\"", "\"rent\":{\"store\":\"" + network);
