@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The time until a rental's prompt, and a copy through its relay beside direct SSH. */
-final class RentalSpeed {
+public final class RentalSpeed {
   static final long COPY_BYTES = 1L << 30;
 
   private static final String NAME = "machines";
@@ -43,7 +43,7 @@ final class RentalSpeed {
 
   record Copies(List<Long> upMs, List<Long> downMs) {}
 
-  private RentalSpeed(Path folder, Devnet devnet, String image) {
+  public RentalSpeed(Path folder, Devnet devnet, String image) {
     this.folder = folder;
     this.devnet = devnet;
     this.image = image;
@@ -87,6 +87,18 @@ final class RentalSpeed {
       stop(ssh);
     }
     return new Measured(promptMs.stream().sorted().toList(), relayed, direct());
+  }
+
+  /** Rents a machine, and returns the time until a command has run on it. The rental runs on. */
+  public long startMs() throws IOException, InterruptedException {
+    long beganNs = System.nanoTime();
+    long _ = timeMs(rent(), "true", null);
+    return (System.nanoTime() - beganNs) / 1_000_000;
+  }
+
+  /** Removes the containers and mounts of a provider that has stopped. */
+  public static void cleanUp(ContainerHome home) throws IOException, InterruptedException {
+    ContainerStarts.drop("podman", home);
   }
 
   /** Returns the command that connects, whose last word is the rental's name. */

@@ -1,6 +1,7 @@
 package network.assay.testchain.bench.rpc;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -14,11 +15,13 @@ final class MeteredEndpoint implements AutoCloseable {
   private final FaultProxy proxy;
   private final Map<String, Long> eventsReadAtNs = new ConcurrentHashMap<>();
   private Map<String, Long> callsBefore = Map.of();
+  private volatile long calledAtNs = System.nanoTime();
 
   /** Full blooms are the worst case: no block's events can be skipped. */
   MeteredEndpoint(URI chain) {
     proxy = new FaultProxy(chain, HostedPlan.UNLIMITED.withFullBlooms());
     proxy.rule(request -> {
+      calledAtNs = System.nanoTime();
       String block = JsonMapper.shared().readTree(request).at("/params/0/blockHash").asString("");
       eventsReadAtNs.putIfAbsent(block, System.nanoTime());
       return new FaultProxy.Fate.Pass();
@@ -43,6 +46,14 @@ final class MeteredEndpoint implements AutoCloseable {
     callsBefore.forEach((method, count) -> calls.merge(method, -count, Long::sum));
     calls.values().removeIf(count -> count == 0);
     return calls;
+  }
+
+  boolean isSilentFor(Duration time) {
+    return System.nanoTime() - calledAtNs >= time.toNanos();
+  }
+
+  long total() {
+    return calls().values().stream().mapToLong(Long::longValue).sum();
   }
 
   OptionalLong eventsReadAtNs(String blockHash) {

@@ -1,5 +1,6 @@
 package network.assay.testchain.bench.rpc;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +34,10 @@ final class RpcBench {
   /** The roles start on a fast chain, and need ten blocks to learn its new interval. */
   private static final int WARM_UP_BLOCKS = 12;
 
-  private static final Duration FAST_WARM_UP = Duration.ofSeconds(15);
-  private static final Duration FAST_PERIOD = Duration.ofSeconds(50);
+  /** An agent needs 8 s to recognise a fast chain, and 30 s more to become idle. */
+  private static final Duration FAST_WARM_UP = Duration.ofSeconds(45);
+
+  private static final Duration FAST_PERIOD = Duration.ofSeconds(60);
   private static final List<String> ROLES = List.of("oracle", "coordinator", "agent");
 
   /** A block, and when the benchmark first saw it. */
@@ -51,12 +54,17 @@ final class RpcBench {
   private final Map<String, MeteredEndpoint> endpoints = new TreeMap<>();
   private final Map<String, Long> figures = new LinkedHashMap<>();
   private final List<Goal> goals = new ArrayList<>();
+  private String chainVersion = "";
 
   RpcBench(Progress progress) {
     this.progress = progress;
   }
 
-  BenchReport run(Path folder, int blocks) {
+  void measureIdleAgent(Path folder, Duration period) throws IOException, InterruptedException {
+    chainVersion = new IdleAgentBench(progress, folder, figures, goals).run(period);
+  }
+
+  void measureRoles(Path folder, int blocks) {
     ProviderSetup provider =
         ProviderSetup.honest("agent", "cpu", BigInteger.valueOf(10_000), 4)
             .selling(TokenSales.honest());
@@ -73,7 +81,7 @@ final class RpcBench {
       if (blocks > 0) {
         measure(devnet.rpc(), blocks);
       }
-      return report(devnet.chain().version());
+      chainVersion = devnet.chain().version();
     } finally {
       endpoints.values().forEach(MeteredEndpoint::close);
     }
@@ -102,7 +110,7 @@ final class RpcBench {
     endpoints.values().forEach(MeteredEndpoint::startCounting);
     Waiting.pause(FAST_PERIOD);
     endpoints.forEach((name, endpoint) -> {
-      long calls = new Usage(endpoint.calls(), List.of()).total();
+      long calls = endpoint.total();
       figures.merge(
           name.replaceAll("\\d", "") + figure,
           calls * Duration.ofDays(1).dividedBy(FAST_PERIOD),
@@ -180,15 +188,21 @@ final class RpcBench {
             "slowest reaction of the " + role, reactionsMs.getLast(), BLOCK_S * 1_000, "ms"));
   }
 
-  private BenchReport report(String chainVersion) {
+  BenchReport report() {
     return new BenchReport(
         "rpc",
         BenchReport.machine(
             Map.of(
-                "chain", "12 s blocks, log blooms with every bit set",
-                "endpoint", "one for each role: HTTP, 5-block logs, batches of 10, status 429",
-                "network", "4 oracles, 1 coordinator, 1 agent; jobs and inference enabled",
-                "reaction", "from a new block to the role's request for its events")),
+                "chain",
+                "12 s blocks, log blooms with every bit set",
+                "endpoint",
+                "one for each role: HTTP, 5-block logs, batches of 10, status 429",
+                "idle agent",
+                "5 blocks a second, no limit on logs; a chat model on offer",
+                "network",
+                "4 oracles, 1 coordinator, 1 agent; jobs and inference enabled",
+                "reaction",
+                "from a new block to the role's request for its events")),
         Map.of("java", Runtime.version().toString(), "chain", chainVersion),
         figures,
         Map.of("infura_free_plan", "about 37,000 calls a day (published: 3 million credits at 80)"),

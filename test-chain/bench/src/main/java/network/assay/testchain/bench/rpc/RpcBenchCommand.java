@@ -2,6 +2,7 @@ package network.assay.testchain.bench.rpc;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.devnet.DevnetLogging;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
     description = {
       "Measure the RPC calls and the reaction time of idle roles.",
       "A whole network runs on chains with blocks from 100 ms to 12 s, the slowest behind the limits of a free RPC plan. "
-          + "It takes about 18 minutes."
+          + "Then a session and a rental start on an idle agent. It takes about 35 minutes."
     })
 public final class RpcBenchCommand extends BenchmarkCommand {
 
@@ -26,12 +27,34 @@ public final class RpcBenchCommand extends BenchmarkCommand {
               + "${DEFAULT-VALUE}.")
   private int blocks;
 
+  @Option(
+      names = "--idle-seconds",
+      defaultValue = "600",
+      description =
+          "Time to count an idle agent's calls at five blocks a second; 0 skips that part. "
+              + "Some calls recur only every 600 s. Default: ${DEFAULT-VALUE}.")
+  private int idleS;
+
+  @Option(names = "--only-agent", description = "Measure only the idle agent and its start times.")
+  private boolean onlyAgent;
+
   @Override
-  protected BenchReport measure(Path folder) throws IOException {
+  protected BenchReport measure(Path folder) throws IOException, InterruptedException {
     if (blocks < 0 || blocks > 7_200) {
       throw usage("--blocks must be from 0 to 7200, but it is " + blocks + ".");
     }
+    boolean skipsAgent = idleS == 0 && !onlyAgent;
+    if (!skipsAgent && (idleS < 60 || idleS > 86_400)) {
+      throw usage("--idle-seconds must be from 60 to 86400, but it is " + idleS + ".");
+    }
     DevnetLogging.to(folder.resolve("assay.log"));
-    return new RpcBench(progress()).run(folder.resolve("network"), blocks);
+    RpcBench bench = new RpcBench(progress());
+    if (!onlyAgent) {
+      bench.measureRoles(folder.resolve("network"), blocks);
+    }
+    if (!skipsAgent) {
+      bench.measureIdleAgent(folder, Duration.ofSeconds(idleS));
+    }
+    return bench.report();
   }
 }
