@@ -291,7 +291,7 @@ final class BubblewrapEngine implements Engine {
       boolean begun = StateFiles.read(statusFile(folder)).orElse("").contains("child-pid");
       if (!begun && (ended || System.nanoTime() > endNs)) {
         throw new SandboxException(
-            "bubblewrap could not create the container: " + Logs.tail(folder.log()));
+            "bubblewrap could not create the container: " + Logs.complaint(folder));
       }
       Thread.sleep(5);
     }

@@ -3,6 +3,7 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import network.assay.agent.execute.container.SandboxException;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -22,7 +24,10 @@ import org.yaml.snakeyaml.error.YAMLException;
  */
 public final class Cdi {
   private static final int FILE_BYTES_MAX = 4 << 20;
-  private static final List<Path> STANDARD = List.of(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
+  static final Path DYNAMIC = Path.of("/var/run/cdi");
+
+  /** In the order of precedence. NVIDIA's service keeps a current file in the first. */
+  private static final List<Path> STANDARD = List.of(DYNAMIC, Path.of("/etc/cdi"));
 
   private final List<Path> folders;
 
@@ -55,24 +60,43 @@ public final class Cdi {
     return names;
   }
 
-  /** The nodes that a device brings; empty where nobody knows the device. */
-  Optional<List<Node>> nodes(String name) throws IOException {
-    int split = name.indexOf('=');
-    for (Map<?, ?> spec : specs()) {
-      if (!name.substring(0, split).equals(String.valueOf(spec.get("kind")))) {
-        continue;
-      }
+  /** A device's entry, and the file around it, whose edits apply to all its devices. */
+  private record Device(Map<?, ?> spec, Map<?, ?> entry) {}
+
+  private static Optional<Device> find(List<Map<?, ?>> specs, String name) {
+    for (Map<?, ?> spec : specs) {
       for (Object device : list(spec.get("devices"))) {
-        if (device instanceof Map<?, ?> map
-            && name.substring(split + 1).equals(String.valueOf(map.get("name")))) {
-          List<Node> nodes = new ArrayList<>();
-          nodes.addAll(nodes(spec));
-          nodes.addAll(nodes(map));
-          return Optional.of(nodes);
+        if (device instanceof Map<?, ?> entry
+            && name.equals(spec.get("kind") + "=" + entry.get("name"))) {
+          return Optional.of(new Device(spec, entry));
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** The {@code containerEdits} of these devices in their order, with each file's own once. */
+  List<Map<?, ?>> edits(List<String> names) throws SandboxException, IOException {
+    List<Map<?, ?>> specs = specs();
+    List<Map<?, ?>> all = new ArrayList<>();
+    for (String name : names) {
+      Device device =
+          find(specs, name)
+              .orElseThrow(() -> new SandboxException("No CDI file lists " + name + "."));
+      for (Map<?, ?> holder : List.of(device.spec(), device.entry())) {
+        if (holder.get("containerEdits") instanceof Map<?, ?> edits && !all.contains(edits)) {
+          all.add(edits);
+        }
+      }
+    }
+    return all;
+  }
+
+  /** The nodes that a device brings; empty for an unknown device. */
+  Optional<List<Node>> nodes(String name) throws IOException {
+    return find(specs(), name)
+        .map(device ->
+            Stream.concat(nodes(device.spec()).stream(), nodes(device.entry()).stream()).toList());
   }
 
   private static List<Node> nodes(Map<?, ?> holder) {
@@ -86,6 +110,11 @@ public final class Cdi {
       }
     }
     return nodes;
+  }
+
+  /** The nodes of a device, without those that it shares with the others of its file. */
+  List<Node> ownNodes(String name) throws IOException {
+    return find(specs(), name).map(device -> nodes(device.entry())).orElse(List.of());
   }
 
   /**
@@ -132,7 +161,9 @@ public final class Cdi {
       if (Files.isDirectory(folder)) {
         try (Stream<Path> files = Files.list(folder).sorted()) {
           for (Path file : files.filter(Cdi::isSpec).toList()) {
-            read(file).ifPresent(specs::add);
+            read(file)
+                .filter(spec -> !RunDevices.KIND.equals(spec.get("kind")))
+                .ifPresent(specs::add);
           }
         }
       }
@@ -147,19 +178,19 @@ public final class Cdi {
 
   /** JSON is YAML, too. What cannot be read gives no device. */
   private static Optional<Map<?, ?>> read(Path file) throws IOException {
-    if (Files.size(file) > FILE_BYTES_MAX) {
-      return Optional.empty();
-    }
     try {
+      if (Files.size(file) > FILE_BYTES_MAX) {
+        return Optional.empty();
+      }
       Object document =
           new Yaml(new SafeConstructor(new LoaderOptions())).load(Files.readString(file));
       return document instanceof Map<?, ?> map ? Optional.of(map) : Optional.empty();
-    } catch (YAMLException e) {
+    } catch (YAMLException | NoSuchFileException e) {
       return Optional.empty();
     }
   }
 
-  private static List<?> list(@org.jspecify.annotations.Nullable Object value) {
+  static List<?> list(@org.jspecify.annotations.Nullable Object value) {
     return value instanceof List<?> list ? list : List.of();
   }
 }

@@ -2,9 +2,9 @@ package network.assay.agent.runtime.container;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +13,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.Utf8Paths;
 
@@ -31,8 +35,8 @@ final class Commands {
   /**
    * What a program answered.
    *
-   * @param out stdout, cut at 4 MiB
-   * @param err stderr, cut likewise
+   * @param out all of stdout
+   * @param err the first 4 MiB of stderr
    */
   record Answer(int exitCode, String out, String err) {
     boolean ok() {
@@ -46,7 +50,10 @@ final class Commands {
     }
   }
 
-  /** Runs it and waits; an exit code other than 0 is an answer, too. */
+  /**
+   * Runs it, and reads its output to the end. An exit code other than 0 is an answer, but partial
+   * output never is. A daemon that it starts must not keep its stdout or stderr.
+   */
   static Answer run(Map<String, String> env, Duration patience, List<String> command)
       throws SandboxException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(inUtf8(command));
@@ -57,13 +64,23 @@ final class Commands {
     } catch (IOException e) {
       throw new SandboxException(command.getFirst() + " cannot be run: " + e.getMessage(), e);
     }
-    Collector out = new Collector(process.getInputStream());
-    Collector err = new Collector(process.getErrorStream());
+    long deadlineNs = System.nanoTime() + patience.toNanos();
+    Future<byte[]> out = collect(process.getInputStream());
+    Future<byte[]> err = collect(process.getErrorStream());
     try {
-      if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new SandboxException(shown(command) + " timed out after " + patience + ".");
+      if (!process.waitFor(patience)) {
+        throw new TimeoutException();
       }
-      return new Answer(process.exitValue(), out.text(), err.text());
+      byte[] stdout = out.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      byte[] stderr = err.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (stdout.length > OUTPUT_MAX) {
+        throw new SandboxException(shown(command) + " printed more than " + OUTPUT_MAX + " bytes.");
+      }
+      return new Answer(process.exitValue(), new String(stdout, UTF_8), new String(stderr, UTF_8));
+    } catch (TimeoutException e) {
+      throw new SandboxException(shown(command) + " timed out after " + patience + ".", e);
+    } catch (ExecutionException e) {
+      throw new SandboxException("Cannot read the output of " + shown(command) + ".", e);
     } finally {
       process.destroyForcibly();
     }
@@ -118,34 +135,17 @@ final class Commands {
 
   private static final java.io.File NOTHING = new java.io.File("/dev/null");
 
-  /** Reads a stream to its end and keeps the beginning. */
-  private static final class Collector {
-    private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
-    private final Thread thread;
-
-    Collector(InputStream in) {
-      thread = Thread.ofVirtual().start(() -> drain(in));
-    }
-
-    private void drain(InputStream in) {
-      byte[] buffer = new byte[8192];
-      try (in) {
-        for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-          synchronized (kept) {
-            kept.write(buffer, 0, Math.min(read, OUTPUT_MAX - kept.size()));
+  /** Reads to the end on a platform thread, because a virtual one may find no free carrier. */
+  private static Future<byte[]> collect(InputStream in) {
+    FutureTask<byte[]> task =
+        new FutureTask<>(() -> {
+          try (in) {
+            byte[] kept = in.readNBytes(OUTPUT_MAX + 1);
+            long _ = in.transferTo(OutputStream.nullOutputStream());
+            return kept;
           }
-        }
-      } catch (IOException e) {
-        // The program is gone; what came is what there is.
-      }
-    }
-
-    /** A grandchild may hold the stream open: what came within a second after the end counts. */
-    String text() throws InterruptedException {
-      thread.join(Duration.ofSeconds(1));
-      synchronized (kept) {
-        return kept.toString(UTF_8);
-      }
-    }
+        });
+    Thread.ofPlatform().daemon().name("command-output").start(task);
+    return task;
   }
 }

@@ -23,6 +23,7 @@ import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.execute.container.Sandbox.InputSource;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
 import network.assay.agent.runtime.files.StateFiles;
@@ -31,16 +32,21 @@ import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The life of a run, the same for every engine: lay out, start, watch, judge, take the outputs,
  * remove. Each step leaves a file behind, so that after a kill -9 the next life goes on from there.
  */
 public final class ContainerRuns implements Sandbox {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerRuns.class);
+
   private final ContainerHome home;
   private final Engine engine;
   private final Optional<EgressPolicy> egress;
   private final ImageSource images;
+  private final ControlRuns controls;
   private final Map<RunId, StagingProgress> staging = new ConcurrentHashMap<>();
   private final Map<RunId, Watch> watches = new ConcurrentHashMap<>();
   private final Map<RunId, ContainerSpec> specs = new ConcurrentHashMap<>();
@@ -61,6 +67,7 @@ public final class ContainerRuns implements Sandbox {
     this.engine = engine;
     this.egress = egress;
     this.images = new ImageSource(home);
+    this.controls = new ControlRuns(home, engine, images);
   }
 
   @Override
@@ -142,7 +149,7 @@ public final class ContainerRuns implements Sandbox {
       ContainerSpec spec, InputSource inputs, RunFolder folder, String mark)
       throws SandboxException, IOException, InterruptedException {
     if (Files.exists(folder.path())) {
-      discard(folder);
+      discard(engine, folder);
     }
     Optional<String> refusal = refusal(spec);
     if (refusal.isPresent()) {
@@ -150,6 +157,10 @@ public final class ContainerRuns implements Sandbox {
     }
     StagingProgress progress = new StagingProgress();
     staging.put(spec.run(), progress);
+    // A rental would start and be paid without a working SSH server.
+    if (spec.options().has(ContainerFeature.RENTAL)) {
+      controls.requireHostWorks(spec);
+    }
     String image;
     try {
       for (ContainerSetup.Service service : spec.options().setup().services()) {
@@ -159,6 +170,8 @@ public final class ContainerRuns implements Sandbox {
       folder.make();
       Begun.write(folder, mark);
       progress.check();
+    } catch (SandboxException e) {
+      throw startFailed(spec, folder, e);
     } catch (ImageRefusedException e) {
       return ContainerOutcome.notRun(e.reason(), String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -179,14 +192,19 @@ public final class ContainerRuns implements Sandbox {
       throws SandboxException, IOException, InterruptedException {
     Optional<String> wrong = Inputs.lay(spec, inputs, folder.inputs());
     if (wrong.isPresent()) {
-      discard(folder);
+      discard(engine, folder);
       return ContainerOutcome.notRun(EndReason.INPUT_MISMATCH, wrong.get());
     }
     if (StateFiles.read(folder.stopped()).isPresent()) {
       return notRun(folder, EndReason.KILLED, "It was stopped before its inputs were ready.");
     }
-    Disk.mount(folder, spec.limits(), engine.owner());
-    Optional<String> unprepared = prepareDisk(spec, folder);
+    Optional<String> unprepared;
+    try {
+      Disk.mount(folder, spec.limits(), engine.owner());
+      unprepared = prepareDisk(spec, folder);
+    } catch (SandboxException e) {
+      throw startFailed(spec, folder, e);
+    }
     if (unprepared.isPresent()) {
       return notRun(folder, EndReason.NOT_STARTED, unprepared.get());
     }
@@ -197,7 +215,7 @@ public final class ContainerRuns implements Sandbox {
       doors.lay(folder);
       return switch (started(spec, image, folder, doors)) {
         case Engine.Launch.Started _ -> end(spec, folder, afterStart(spec, folder, watch), doors);
-        case Engine.Launch.NotStarted no -> notRun(folder, EndReason.NOT_STARTED, no.why());
+        case Engine.Launch.NotStarted no -> notStarted(spec, folder, no.why());
         case Engine.Launch.DeviceMissing no -> notRun(folder, EndReason.DEVICE_MISSING, no.why());
       };
     }
@@ -236,21 +254,35 @@ public final class ContainerRuns implements Sandbox {
       throws SandboxException, IOException, InterruptedException {
     try {
       return engine.start(spec, image, folder, doors::open);
-    } catch (SandboxException | IOException e) {
-      try {
-        discard(folder);
-      } catch (SandboxException | IOException again) {
-        e.addSuppressed(again);
-      }
-      throw e;
+    } catch (SandboxException e) {
+      throw startFailed(spec, folder, e);
+    } catch (IOException e) {
+      throw startFailed(
+          spec, folder, new SandboxException("Cannot start the container: " + e.getMessage(), e));
     } finally {
       Files.deleteIfExists(folder.environment());
     }
   }
 
+  /** Throws the host's fault, if it has one. The job goes first, since it may fill the disk. */
+  private SandboxException startFailed(
+      ContainerSpec spec, RunFolder folder, SandboxException failure)
+      throws SandboxException, IOException, InterruptedException {
+    tryDiscard(engine, folder);
+    controls.requireHostWorks(spec);
+    return failure;
+  }
+
+  private ContainerOutcome notStarted(ContainerSpec spec, RunFolder folder, String why)
+      throws SandboxException, IOException, InterruptedException {
+    discard(engine, folder);
+    controls.requireHostWorks(spec);
+    return ContainerOutcome.notRun(EndReason.NOT_STARTED, why);
+  }
+
   private ContainerOutcome notRun(RunFolder folder, EndReason reason, String why)
       throws SandboxException, IOException, InterruptedException {
-    discard(folder);
+    discard(engine, folder);
     return ContainerOutcome.notRun(reason, why);
   }
 
@@ -384,7 +416,7 @@ public final class ContainerRuns implements Sandbox {
       if (busy.contains(run)) {
         throw new SandboxException("Run " + run + " is in progress. Stop it first.");
       }
-      discard(folder(run));
+      discard(engine, folder(run));
       specs.remove(run);
     } catch (IOException e) {
       throw new SandboxException("Cannot remove run " + run + ": " + e.getMessage(), e);
@@ -394,7 +426,16 @@ public final class ContainerRuns implements Sandbox {
     }
   }
 
-  private void discard(RunFolder folder)
+  /** A broken engine may also fail to remove a run. The next sweep removes it then. */
+  static void tryDiscard(Engine engine, RunFolder folder) throws InterruptedException {
+    try {
+      discard(engine, folder);
+    } catch (SandboxException | IOException e) {
+      LOG.warn("Run {} was not removed: {}", folder.run(), e.getMessage());
+    }
+  }
+
+  private static void discard(Engine engine, RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     engine.kill(folder);
     engine.remove(folder);
@@ -414,7 +455,7 @@ public final class ContainerRuns implements Sandbox {
       unwanted.removeAll(wanted);
       unwanted.removeAll(busy);
       for (RunId run : unwanted) {
-        discard(folder(run));
+        discard(engine, folder(run));
       }
       return unwanted;
     } catch (IOException e) {

@@ -2,12 +2,14 @@ package network.assay.agent.runtime.container;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
+import com.github.dockerjava.api.command.LogContainerCmd;
 import com.github.dockerjava.api.model.Frame;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,12 @@ final class DockerAttendant implements AutoCloseable {
   /** What a container wrote is there when it has ended; some engines never end the stream. */
   private static final long LOG_END_MS = 1_500;
 
+  private static final long REREAD_MS = 120_000;
+
+  private final DockerClient docker;
+  private final String id;
+  private final Path file;
+  private final int logBytesMax;
   private final Copy log;
   private final List<Path> groups;
   private Counters last = Counters.unknown();
@@ -35,13 +43,18 @@ final class DockerAttendant implements AutoCloseable {
   DockerAttendant(DockerClient docker, String id, long pid, Path log, int logBytesMax)
       throws IOException {
     this.groups = CgroupCounters.groups(pid);
+    this.docker = docker;
+    this.id = id;
+    this.file = log;
+    this.logBytesMax = logBytesMax;
     this.log =
-        docker
-            .logContainerCmd(id)
-            .withStdOut(true)
-            .withStdErr(true)
+        request()
             .withFollowStream(true)
             .exec(new Copy(Files.newOutputStream(log), logBytesMax + 1));
+  }
+
+  private LogContainerCmd request() {
+    return docker.logContainerCmd(id).withStdOut(true).withStdErr(true);
   }
 
   /** Takes log frames until there is enough. */
@@ -102,9 +115,18 @@ final class DockerAttendant implements AutoCloseable {
     return log.awaitEnd(0);
   }
 
-  /** Waits for the log's end; a container that has ended writes no more. */
-  void awaitLog() throws InterruptedException {
-    boolean _ = log.awaitEnd(LOG_END_MS);
+  /** Completes the log of an ended container. A request that does not follow it always ends. */
+  void awaitLog() throws IOException, InterruptedException {
+    if (log.awaitEnd(LOG_END_MS) || Files.size(file) > logBytesMax) {
+      return;
+    }
+    log.close();
+    OutputStream out = Files.newOutputStream(file, StandardOpenOption.WRITE);
+    try (Copy whole = request().exec(new Copy(out, logBytesMax + 1))) {
+      if (!whole.awaitEnd(REREAD_MS)) {
+        throw new IOException("Docker did not send the whole log in " + REREAD_MS + " ms.");
+      }
+    }
   }
 
   @Override

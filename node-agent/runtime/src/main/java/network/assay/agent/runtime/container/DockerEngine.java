@@ -5,7 +5,6 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.command.RootFS;
-import com.github.dockerjava.api.exception.BadRequestException;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
@@ -168,30 +167,13 @@ final class DockerEngine implements Engine {
       }
       Optional<String> missing = missing(spec, pid);
       return missing.isPresent() ? new Launch.DeviceMissing(missing.get()) : new Launch.Started();
-    } catch (BadRequestException | NotFoundException e) {
-      return notStarted(spec, e);
     } catch (DockerException e) {
-      int status = e.getHttpStatus();
-      if (status == 500 && isAboutTheCommand(e)) {
-        return notStarted(spec, e);
+      String complaint = DockerSetup.said(e);
+      if (EndMessages.isAboutTheJob(complaint)) {
+        return new Launch.NotStarted(EndMessages.notStarted(spec, complaint));
       }
       throw failed("starting a container", e);
     }
-  }
-
-  private static Launch notStarted(ContainerSpec spec, DockerException e) throws SandboxException {
-    if (!isAboutTheCommand(e)) {
-      throw failed("starting a container", e);
-    }
-    return new Launch.NotStarted(EndMessages.notStarted(spec, DockerSetup.said(e)));
-  }
-
-  private static boolean isAboutTheCommand(DockerException e) {
-    String said = DockerSetup.said(e);
-    return said.contains("executable file not found")
-        || said.contains("no such file or directory")
-        || said.contains("permission denied")
-        || said.contains("No command specified");
   }
 
   /** An interface may drop what it does not know: only what is seen inside is there. */
@@ -290,7 +272,7 @@ final class DockerEngine implements Engine {
 
   private static State state(
       InspectContainerResponse.ContainerState state, DockerAttendant attendant)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     String status = String.valueOf(state.getStatus());
     if (status.equals("created") || status.equals("configured")) {
       return new State.Absent();

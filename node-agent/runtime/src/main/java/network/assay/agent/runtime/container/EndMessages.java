@@ -1,5 +1,6 @@
 package network.assay.agent.runtime.container;
 
+import java.util.regex.Pattern;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
@@ -8,7 +9,25 @@ import network.assay.contracts.protocol.FileNames;
 
 /** A sentence about an end, with the limit that was hit. */
 final class EndMessages {
+  /** How runc, podman and Docker reject a command, a working directory, a user or a mount. */
+  private static final Pattern ABOUT_THE_JOB =
+      Pattern.compile(
+          String.join(
+              "|",
+              "(container process|container init|process caused): exec: ",
+              "workdir \\\\?\"",
+              "chdir to cwd",
+              "unable to find (user|group)",
+              "no command (specified|or entrypoint)",
+              "error mounting .*not a directory"),
+          Pattern.CASE_INSENSITIVE);
+
   private EndMessages() {}
+
+  /** Whether an engine blames the job. {@link ControlRuns} must still rule out the host. */
+  static boolean isAboutTheJob(String complaint) {
+    return ABOUT_THE_JOB.matcher(complaint).find();
+  }
 
   /** Why a container did not start, from what its engine said. */
   static String notStarted(ContainerSpec spec, String complaint) {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.PublicAddresses;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -109,7 +110,15 @@ final class Firewall {
   private static List<String> addresses(Optional<Path> namespace)
       throws SandboxException, InterruptedException {
     String json = run(namespace, "ip", "-4", "-json", "address");
-    return JsonMapper.shared().readTree(json).findValuesAsString("local");
+    try {
+      List<String> addresses = JsonMapper.shared().readTree(json).findValuesAsString("local");
+      if (addresses.isEmpty()) {
+        throw new SandboxException("Cannot block the host's addresses: ip lists none.");
+      }
+      return addresses;
+    } catch (JacksonException e) {
+      throw new SandboxException("Cannot block the host's addresses: ip printed invalid JSON.", e);
+    }
   }
 
   private void load(String script) throws SandboxException, IOException, InterruptedException {

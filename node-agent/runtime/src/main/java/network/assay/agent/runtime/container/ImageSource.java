@@ -3,7 +3,9 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -35,7 +37,9 @@ final class ImageSource {
   ImageSource(ContainerHome home) {
     this.home = home;
     this.staged = home.state().resolve("staged");
-    this.local = new LocalImages(home.imageFolders(), home.state().resolve("archive-peek"));
+    List<Path> folders = new ArrayList<>(home.imageFolders());
+    folders.add(ControlImage.folder(home));
+    this.local = new LocalImages(folders, home.state().resolve("archive-peek"));
   }
 
   /** Makes the image ready to run, and returns the engine's name for it. */

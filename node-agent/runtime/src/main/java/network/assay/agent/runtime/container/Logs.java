@@ -1,21 +1,28 @@
 package network.assay.agent.runtime.container;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.content.ContentHasher;
 
 /** The log of a run: a pipe into a file that ends one byte after the limit, or that rotates. */
 final class Logs {
+  static final Duration END_TIMEOUT = Duration.ofMinutes(1);
+  private static final int COMPLAINT_BYTES_MAX = 2_000;
   private static final long DROP_PATIENCE_NS = 20_000_000_000L;
 
   /** Conmon leaves files in the folder that it was started in. */
@@ -39,11 +46,26 @@ final class Logs {
             .orElse(spec.limits().logBytesMax() + engineBytes + 1);
     String script =
         "rm -f \"$1\" && mkfifo -m 600 \"$1\" || exit 125; pipe=$1; "
+            + "exec 5>\"$4\"; flock 5; "
             + writer
-            + " <\"$1\" >>\"$3\" 2>/dev/null & shift 3; "
+            + " <\"$1\" >>\"$3\" 2>/dev/null & exec 5>&-; shift 4; "
             + START;
     String pipe = folder.logPipe().toString();
-    return shell(script, List.of(pipe, Integer.toString(bytes), folder.log().toString()), inner);
+    String lock = folder.logLock().toString();
+    return shell(
+        script, List.of(pipe, Integer.toString(bytes), folder.log().toString(), lock), inner);
+  }
+
+  /**
+   * Waits until the log has all that an ended container wrote.
+   *
+   * @return false if its pipe is still open after {@link #END_TIMEOUT}
+   */
+  static boolean awaitEnd(RunFolder folder) throws SandboxException, InterruptedException {
+    List<String> wait =
+        List.of("flock", "--wait=" + END_TIMEOUT.toSeconds(), folder.logLock().toString(), "true");
+    return !Files.exists(folder.logLock())
+        || Commands.run(Map.of(), END_TIMEOUT.multipliedBy(2), wait).ok();
   }
 
   /** A command that starts {@code inner} on the log of a container that is already there. */
@@ -96,13 +118,17 @@ final class Logs {
     return new ContainerOutcome.Log(hasher.length(), cut, hasher.root());
   }
 
-  /** The end of a log, for a message. */
-  static String tail(Path log) throws IOException {
-    if (!Files.exists(log)) {
+  /** What an engine wrote to the log of a container that it could not start. */
+  static String complaint(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    boolean _ = awaitEnd(folder);
+    if (!Files.exists(folder.log())) {
       return "";
     }
-    String text =
-        new String(Files.readAllBytes(log), java.nio.charset.StandardCharsets.UTF_8).strip();
-    return text.length() > 500 ? "…" + text.substring(text.length() - 500) : text;
+    try (InputStream in = Files.newInputStream(folder.log())) {
+      String text = new String(in.readNBytes(COMPLAINT_BYTES_MAX), UTF_8);
+      // Podman prints the id of each service that it has initialized, and may quote a NUL.
+      return text.replaceAll("(?m)^[0-9a-f]{64}\n|\0", "").strip();
+    }
   }
 }

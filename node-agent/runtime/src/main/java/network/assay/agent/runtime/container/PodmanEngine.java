@@ -37,8 +37,6 @@ final class PodmanEngine implements Engine {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String JOURNAL_LABEL = "network.assay.journal";
   private static final String RUN_LABEL = "network.assay.run";
-  private static final int NO_COMMAND = 127;
-  private static final int NOT_EXECUTABLE = 126;
 
   /** The slowest loading that does not count as stalled. */
   private static final long LOAD_BYTES_PER_S = 2 << 20;
@@ -52,7 +50,11 @@ final class PodmanEngine implements Engine {
   /** The name of each image's user, by the image's id. */
   private final Map<String, String> users = new ConcurrentHashMap<>();
 
-  PodmanEngine(ContainerHome home, PodmanSetup setup, Cdi cdi) {
+  /** If one of these disappears, the host has a fault, and the job is not merely unsupported. */
+  private final Set<String> devicesAtStart;
+
+  PodmanEngine(ContainerHome home, PodmanSetup setup, Cdi cdi) throws IOException {
+    this.devicesAtStart = setup.unfit().isEmpty() ? cdi.names() : Set.of();
     this.home = home;
     this.setup = setup;
     this.cache = new ImageCache(home.state().resolve("podman-images"), home.cacheBytesMax());
@@ -86,7 +88,7 @@ final class PodmanEngine implements Engine {
   public Optional<String> refusal(ContainerSpec spec) {
     try {
       for (String device : spec.devices()) {
-        if (cdi.nodes(device).isEmpty()) {
+        if (!devicesAtStart.contains(device) && cdi.nodes(device).isEmpty()) {
           return Optional.of(device + " is not one of the CDI devices " + cdi.names() + ".");
         }
       }
@@ -202,7 +204,13 @@ final class PodmanEngine implements Engine {
       words.addAll(options(spec, image, folder));
       return launched(spec, piped(spec, folder, words), folder);
     }
-    return startThroughGate(spec, image, folder, gate);
+    RunDevices devices = setup.devices(spec.run());
+    try {
+      devices.write(cdi, spec.devices());
+      return startThroughGate(spec, image, folder, gate);
+    } finally {
+      devices.remove();
+    }
   }
 
   /**
@@ -213,8 +221,11 @@ final class PodmanEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("create"));
     words.addAll(options(spec, image, folder));
+    Commands.Answer created = podman(words.toArray(String[]::new));
+    if (!created.ok()) {
+      return refused(spec, created, folder);
+    }
     // With this log driver podman does not say the id.
-    String _ = must(words.toArray(String[]::new));
     String id = Files.readString(folder.engineId()).strip();
     boolean writable = spec.options().has(ContainerFeature.WRITABLE_ROOT);
     if (writable) {
@@ -236,6 +247,9 @@ final class PodmanEngine implements Engine {
         cdi.missing(spec.devices(), Path.of("/proc", Long.toString(pid), "root"));
     if (missing.isPresent()) {
       return new Launch.DeviceMissing(missing.get());
+    }
+    for (String device : spec.devices()) {
+      RunDevices.requireUsable(cdi, device);
     }
     if (writable) {
       WritableRoot.requireLimited(folder, pid);
@@ -259,8 +273,9 @@ final class PodmanEngine implements Engine {
               PATIENCE,
               Logs.joined(folder, setup.command(List.of("init", created))));
       if (!answer.ok()) {
+        String why = refused(spec.of(service), answer, folder).why();
         return new Launch.NotStarted(
-            "the service %s cannot start: %s".formatted(service.name(), Logs.tail(folder.log())));
+            "the service %s cannot start: %s".formatted(service.name(), why));
       }
       long own = pid(created);
       WritableRoot.requireLimited(folder, own);
@@ -272,10 +287,7 @@ final class PodmanEngine implements Engine {
     }
     ids.add(id);
     for (String each : ids) {
-      Commands.Answer started = podman("start", each);
-      if (!started.ok()) {
-        return new Launch.NotStarted(started.complaint());
-      }
+      String _ = must("start", each);
     }
     return new Launch.Started();
   }
@@ -321,24 +333,20 @@ final class PodmanEngine implements Engine {
         setup.environment(), PATIENCE, Logs.piped(folder, spec, 0, setup.command(words)));
   }
 
-  /** What podman says goes where the container would have written: nothing else has. */
-  private static Launch launched(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
-      throws SandboxException, IOException {
-    if (answer.ok()) {
-      return new Launch.Started();
-    }
-    String complaint = Logs.tail(folder.log());
-    boolean notThere =
-        answer.exitCode() == NO_COMMAND
-            || answer.exitCode() == NOT_EXECUTABLE
-            || complaint.contains("executable file not found")
-            || complaint.contains("workdir")
-            || complaint.contains("permission denied");
-    if (notThere) {
+  private Launch launched(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    return answer.ok() ? new Launch.Started() : refused(spec, answer, folder);
+  }
+
+  /** Podman's message is in the run's log, which ends when no container holds its pipe. */
+  private Launch.NotStarted refused(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    remove(folder);
+    String complaint = Logs.complaint(folder) + answer.complaint();
+    if (EndMessages.isAboutTheJob(complaint)) {
       return new Launch.NotStarted(EndMessages.notStarted(spec, complaint));
     }
-    throw new SandboxException(
-        "podman failed with " + answer.exitCode() + ": " + complaint + answer.complaint());
+    throw new SandboxException("podman failed with " + answer.exitCode() + ": " + complaint);
   }
 
   private List<String> options(ContainerSpec spec, String image, RunFolder folder)
@@ -467,7 +475,9 @@ final class PodmanEngine implements Engine {
     for (String id : all) {
       String _ = must("rm", "--force", "--ignore", "--volumes", "--time=0", id);
       Files.deleteIfExists(endedMark(id));
+      StateFiles.removeAll(setup.bundles().resolve(id));
     }
+    setup.devices(folder.run()).remove();
   }
 
   @Override

@@ -91,7 +91,9 @@ record PodmanOptions(PodmanSetup setup, ContainerSpec spec, RunFolder folder) {
                 "--read-only", "--read-only-tmpfs=false", "--security-opt=no-new-privileges"));
     words.addAll(limits());
     words.addAll(environment(user));
-    spec.devices().forEach(device -> words.addAll(List.of("--device", device)));
+    if (!spec.devices().isEmpty()) {
+      words.add("--device=" + setup.devices(spec.run()).name());
+    }
     if (!spec.workingDirectory().isEmpty()) {
       words.add("--workdir=" + spec.workingDirectory());
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
 import network.assay.agent.runtime.files.StateFiles;
@@ -122,7 +123,7 @@ final class PodmanSetup {
   }
 
   private void write() throws IOException {
-    for (Path folder : List.of(ended(), volatileFolder)) {
+    for (Path folder : List.of(ended(), volatileFolder, bundles())) {
       Files.createDirectories(folder);
       Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
     }
@@ -147,6 +148,15 @@ final class PodmanSetup {
   /** Where the wrapper leaves the counters of ended containers, by id. */
   Path ended() {
     return home.state().resolve("ended");
+  }
+
+  /** Where the wrapper copies the bundles of containers with hooks, by id. */
+  Path bundles() {
+    return volatileFolder.resolve("bundles");
+  }
+
+  RunDevices devices(RunId run) {
+    return new RunDevices(home, run);
   }
 
   /** The control group above all our containers. */
@@ -206,9 +216,34 @@ final class PodmanSetup {
         done
       done ;;
     esac
+    %5$s
     exec runc "$@"
     """
-        .formatted(ended(), cgroup(), cgroup(), wanted);
+        .formatted(ended(), cgroup(), cgroup(), wanted, bundleScript());
+  }
+
+  /**
+   * A device's hooks run as the container's root and read the bundle's config.json. From podman 5.2
+   * on, that user cannot reach it, so runc gets a copy. The file holds the job's secrets, so no
+   * other user may read either.
+   */
+  private String bundleScript() {
+    return """
+    for id; do :; done
+    previous=
+    for word; do
+      if [ "$previous" = --bundle ]; then
+        chmod 600 "$word/config.json"
+        if grep -q '"hooks":{"' "$word/config.json"; then
+          copy='%1$s'/$id
+          install -d -m 750 -g %2$s "$copy" && install -m 640 -g %2$s "$word/config.json" "$copy" || exit
+          word=$copy
+        fi
+      fi
+      previous=$word; shift; set -- "$@" "$word"
+    done
+    """
+        .formatted(bundles(), OWNER);
   }
 
   Map<String, String> environment() {

@@ -1,7 +1,6 @@
 package network.assay.agent.runtime.container;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.SandboxException;
@@ -28,6 +27,12 @@ final class RentalTools {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
 
+  private static final String NSS_WRAPPER = "lib/libnss_wrapper.so";
+
+  /** The programs that sshd starts from OpenSSH 9.8 and 10.0 on, by the setting of their path. */
+  private static final Map<String, String> SSHD_HELPERS =
+      Map.of("sshdsessionpath", "sshd-session", "sshdauthpath", "sshd-auth");
+
   private RentalTools() {}
 
   /** The command that starts one of the programs. */
@@ -39,16 +44,27 @@ final class RentalTools {
     return words;
   }
 
+  /** The command that starts sshd. Its helpers need {@code LD_LIBRARY_PATH} for their shell. */
+  static List<String> sshd(Path tools) {
+    List<String> words = new ArrayList<>(withOwnUsers("sshd"));
+    SSHD_HELPERS.forEach((setting, name) -> {
+      if (Files.exists(tools.resolve("sbin/" + name))) {
+        words.add("-o" + setting + "=" + INSIDE + "/sbin/" + name);
+      }
+    });
+    return words;
+  }
+
+  private static List<String> withOwnUsers(String program) {
+    return command(program, "--preload", INSIDE + "/" + NSS_WRAPPER);
+  }
+
   /** Why the installed sshd cannot be lent; empty if it can. */
   static Optional<String> unfit() {
     try {
       Path _ = nssWrapper();
-      byte[] sshd = Files.readAllBytes(Commands.find("sshd").orElseThrow());
-      return new String(sshd, StandardCharsets.ISO_8859_1).contains("sshd-session")
-          ? Optional.of(
-              "rentals need an sshd older than OpenSSH 9.8, which is a single program: put one in PATH")
-          : Optional.empty();
-    } catch (SandboxException | IOException e) {
+      return Optional.empty();
+    } catch (SandboxException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -58,22 +74,55 @@ final class RentalTools {
 
   /** Files are replaced by renaming, because running rentals have the folder mounted. */
   static void install(Path tools) throws SandboxException, IOException, InterruptedException {
-    for (String name : List.of("sshd", "scp", "rsync", "restic")) {
-      Path program =
-          Commands.find(name).orElseThrow(() -> new SandboxException(name + " is missing"));
-      copyWithLibraries(program, tools.resolve("libexec/" + name), tools);
+    for (String name : List.of("sshd", "scp", "rsync", "restic", "sh")) {
+      copyWithLibraries(find(name), tools.resolve("libexec/" + name), tools);
     }
-    copyWithLibraries(nssWrapper(), tools.resolve("lib/libnss_wrapper.so"), tools);
+    installSshdHelpers(tools);
+    copyWithLibraries(nssWrapper(), tools.resolve(NSS_WRAPPER), tools);
     for (String name : List.of("scp", "rsync")) {
-      Path wrapper = tools.resolve("bin/" + name);
-      Files.createDirectories(wrapper.getParent());
-      StateFiles.write(wrapper, "#!/bin/sh\nexec " + String.join(" ", command(name)) + " \"$@\"\n");
+      writeWrapper(tools.resolve("bin/" + name), "/bin/sh", command(name));
     }
     try (Stream<Path> all = Files.walk(tools)) {
       for (Path path : all.toList()) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
       }
     }
+  }
+
+  private static void installSshdHelpers(Path tools)
+      throws SandboxException, IOException, InterruptedException {
+    // It prints the built-in settings. An sshd without -G is too old to have helpers.
+    List<String> print = List.of(find("sshd").toString(), "-G", "-f", "/dev/null");
+    String settings = Commands.run(Map.of(), TIMEOUT, print).out();
+    for (Map.Entry<String, String> helper : SSHD_HELPERS.entrySet()) {
+      String name = helper.getValue();
+      Path wrapper = tools.resolve("sbin/" + name);
+      Matcher path = Pattern.compile("(?im)^" + helper.getKey() + " (.+)$").matcher(settings);
+      if (path.find()) {
+        copyWithLibraries(Path.of(path.group(1)), tools.resolve("libexec/" + name), tools);
+        // The host's shell, because an image may have none.
+        writeWrapper(wrapper, INSIDE + "/lib/loader " + INSIDE + "/libexec/sh", withOwnUsers(name));
+      } else {
+        Files.deleteIfExists(wrapper);
+      }
+    }
+  }
+
+  private static void writeWrapper(Path file, String shell, List<String> command)
+      throws IOException {
+    Files.createDirectories(file.getParent());
+    StateFiles.write(file, "#!" + shell + "\nexec " + String.join(" ", command) + " \"$@\"\n");
+  }
+
+  static Path find(String program) throws SandboxException {
+    return Commands.find(program).orElseThrow(() -> new SandboxException(program + " is missing"));
+  }
+
+  /** The shared libraries of a program, with its loader. */
+  static List<Path> libraries(Path program) throws SandboxException, InterruptedException {
+    // ldd fails for a static program, which needs none.
+    String needed = Commands.run(Map.of(), TIMEOUT, List.of("ldd", program.toString())).out();
+    return LIBRARY.matcher(needed).results().map(found -> Path.of(found.group(1))).toList();
   }
 
   private static Path nssWrapper() throws SandboxException, InterruptedException {
@@ -90,10 +139,7 @@ final class RentalTools {
   private static void copyWithLibraries(Path program, Path target, Path tools)
       throws SandboxException, IOException, InterruptedException {
     copy(program, target);
-    // It fails for a static program, which needs no library.
-    String needed = Commands.run(Map.of(), TIMEOUT, List.of("ldd", program.toString())).out();
-    for (MatchResult found : LIBRARY.matcher(needed).results().toList()) {
-      Path library = Path.of(found.group(1));
+    for (Path library : libraries(program)) {
       String name = library.getFileName().toString();
       copy(library, tools.resolve("lib").resolve(name.startsWith("ld-") ? "loader" : name));
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -132,39 +133,59 @@ final class RentedMachines {
     return Files.readString(folder.engineId()).strip();
   }
 
-  Sandbox.Shell shell(RunFolder folder) {
-    return new Shell(folder);
+  /** It calls runc itself: podman would take longer, and copy every byte once more. */
+  private static List<String> sshd(Path tools, RunFolder folder) throws IOException {
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                "runc",
+                "exec",
+                "--user=0:0",
+                "--cwd=/",
+                "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
+                "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
+                "--env=LD_LIBRARY_PATH=" + RentalTools.INSIDE + "/lib",
+                "--env=LD_PRELOAD="));
+    // An image with another user starts without capabilities.
+    for (String capability : WritableRoot.CAPABILITIES.split(",", -1)) {
+      words.add("--cap=CAP_" + capability);
+    }
+    words.add(id(folder));
+    words.addAll(RentalTools.sshd(tools));
+    words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
+    return words;
   }
 
-  private record Shell(RunFolder folder) implements Sandbox.Shell {
+  /**
+   * Why the SSH server of a running container does not begin a key exchange; empty if it does. By
+   * then it has started all its programs and dropped its privileges.
+   */
+  Optional<String> sshFailure(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    List<String> words = new ArrayList<>(List.of("sh", "-c", "echo SSH-2.0-assay | \"$@\"", "sh"));
+    words.addAll(sshd(setup.tools(), folder));
+    Commands.Answer answer = Commands.run(Map.of(), TIMEOUT.multipliedBy(4), words);
+    return answer.out().contains("ssh-ed25519")
+        ? Optional.empty()
+        : Optional.of("sshd ended with " + answer.exitCode() + ": " + answer.complaint());
+  }
+
+  Sandbox.Shell shell(RunFolder folder) {
+    return new Shell(setup.tools(), folder);
+  }
+
+  private record Shell(Path tools, RunFolder folder) implements Sandbox.Shell {
     @Override
     public String hostKey() throws IOException {
       return Files.readString(folder.access().resolve("host_key.pub")).strip();
     }
 
-    /** It calls runc itself: podman would take longer, and copy every byte once more. */
     @Override
     public Sandbox.Connection connect() throws IOException {
-      List<String> words =
-          new ArrayList<>(
-              List.of(
-                  "runc",
-                  "exec",
-                  "--user=0:0",
-                  "--cwd=/",
-                  "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
-                  "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
-                  "--env=LD_PRELOAD="));
-      // An image with another user starts without capabilities.
-      for (String capability : WritableRoot.CAPABILITIES.split(",", -1)) {
-        words.add("--cap=CAP_" + capability);
-      }
-      words.add(id(folder));
-      words.addAll(
-          RentalTools.command("sshd", "--preload", RentalTools.INSIDE + "/lib/libnss_wrapper.so"));
-      words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
       Process server =
-          new ProcessBuilder(words).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+          new ProcessBuilder(sshd(tools, folder))
+              .redirectError(ProcessBuilder.Redirect.DISCARD)
+              .start();
       return new Sandbox.Connection(
           server.getInputStream(), server.getOutputStream(), server::destroy);
     }

@@ -99,6 +99,11 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("log");
   }
 
+  /** Locked by the process that copies the pipe to the log. */
+  Path logLock() {
+    return path.resolve("log.lock");
+  }
+
   Path logPipe() {
     return path.resolve("log.pipe");
   }

@@ -38,6 +38,7 @@ final class RunResults {
       NetworkAccess network,
       Optional<String> unsaved)
       throws SandboxException, IOException, InterruptedException {
+    boolean logEnded = Logs.awaitEnd(folder);
     Optional<RotatingLog> rotating = Logs.rotating(folder, spec);
     ContainerOutcome.Log log =
         rotating.isPresent()
@@ -50,6 +51,12 @@ final class RunResults {
     List<String> limitsHit = limitsHit(spec, folder, ended.counters(), diskFull);
     limitsHit.addAll(network.limitsHit());
     unsaved.ifPresent(limitsHit::add);
+    // It is no failure, or a job that kept its pipe open would be refunded.
+    if (!logEnded) {
+      limitsHit.add(
+          "The log may be incomplete: it was still open %d s after the end."
+              .formatted(Logs.END_TIMEOUT.toSeconds()));
+    }
     List<OutputFile> outputs = List.of();
     if (succeeded || reason == EndReason.ENDED || returnsFailure(spec, reason)) {
       try {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -30,6 +31,9 @@ final class Volume implements AutoCloseable {
 
   /** restic's exit code for a snapshot from which files vanished while it ran. */
   private static final int INCOMPLETE = 3;
+
+  /** podman's exit codes for a container that it could not start. */
+  private static final Set<Integer> NOT_STARTED = Set.of(125, 126, 127);
 
   private final PodmanSetup setup;
   private final URI store;
@@ -141,7 +145,11 @@ final class Volume implements AutoCloseable {
     words.addAll(program());
     words.add("--no-cache");
     words.addAll(List.of(arguments));
-    return Commands.run(environment(), TIMEOUT, setup.command(words));
+    Commands.Answer answer = Commands.run(environment(), TIMEOUT, setup.command(words));
+    if (NOT_STARTED.contains(answer.exitCode())) {
+      throw new SandboxException(failure("opened on the provider's host", answer));
+    }
+    return answer;
   }
 
   /** The loader cannot start the static program of restic's own releases. */

@@ -1,0 +1,228 @@
+package network.assay.agent.runtime.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
+import network.assay.agent.execute.container.ContainerOutcome;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.EndReason;
+import network.assay.agent.execute.container.HostFaultException;
+import network.assay.agent.execute.container.HostFaultException.Part;
+import network.assay.agent.execute.container.ImageDigest;
+import network.assay.agent.execute.container.RunOptions;
+import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A rental on this machine's podman, OpenSSH, nftables and restic, without a network's roles. */
+@Tag("integration")
+@Tag("deep")
+class RentalHostTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
+  private static final String KEY = "ab".repeat(32);
+
+  /** The address of the test's own network namespace, which has no other interface. */
+  private static final String HOST = "198.51.100.7";
+
+  @TempDir Path folder = Path.of("unset");
+  private ImageDigest image;
+  private ContainerHome home;
+  private MemoryStore store;
+  private Sandbox sandbox;
+
+  @BeforeEach
+  void open() throws Exception {
+    Optional<String> unfit = Sandboxes.rentalsUnfit();
+    assumeTrue(unfit.isEmpty(), () -> "SKIPPED: " + unfit.orElse(""));
+    image = TestImage.busybox(folder.resolve("images/busybox"));
+    shell("ssh-keygen -q -t ed25519 -N '' -C '' -f key");
+    shell("touch net; unshare --net=net ip address add " + HOST + "/32 dev lo");
+    store = new MemoryStore();
+    OptIns.Network network =
+        new OptIns.Network(
+            1 << 20, false, List.of(), List.of(), Optional.of(folder.resolve("net")));
+    home =
+        ContainerHome.open(
+                folder.resolve("state"), List.of(folder.resolve("images")), 64 << 20, 256 << 20)
+            .offering(new OptIns(true, Optional.of(network), Optional.of(store.uri())));
+    sandbox = Sandboxes.byName("podman", home);
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    if (sandbox != null) {
+      sandbox.sweep(Set.of());
+      store.close();
+      Disk.unmount(folder.resolve("net"));
+      Sandboxes.removeTraces(home);
+    }
+  }
+
+  @Test
+  void aRenterLogsInUsesTheGpuAndKeepsTheVolume() throws Exception {
+    try (StandInGpu gpu = new StandInGpu()) {
+      ContainerSpec spec = rental("", "sleep 3600").withDevices(List.of(gpu.name));
+      FutureTask<ContainerOutcome> running = new FutureTask<>(() -> run(spec));
+      Thread runner = Thread.ofPlatform().start(running);
+      try {
+        await("the rental")
+            .atMost(TIMEOUT)
+            .until(() -> running.isDone() || sandbox.shell(spec.run()).isPresent());
+        assertThat(running.isDone() ? running.get() : null).as("an early end").isNull();
+        use(sandbox.shell(spec.run()).orElseThrow());
+      } finally {
+        sandbox.end(spec.run());
+        runner.join();
+      }
+      assertThat(running.get().reason()).isEqualTo(EndReason.ENDED);
+      assertThat(running.get().limitsHit()).singleElement().asString().contains("was blocked");
+    }
+    ContainerOutcome next = run(rental(store.snapshots().getFirst(), "grep work /workspace/b"));
+    assertThat(next.succeeded()).as(next.toString()).isTrue();
+  }
+
+  private void use(Sandbox.Shell server) throws Exception {
+    try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread.ofPlatform().daemon().start(() -> forward(listener, server));
+      Files.writeString(folder.resolve("known"), "rental " + server.hostKey() + "\n");
+      Files.writeString(
+          folder.resolve("config"),
+          """
+          HostName 127.0.0.1
+          Port %d
+          User root
+          HostKeyAlias rental
+          UserKnownHostsFile known
+          IdentityFile key
+          IdentityAgent none
+          BatchMode yes
+          """
+              .formatted(listener.getLocalPort()));
+      assertThat(shell("ssh -F config rental 'cat /usr/lib/libcard.so; env'"))
+          .startsWith("driver\n")
+          .doesNotContain("LD_LIBRARY_PATH", "NSS_WRAPPER");
+      assertThat(shell("ssh -F config -tt rental 'test -t 0 && exit 7'; echo $?")).endsWith("7\n");
+      shell("echo work >a; scp -F config a rental:/workspace/a");
+      shell("rsync -e 'ssh -F config' a rental:/workspace/b");
+      assertThat(shell("ssh -F config rental 'nc -w 1 " + HOST + " 80; cat /workspace/?'"))
+          .isEqualTo("work\nwork\n");
+    }
+  }
+
+  @Test
+  void servicesShareAVolumeAndEndWithTheJob() throws Exception {
+    ContainerOutcome outcome = run(withService("sh", "-c", "touch /workspace/up; sleep 3600"));
+    assertThat(outcome.succeeded()).as(outcome.toString()).isTrue();
+    assertThat(LeftProcesses.inCgroup("assay-" + home.journalId())).isEmpty();
+    ContainerOutcome refused = run(withService("nothing"));
+    assertThat(refused.reason()).isEqualTo(EndReason.NOT_STARTED);
+    assertThat(refused.detail()).contains("the service helper", "nothing");
+  }
+
+  @Test
+  void aBrokenSshdIsTheHostsFault() throws Exception {
+    Path programs = home.state().resolve("tools/libexec");
+    String last = Files.exists(programs.resolve("sshd-auth")) ? "sshd-auth" : "sshd";
+    Files.writeString(programs.resolve(last), "");
+    assertFault(Part.SSH);
+  }
+
+  @Test
+  void noOpenNetworkStartsWithoutTheHostsAddresses() throws Exception {
+    shell("nsenter --net=net ip address flush dev lo");
+    assertFault(Part.OPEN_NETWORK);
+  }
+
+  private void assertFault(Part part) {
+    assertThatThrownBy(() -> run(rental("", "true")))
+        .isInstanceOfSatisfying(
+            HostFaultException.class,
+            fault -> assertThat(fault.part()).as(fault.getMessage()).isEqualTo(part));
+  }
+
+  private static List<Mount> workspace() {
+    return List.of(new Mount(ContainerSetup.Source.VOLUME, "work", "/workspace", false));
+  }
+
+  private ContainerSpec rental(String snapshot, String script) throws IOException {
+    List<String> keys = List.of(Files.readString(folder.resolve("key.pub")).strip());
+    ContainerSetup setup = new ContainerSetup("main", workspace(), List.of(), keys, KEY, 3600);
+    VolumeAccess volume = new VolumeAccess(KEY, snapshot);
+    return job(script).withOptions(new RunOptions(sandbox.optIns(), Map.of(), setup, volume));
+  }
+
+  private ContainerSpec withService(String... argv) {
+    ContainerSetup.Service service =
+        new ContainerSetup.Service(
+            "helper", image.text(), List.of(argv), false, new TreeMap<>(), "", workspace());
+    ContainerSetup setup =
+        new ContainerSetup("main", workspace(), List.of(service), List.of(), "", 0);
+    Set<ContainerFeature> features = Set.of(ContainerFeature.WRITABLE_ROOT);
+    return job("until test -e /workspace/up; do sleep 1; done")
+        .withOptions(new RunOptions(features, Map.of(), setup, VolumeAccess.NONE));
+  }
+
+  private ContainerSpec job(String script) {
+    return ContainerSpec.of(
+        SandboxContract.nextRun(), image, SandboxContract.small(), "sh", "-c", script);
+  }
+
+  private ContainerOutcome run(ContainerSpec spec) throws Exception {
+    return sandbox.run(spec, Sandbox.InputSource.none());
+  }
+
+  @CanIgnoreReturnValue
+  private String shell(String script) throws Exception {
+    return Commands.must(TIMEOUT, "env", "--chdir=" + folder, "sh", "-c", script);
+  }
+
+  private static void forward(ServerSocket listener, Sandbox.Shell server) {
+    while (!listener.isClosed()) {
+      try (Socket client = listener.accept()) {
+        Sandbox.Connection connection = server.connect();
+        InputStream fromClient = client.getInputStream();
+        Thread.ofPlatform().daemon().start(() -> copy(fromClient, connection.toServer()));
+        copy(connection.fromServer(), client.getOutputStream());
+      } catch (IOException _) {
+        // The test is over, or its client reports the failure.
+      }
+    }
+  }
+
+  private static void copy(InputStream from, OutputStream to) {
+    byte[] buffer = new byte[8192];
+    try (to) {
+      for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
+        to.write(buffer, 0, read);
+        to.flush();
+      }
+    } catch (IOException _) {
+      // The other side has closed the connection.
+    }
+  }
+}
