@@ -20,6 +20,7 @@ import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Counters;
 import network.assay.agent.execute.container.EndReason;
+import network.assay.agent.execute.container.HostFaultException;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
@@ -216,7 +217,7 @@ public final class ContainerRuns implements Sandbox {
       return switch (started(spec, image, folder, doors)) {
         case Engine.Launch.Started _ -> end(spec, folder, afterStart(spec, folder, watch), doors);
         case Engine.Launch.NotStarted no -> notStarted(spec, folder, no.why());
-        case Engine.Launch.DeviceMissing no -> notRun(folder, EndReason.DEVICE_MISSING, no.why());
+        case Engine.Launch.DeviceMissing no -> deviceMissing(spec, folder, no.why());
       };
     }
   }
@@ -278,6 +279,19 @@ public final class ContainerRuns implements Sandbox {
     discard(engine, folder);
     controls.requireHostWorks(spec);
     return ContainerOutcome.notRun(EndReason.NOT_STARTED, why);
+  }
+
+  /** An image can hide a device too, so a control must confirm that the host lacks it. */
+  private ContainerOutcome deviceMissing(ContainerSpec spec, RunFolder folder, String why)
+      throws SandboxException, IOException, InterruptedException {
+    discard(engine, folder);
+    try {
+      controls.requireHostWorks(spec);
+    } catch (HostFaultException _) {
+      return ContainerOutcome.notRun(EndReason.DEVICE_MISSING, why);
+    }
+    return ContainerOutcome.notRun(
+        engine.schedules() ? EndReason.DEVICE_MISSING : EndReason.UNSUPPORTED, why);
   }
 
   private ContainerOutcome notRun(RunFolder folder, EndReason reason, String why)

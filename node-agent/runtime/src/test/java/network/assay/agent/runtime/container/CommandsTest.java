@@ -3,11 +3,19 @@ package network.assay.agent.runtime.container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.ImageDigest;
+import network.assay.agent.execute.container.RunId;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class CommandsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -33,6 +41,17 @@ class CommandsTest {
     } finally {
       busy.set(false);
     }
+  }
+
+  @Test
+  void aLogIsReadOnlyAfterItsLastWriter(@TempDir Path runs) throws Exception {
+    ImageDigest image = new ImageDigest("sha256:" + "0".repeat(64));
+    ContainerSpec spec = ContainerSpec.of(new RunId("late"), image, ContainerLimits.small());
+    RunFolder folder = RunFolder.of(runs, spec.run());
+    folder.make();
+    List<String> late = List.of("sh", "-c", "(sleep 0.3; echo late) &");
+    assertThat(Commands.run(Map.of(), TIMEOUT, Logs.piped(folder, spec, 0, late)).ok()).isTrue();
+    assertThat(Logs.complaint(folder)).isEqualTo("late");
   }
 
   @Test

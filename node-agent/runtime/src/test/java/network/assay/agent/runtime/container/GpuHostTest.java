@@ -112,6 +112,13 @@ class GpuHostTest {
 
   @Test
   @Tag("deep")
+  void aDeviceThatOnlyOneImageLacksIsNoHostFault() throws Exception {
+    gpu.setHook(StandInGpu.HOOK + "[ ! -e $root/bin/busybox ] || umount $root" + gpu.node);
+    assertThat(run(job("true")).reason()).isEqualTo(EndReason.UNSUPPORTED);
+  }
+
+  @Test
+  @Tag("deep")
   void aNodeThatContainersCannotOpenIsTheHostsFault() throws Exception {
     Disk.own(gpu.node, 0, "rw-rw----");
     assertThat(fault(job("true"))).hasMessageContaining(gpu.node.toString());

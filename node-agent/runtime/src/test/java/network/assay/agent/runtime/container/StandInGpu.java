@@ -17,7 +17,7 @@ import network.assay.agent.runtime.files.StateFiles;
  * NVIDIA's hooks, its hook finds the container's root in the bundle and creates a link there.
  */
 final class StandInGpu implements AutoCloseable {
-  private static final String HOOK =
+  static final String HOOK =
       """
       set -e
       bundle=$(sed -E 's/.*"bundle":"([^"]*)".*/\\1/')
