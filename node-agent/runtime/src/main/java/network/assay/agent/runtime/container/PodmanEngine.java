@@ -473,7 +473,11 @@ final class PodmanEngine implements Engine {
       WritableRoot.release(folder);
     }
     for (String id : all) {
-      String _ = must("rm", "--force", "--ignore", "--volumes", "--time=0", id);
+      String[] remove = {"rm", "--force", "--ignore", "--volumes", "--time=0", id};
+      // If the container's conmon was killed, podman 5 fails once while it records that.
+      if (!podman(remove).ok()) {
+        String _ = must(remove);
+      }
       Files.deleteIfExists(endedMark(id));
       StateFiles.removeAll(setup.bundles().resolve(id));
     }
