@@ -17,6 +17,7 @@ import network.assay.agent.app.challenge.ChallengeLoop;
 import network.assay.agent.app.fault.GpuFaults;
 import network.assay.agent.app.inference.InferenceService;
 import network.assay.agent.app.job.InputKeyRing;
+import network.assay.agent.app.job.ResourceAllocator;
 import network.assay.agent.app.journal.SqliteJournal;
 import network.assay.agent.app.link.ApprovedTee;
 import network.assay.agent.app.link.Channels;
@@ -64,6 +65,7 @@ import network.assay.contracts.service.FollowedSetting;
 import network.assay.contracts.service.Health;
 import network.assay.contracts.service.program.ProgramFiles;
 import network.assay.contracts.service.spring.HealthIndicators;
+import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.catalog.ProgramCatalog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,6 +74,7 @@ import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Wires the agent. A part that is not configured is null. Spring closes all in reverse order. */
 @Configuration(proxyBeanMethods = false)
@@ -139,11 +142,34 @@ class AgentConfiguration {
   }
 
   @Bean
+  @Nullable ContainerHost containerHost(
+      AgentSettings settings, SqliteJournal journal, Gpu gpu, AssayContracts contracts) {
+    if (settings.containers().isEmpty()) {
+      return null;
+    }
+    AgentContainers.Choice choice = settings.containers().get();
+    Path state = choice.state(settings.dataFolder());
+    ContainerHost host =
+        ContainerHost.of(
+            settings,
+            AgentContainers.open(
+                choice, state, AgentContainers.wanted(journal), gpu, settings.pullRules()),
+            state,
+            gpu,
+            ContainerHost.reserved(
+                settings,
+                gpu,
+                SingletonSupplier.of(() -> new ModelCatalog(contracts).listed())::obtain),
+            new ResourceAllocator(journal)::lentCards);
+    host.tests().start();
+    return host;
+  }
+
+  @Bean
   @Nullable Containers containers(
       LoadedAgent config,
-      SqliteJournal journal,
+      Optional<ContainerHost> host,
       InputKeyRing keys,
-      Gpu gpu,
       AssayContracts contracts,
       TransactionSender sender,
       GrpcOracles oracles) {
@@ -151,12 +177,8 @@ class AgentConfiguration {
     return settings
         .containers()
         .map(choice ->
-            AgentContainers.open(
-                    choice,
-                    settings.dataFolder(),
-                    journal,
-                    gpu,
-                    settings.registries().orElse(RegistrySettings.ANY).rules(System.getenv()))
+            host.orElseThrow()
+                .containers()
                 .with(keys)
                 .with(soldPrograms(config, choice, contracts, sender, oracles)))
         .map(containers -> containers.with(settings.offer().paymentTerms()))

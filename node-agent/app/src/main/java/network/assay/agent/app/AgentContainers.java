@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.container.ContainerLimits;
@@ -23,6 +24,7 @@ import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.KubernetesSettings;
 import network.assay.agent.runtime.container.OptIns;
 import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.agent.runtime.container.SelfTest;
 import network.assay.agent.runtime.image.PullRules;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.JobSpec;
@@ -56,6 +58,7 @@ final class AgentContainers {
    * @param writableRoot whether jobs may write to their image, with Docker's usual capabilities
    * @param openNetwork lets jobs connect to public addresses; empty for not at all
    * @param rent rents out machines; empty for none
+   * @param gpus the numbers or UUIDs of the GPUs for containers; absent for all
    */
   record Choice(
       String engine,
@@ -71,7 +74,15 @@ final class AgentContainers {
       @DefaultValue("500") int unitsPerJob,
       @DefaultValue("false") boolean writableRoot,
       Optional<OpenNetwork> openNetwork,
-      Optional<Rent> rent) {
+      Optional<Rent> rent,
+      Optional<List<String>> gpus) {
+    Choice {
+      if (gpus.isPresent() && kubernetes.isPresent()) {
+        throw new IllegalArgumentException(
+            "'containers.gpus' cannot be used with Kubernetes, whose device plug-in chooses the GPUs.");
+      }
+    }
+
     OptIns optIns() {
       try {
         return new OptIns(writableRoot, openNetwork.map(OpenNetwork::rules), rent.map(Rent::store));
@@ -124,11 +135,10 @@ final class AgentContainers {
    * @throws ConfigProblem where nothing may be sold here: an operator who wants containers must
    *     hear of it
    */
-  static Containers open(
-      Choice choice, Path dataFolder, Journal journal, Gpu gpu, PullRules pulls) {
+  static Containers open(Choice choice, Path state, Set<RunId> wanted, Gpu gpu, PullRules pulls) {
     try {
       GpuPool cards = cards(gpu.uuids(), Cdi.standard().names());
-      Sandbox sandbox = sandbox(choice, dataFolder, cards, pulls);
+      Sandbox sandbox = sandbox(choice, state, cards, pulls);
       Optional<String> unfit = sandbox.unfit();
       if (unfit.isPresent()) {
         throw new ConfigProblem("containers: " + unfit.get());
@@ -137,7 +147,7 @@ final class AgentContainers {
         throw new ConfigProblem(
             "containers: writableRoot, openNetwork and rent need the engine \"podman\".");
       }
-      Set<RunId> gone = sandbox.sweep(wanted(journal));
+      Set<RunId> gone = sandbox.sweep(wanted);
       if (choice.kubernetes().isPresent()) {
         cards = schedulable(cards, sandbox, choice.most());
       }
@@ -155,7 +165,7 @@ final class AgentContainers {
     }
   }
 
-  static Sandbox sandbox(Choice choice, Path dataFolder, GpuPool cards, PullRules pulls)
+  static Sandbox sandbox(Choice choice, Path state, GpuPool cards, PullRules pulls)
       throws SandboxException, IOException, InterruptedException {
     if (choice.engine().equals("kubernetes") != choice.kubernetes().isPresent()) {
       throw new ConfigProblem(
@@ -163,8 +173,10 @@ final class AgentContainers {
     }
     ContainerHome home =
         ContainerHome.open(
-                choice.state(dataFolder),
-                choice.imageFolders(),
+                state,
+                Stream.concat(
+                        Stream.of(SelfTest.imageFolder(state)), choice.imageFolders().stream())
+                    .toList(),
                 choice.imageBytesMax(),
                 choice.cacheBytesMax().orElse(4 * choice.imageBytesMax()))
             .pulling(pulls)
@@ -217,7 +229,7 @@ final class AgentContainers {
     return pool;
   }
 
-  private static Set<RunId> wanted(Journal journal) {
+  static Set<RunId> wanted(Journal journal) {
     return journal.unfinished().stream()
         .filter(entry -> isContainer(entry.assignment().spec()))
         .map(entry -> Containers.runId(entry.assignment().jobId()))

@@ -24,18 +24,20 @@ import network.assay.agent.execute.AcceptancePolicy;
 import network.assay.agent.execute.Chain;
 import network.assay.agent.execute.DeviceProfile;
 import network.assay.agent.execute.DeviceSigner;
+import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.NodeHardware;
 import network.assay.agent.execute.Policy;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Signed;
 import network.assay.agent.execute.Tee;
+import network.assay.agent.execute.container.Availability;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.runtime.container.Cdi;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Keccak;
@@ -105,15 +107,16 @@ final class AgentService implements AgentControl, AutoCloseable {
         config.offer().deviceClass(),
         Keccak.hashUtf8(config.settings().name()),
         ports.chain().chainTimeS());
+    availability(ports).awaitFirstTest();
     AgentLoop loop =
         new AgentLoop(
             ports, AgentLoop.Rhythm.standard(), l -> book(config, ports, signer, bucketS, l));
     List<OfferPublisher> offers = new ArrayList<>();
     Supplier<List<Bytes32>> ready = () -> ports.capabilities().ready();
-    if (!ready.get().isEmpty()) {
+    if (!ready.get().isEmpty() || ports.containers().isPresent()) {
       offers.add(
           publisher(config, config.offer(), ports, signer, ready, withdrawn)
-              .withAttestedContainers(ports.capabilities().attestedContainers()));
+              .withAttestedContainers(ports.capabilities()::attestedContainers));
     }
     config
         .offer()
@@ -129,12 +132,17 @@ final class AgentService implements AgentControl, AutoCloseable {
     return new AgentService(config, ports, loop, offers, signer, drain, faults, challenge);
   }
 
+  private static Availability availability(Ports ports) {
+    return ports.containers().map(Containers::availability).orElse(Availability.FULL);
+  }
+
   /** Only containers are sold by the second. */
   private static List<Bytes32> containerCapabilities(Ports ports) {
     return ports
-        .containers()
+        .capabilities()
+        .offeredContainers()
         .map(here -> here.abilities().met().stream().map(ContainerNeeds::capability).toList())
-        .orElse(List.of(ContainerJob.CAPABILITY));
+        .orElse(List.of());
   }
 
   private static OfferPublisher.Headroom headroom(LoadedAgent config, Ports ports, AgentLoop loop) {
@@ -162,7 +170,7 @@ final class AgentService implements AgentControl, AutoCloseable {
             ports.clock(),
             ready,
             () -> hardware(config, ports),
-            withdrawn)
+            () -> withdrawn.getAsBoolean() || ready.get().isEmpty())
         .withTee(ports.tee());
   }
 
@@ -173,11 +181,11 @@ final class AgentService implements AgentControl, AutoCloseable {
   private static NodeHardware hardware(LoadedAgent config, Ports ports) {
     int tee = config.settings().tee().map(choice -> choice.gpus() ? 2 : 1).orElse(0);
     List<Bytes32> cpuModels = ports.runtime().cpuModels();
-    boolean usesGpu =
-        cardsForContainers(ports) > 0 || !cpuModels.containsAll(ports.runtime().models());
+    List<Gpu.Card> forContainers = cardsForContainers(ports);
+    boolean modelsUseGpu = !cpuModels.containsAll(ports.runtime().models());
     return new NodeHardware(
-        usesGpu ? ports.gpu().cards() : List.of(),
-        config.offer().concurrentMax() > 1 && cardsForContainers(ports) == 0,
+        forContainers.isEmpty() && modelsUseGpu ? ports.gpu().cards() : forContainers,
+        config.offer().concurrentMax() > 1 && forContainers.isEmpty(),
         tee,
         ports.gpu().driverVersion(),
         ports.containers().map(here -> List.of(engine(here))).orElse(List.of()),
@@ -194,8 +202,13 @@ final class AgentService implements AgentControl, AutoCloseable {
         .orElse(limits);
   }
 
-  private static int cardsForContainers(Ports ports) {
-    return ports.containers().map(here -> here.cards().cards().size()).orElse(0);
+  private static List<Gpu.Card> cardsForContainers(Ports ports) {
+    List<String> offered =
+        ports.containers().stream()
+            .flatMap(here -> here.offeredCards().cards().stream())
+            .map(GpuPool.Card::uuid)
+            .toList();
+    return ports.gpu().cards().stream().filter(card -> offered.contains(card.uuid())).toList();
   }
 
   /** As {@code podman/4.3.1}. */
@@ -282,6 +295,11 @@ final class AgentService implements AgentControl, AutoCloseable {
     return faults.isActive() ? faults.summary() : loop.trouble();
   }
 
+  /** A failed self-test leaves the other offers working. */
+  private String troubleAndFailures() {
+    return (trouble() + " " + String.join(" ", availability(ports).failures())).strip();
+  }
+
   JobBook book() {
     return loop.book();
   }
@@ -297,7 +315,7 @@ final class AgentService implements AgentControl, AutoCloseable {
   HealthReading health() {
     String offerTrouble = offerTrouble();
     return health(
-        trouble(),
+        troubleAndFailures(),
         drain.isOn() || (standing().size() == offers.size() && offerTrouble.isEmpty()),
         offerTrouble,
         loop.book().lines().size());
@@ -331,13 +349,20 @@ final class AgentService implements AgentControl, AutoCloseable {
         config.deviceKey().address(),
         config.provider(),
         ports.gpu().describe(),
-        CardLine.of(ports.gpu(), cdiNames()),
+        CardLine.of(ports.gpu(), cdiNames()).stream()
+            .map(card -> card.with(availability(ports)))
+            .toList(),
         ports.tee().describe(),
-        trouble(),
+        troubleAndFailures(),
         drain.isOn(),
         offers.isEmpty() && !isWithdrawn() && jobs.isEmpty()
             ? Idleness.of(inference)
-            : Idleness.of(trouble(), drain.isOn(), jobs, untilS, offerTrouble()),
+            : Idleness.of(
+                untilS == 0 ? troubleAndFailures() : trouble(),
+                drain.isOn(),
+                jobs,
+                untilS,
+                offerTrouble()),
         revenue(),
         jobs,
         loop.book().recent(RECENT_JOBS),

@@ -7,11 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import network.assay.agent.app.host.GpuPlan;
 import network.assay.agent.app.inference.InferenceSettings;
 import network.assay.agent.app.job.OfferTerms;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.agent.evidence.TelemetryPlan;
+import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.container.PaymentTerms;
+import network.assay.agent.runtime.image.PullRules;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Grade;
@@ -158,6 +161,14 @@ public record AgentSettings(
     Map<Address, Endpoint> endpoints = new LinkedHashMap<>();
     oracles.forEach(oracle -> endpoints.put(oracle.oracle(), Endpoint.parse(oracle.address())));
     return endpoints;
+  }
+
+  GpuPlan gpuPlan(Gpu gpu) {
+    return new GpuPlan(gpu.uuids(), containers.flatMap(AgentContainers.Choice::gpus));
+  }
+
+  PullRules pullRules() {
+    return registries.orElse(RegistrySettings.ANY).rules(System.getenv());
   }
 
   OfferTerms offerTerms() {

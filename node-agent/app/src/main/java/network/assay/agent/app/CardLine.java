@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import network.assay.agent.execute.Gpu;
+import network.assay.agent.execute.container.Availability;
 import network.assay.agent.execute.container.GpuPool;
 import network.assay.contracts.protocol.TelemetrySample;
 
@@ -50,6 +51,13 @@ public record CardLine(
                       .orElse("")));
     }
     return lines;
+  }
+
+  /** Adds why containers do not get this GPU, if they do not. */
+  CardLine with(Availability availability) {
+    String note =
+        availability.withheld(uuid).map(why -> "; not offered for containers: " + why).orElse("");
+    return new CardLine(uuid, name, memoryBytes, cdi, health + note);
   }
 
   static String health(TelemetrySample.Gpu reading) {

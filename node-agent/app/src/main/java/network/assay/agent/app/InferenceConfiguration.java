@@ -2,6 +2,7 @@ package network.assay.agent.app;
 
 import java.util.Optional;
 import network.assay.agent.app.chain.Onboarding;
+import network.assay.agent.app.host.GpuPlan;
 import network.assay.agent.app.inference.CatalogSource;
 import network.assay.agent.app.inference.ContractMarket;
 import network.assay.agent.app.inference.EngineOpener;
@@ -67,6 +68,9 @@ class InferenceConfiguration {
       throw new ConfigProblem(
           "The inference market of release 0.2.0 needs the provider's key. Set 'providerKeyFile'.");
     }
+    GpuPlan plan = config.settings().gpuPlan(registered.ports().gpu());
+    EngineOpener onOwnGpus =
+        (model, options) -> engines.open(model, options.with(plan.assign(options.chat())));
     return InferenceService.start(
         config.inference().orElseThrow(),
         new InferenceService.Host(
@@ -83,6 +87,6 @@ class InferenceConfiguration {
             sender,
             new Onboarding(contracts, sender, config.deviceKey(), config.provider())),
         oracles,
-        new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), engines));
+        new CatalogSource(ModelCatalog.watched(contracts), ModelStore.standard(), onOwnGpus));
   }
 }

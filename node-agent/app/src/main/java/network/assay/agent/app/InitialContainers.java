@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,14 @@ final class InitialContainers {
           "Rent out this machine at this price for an hour. Needs --open-network and --network.")
   private Optional<String> hourPrice = Optional.empty();
 
+  @Option(
+      names = "--container-gpus",
+      split = ",",
+      paramLabel = "GPU",
+      description =
+          "The GPUs for containers and rentals, such as 2,3, or their UUIDs, or none. Models get the others. Default: all that no model uses.")
+  private List<String> gpus = new ArrayList<>();
+
   /**
    * The template's values.
    *
@@ -60,6 +69,9 @@ final class InitialContainers {
     section.put("imageFolders", List.of());
     section.put("most", most(folder, durationS));
     section.put("writableRoot", true);
+    if (!gpus.isEmpty()) {
+      section.put("gpus", chosenGpus());
+    }
     if (openNetwork) {
       section.put("openNetwork", new TreeMap<>(Map.of("bytesPerS", 125_000_000, "mail", false)));
     }
@@ -71,6 +83,20 @@ final class InitialContainers {
         pricePerSecond().map(price -> "\n    \"pricePerSecond\": \"" + price + "\",").orElse(""),
         "duration",
         Long.toString(durationS));
+  }
+
+  private List<String> chosenGpus() {
+    if (!containers && !openNetwork) {
+      throw new ConfigProblem("--container-gpus needs --containers or --open-network.");
+    }
+    if (gpus.equals(List.of("none"))) {
+      return List.of();
+    }
+    if (!gpus.stream().allMatch(name -> name.matches("[0-9]{1,2}|GPU-[0-9a-fA-F-]+"))) {
+      throw new ConfigProblem(
+          "--container-gpus takes the numbers or UUIDs that nvidia-smi -L prints, or none.");
+    }
+    return gpus;
   }
 
   /** Rounded down, so that a consumer who asks for the hourly price finds the offer. */

@@ -74,6 +74,26 @@ class AgentCommandTest {
   }
 
   @Test
+  void initWritesTheGpusForContainers() {
+    String home = "--folder=" + folder;
+    assertThat(assay("agent", "init", home, "--container-gpus=1")).isEqualTo(1);
+    assertThat(assay("agent", "init", home, "--containers", "--container-gpus=all")).isEqualTo(1);
+    assertThat(assay("agent", "init", home, "--containers", "--container-gpus=1,GPU-ab")).isZero();
+
+    Path file = folder.resolve("agent.json");
+    assertThat(AgentSettings.read(file, Map.of()).containers().orElseThrow().gpus())
+        .contains(List.of("1", "GPU-ab"));
+    Map.of("[]", List.<String>of(), "[2, 3]", List.of("2", "3"))
+        .forEach((json, gpus) ->
+            assertThat(
+                    AgentSettings.read(file, Map.of("ASSAY_AGENT_CONTAINERS__GPUS", json))
+                        .containers()
+                        .orElseThrow()
+                        .gpus())
+                .contains(gpus));
+  }
+
+  @Test
   void initNeverOverwritesAConfiguration() throws Exception {
     Path file = initialised();
     assertThat(assay("agent", "init", "--folder", file.getParent().toString())).isEqualTo(1);

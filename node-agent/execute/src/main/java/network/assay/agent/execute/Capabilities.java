@@ -27,18 +27,23 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
     this(runtime, containers, Tee.none());
   }
 
+  /** Empty while containers are withdrawn, too. */
+  public Optional<Containers> offeredContainers() {
+    return containers.filter(here -> here.availability().offersContainers());
+  }
+
   /** What offers list as ready: the models, and the kinds of containers. */
   public List<Bytes32> ready() {
     List<Bytes32> ready = new ArrayList<>(runtime.models());
-    containers.ifPresent(
-        here -> here.abilities().met().forEach(needs -> ready.add(needs.capability())));
-    containers.ifPresent(here -> ready.addAll(here.programsOnSale()));
+    offeredContainers()
+        .ifPresent(here -> here.abilities().met().forEach(needs -> ready.add(needs.capability())));
+    offeredContainers().ifPresent(here -> ready.addAll(here.programsOnSale()));
     return ready;
   }
 
   /** The kinds of attested containers, which offers list only while the oracles accept them. */
   public List<Bytes32> attestedContainers() {
-    return containers.stream()
+    return offeredContainers().stream()
         .flatMap(here -> here.abilities().with(attested()).met().stream())
         .filter(needs -> needs.attested() != Attested.NONE)
         .map(ContainerNeeds::capability)
@@ -77,7 +82,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
         .filter(sold -> sold.unitsPerJob() < ProgramJob.UNITS_MAX)
         .map(sold -> Resources.NONE.with(Resource.UNITS, sold.unitsPerJob()))
         .orElse(Resources.NONE)
-        .with(here.sandbox().optIns())
+        .with(here.offeredFeatures())
         .with(Resource.CPU, most.cpuMillis())
         .with(Resource.MEMORY, most.memoryBytes())
         .with(Resource.PROCESSES, most.pidsMax())
@@ -86,7 +91,7 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
         .with(Resource.TIME, most.timeMs())
         .with(Resource.LOG, most.logBytesMax())
         .with(Resource.TRUST, here.payment().trustConsumers() ? 1 : 0)
-        .with(Resource.GPUS, here.cards().cards().size())
+        .with(Resource.GPUS, here.offeredCards().cards().size())
         .with(Resource.PORTS, here.ports().map(PublicPorts::size).orElse(0));
   }
 
@@ -97,9 +102,12 @@ public record Capabilities(WorkloadRuntime runtime, Optional<Containers> contain
 
   private Optional<String> unsupported(JobSpec spec) {
     if (spec.container().isPresent()) {
-      return containers.isPresent()
+      if (containers.isEmpty()) {
+        return Optional.of("This device runs no containers.");
+      }
+      return offeredContainers().isPresent()
           ? unattested(spec.container().get()).or(() -> containers.get().refusal(spec))
-          : Optional.of("This device runs no containers.");
+          : Optional.of("This device has withdrawn its offer of containers.");
     }
     return runtime.supports(spec)
         ? Optional.empty()

@@ -43,7 +43,8 @@ final class Cheats {
                         here.cards(),
                         here.ports(),
                         here.payment(),
-                        here.programs())));
+                        here.programs(),
+                        here.availability())));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ import network.assay.agent.execute.WorkloadRuntime.WorkRefusedException;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.InputFile;
 import network.assay.agent.execute.container.OutputFile;
@@ -52,6 +54,9 @@ import org.jspecify.annotations.Nullable;
 sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   /** A sandbox that fails so often for one job will not do it at all. */
   private static final int SANDBOX_TRIES_MAX = 5;
+
+  private static final Set<EndReason> MAY_BE_HOST_FAULTS =
+      Set.of(EndReason.DEVICE_MISSING, EndReason.NOT_STARTED, EndReason.UNSUPPORTED);
 
   private final Ticket ticket;
   private final ContainerJob job;
@@ -115,7 +120,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
       return WorkOutcome.COMPLETED;
     }
     FilePackage.Input files = GivenFiles.of(ticket, here.keys(), input());
-    Lent lent = new Lent(allocator.cards(jobId, job.gpus(), here.cards()), served(here));
+    Lent lent = new Lent(cards(here), served(here));
     // The loan comes from the journal too, and only the pool's cards are attested.
     if (isAttested()
         && here.cards().cards().stream().filter(lent.cards()::contains).count()
@@ -129,8 +134,12 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
       ContainerOutcome outcome = run(sandbox, spec(files, lent), input -> content(files, input));
+      if (MAY_BE_HOST_FAULTS.contains(outcome.reason())) {
+        here.availability().suspect(lent.cards());
+      }
       return finish(sandbox, outcome, lent, log);
     } catch (SandboxException | IOException e) {
+      here.availability().suspect(lent.cards());
       throw failed(e);
     } catch (IllegalArgumentException e) {
       throw new WorkRefusedException("UNSUPPORTED: " + e.getMessage(), e);
@@ -176,6 +185,18 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
       }
     }
     keep(sandbox, outcome.withoutOutputs(), lent);
+  }
+
+  /** A job waits for GPUs that other jobs have, but is refunded if its GPUs were withdrawn. */
+  private List<GpuPool.Card> cards(Containers here) throws PortException, WorkRefusedException {
+    GpuPool offered = here.offeredCards();
+    try {
+      return allocator.cards(ticket.jobId(), job.gpus(), offered);
+    } catch (PortException e) {
+      throw offered.cards().size() < job.gpus()
+          ? failed(new PortException("The provider has withdrawn a GPU.", e))
+          : e;
+    }
   }
 
   /** An attested job is checked again, since the journal or the settings may have changed. */

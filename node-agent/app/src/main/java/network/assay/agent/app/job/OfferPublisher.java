@@ -52,14 +52,15 @@ public final class OfferPublisher {
   private long publishedMs;
   private Headroom headroom = () -> 0;
   private Tee tee = Tee.none();
-  private List<Bytes32> attestedContainers = List.of();
+  private Supplier<List<Bytes32>> attestedContainers = List::of;
+  private NodeHardware listedHardware = NodeHardware.UNKNOWN;
   private List<Bytes32> listed = List.of();
 
   /**
    * A desk without an offer.
    *
    * @param models asked before each round, because the governor may revoke a program
-   * @param hardware asked each time that an offer is told: a card may fall off the bus
+   * @param hardware asked before each round, because a GPU or a feature may be withdrawn
    * @param draining asked before each round; while it says so, the offer is withdrawn
    */
   public OfferPublisher(
@@ -94,14 +95,14 @@ public final class OfferPublisher {
   }
 
   /** Call before the first round. These are listed while the oracles would pay for them. */
-  public OfferPublisher withAttestedContainers(List<Bytes32> capabilities) {
-    attestedContainers = List.copyOf(capabilities);
+  public OfferPublisher withAttestedContainers(Supplier<List<Bytes32>> capabilities) {
+    attestedContainers = capabilities;
     return this;
   }
 
   private List<Bytes32> ready() {
     return tee.containers().filter(quoting -> quoting.obstacle().isEmpty()).isPresent()
-        ? Stream.concat(models.get().stream(), attestedContainers.stream()).toList()
+        ? Stream.concat(models.get().stream(), attestedContainers.get().stream()).toList()
         : models.get();
   }
 
@@ -160,6 +161,7 @@ public final class OfferPublisher {
         && known.message().concurrentMax() == concurrentMax
         && known.message().grades() == grades()
         && listed.equals(ready())
+        && listedHardware.equals(hardware.get())
         && chainTimeS <= known.message().expiry() - terms.ttlS() / 2) {
       boolean due = forgotten || nowMs - publishedMs >= REPUBLISH_MS;
       if (due) {
@@ -180,8 +182,10 @@ public final class OfferPublisher {
   private void tell(Signed<Offer> offer, long nowMs) throws PortException {
     forgotten = false;
     List<Bytes32> ready = ready();
+    NodeHardware current = hardware.get();
     try {
-      coordinator.publish(offer, ready, hardware.get());
+      coordinator.publish(offer, ready, current);
+      listedHardware = current;
       listed = ready;
     } catch (PortException e) {
       forgotten = true;

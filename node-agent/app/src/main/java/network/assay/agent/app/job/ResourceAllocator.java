@@ -23,7 +23,7 @@ import network.assay.agent.execute.container.PublicPorts;
  * Lends jobs what only one can have at a time: whole cards, and ports of this machine. What is lent
  * is written down first, so that a job has the same after a restart, and no two ever share one.
  */
-final class ResourceAllocator {
+public final class ResourceAllocator {
   /** While a job is in one of these, its container may be there. */
   private static final Set<Phase> WORKING =
       EnumSet.of(Phase.ACCEPTED, Phase.EXECUTING, Phase.FAILING);
@@ -32,7 +32,7 @@ final class ResourceAllocator {
 
   private final Journal journal;
 
-  ResourceAllocator(Journal journal) {
+  public ResourceAllocator(Journal journal) {
     this.journal = journal;
   }
 
@@ -57,6 +57,13 @@ final class ResourceAllocator {
         .stream()
         .map(ResourceAllocator::card)
         .toList();
+  }
+
+  /** The UUIDs of the GPUs that jobs have now. */
+  public Set<String> lentCards() {
+    return taken(Artifact.CARDS).stream()
+        .map(line -> card(line).uuid())
+        .collect(Collectors.toSet());
   }
 
   private static Card card(String line) {

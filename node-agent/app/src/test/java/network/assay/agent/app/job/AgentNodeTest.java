@@ -29,8 +29,11 @@ import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.Signed;
 import network.assay.agent.gpu.FakeNvml;
+import network.assay.agent.runtime.container.ContainerHome;
+import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.EvidenceLeaf;
 import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.JobSpec;
@@ -48,6 +51,7 @@ import network.assay.contracts.service.spring.ServiceStartException;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.verify.Domains;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,6 +198,41 @@ class AgentNodeTest {
         assertThat(faults(node, "--clear")).contains("There is no GPU fault.");
         Agents.await("a new offer", offered);
       }
+    }
+  }
+
+  @Test
+  void containersAreOfferedOnlyOnceTheirSelfTestPasses() throws Exception {
+    Assumptions.assumeTrue(
+        Sandboxes.hasPodman(), "SKIPPED: install podman and runc, and run as root");
+    PrintWriter ignored = new PrintWriter(new StringWriter());
+    AgentCommand.execute(ignored, ignored, "agent", "init", "--folder=" + folder, "--containers");
+    ContainerHome home = ContainerHome.open(folder.resolve("data/containers"), List.of(), 1, 1);
+    Path obstacle = Files.createFile(home.state().resolve("staged"));
+    List<Address> oracles =
+        IntStream.range(0, 4).mapToObj(i -> FakeNet.key("oracle " + i).address()).toList();
+    List<Bytes32> pins = NetServers.oraclePins(certificates);
+    try (AnvilMarket market = new AnvilMarket(folder, oracles, pins)) {
+      Domains domains =
+          Domains.of(31337, market.deployment().market(), market.deployment().committee());
+      FakeNet net = new FakeNet(new WordRuntime(), WordRuntime.MODEL, domains, pins);
+      market.anvil.fund(providerKey.address());
+      market.giveTokens(providerKey.address(), STAKE);
+      try (NetServers servers = new NetServers(net, certificates);
+          AgentNode node = AgentNode.start(config(market, net, servers))) {
+        Agents.await("an offer", () -> !net.offers.isEmpty());
+        assertThat(net.toldReady).containsExactly(ModelRegistry.MINI_LM_FP32.modelHash());
+        assertThat(node.status().trouble())
+            .contains("containers is withdrawn", obstacle.toString(), "To fix it");
+        assertThat(get(node, "/health").body()).contains("DEGRADED", obstacle.toString());
+
+        Files.delete(obstacle);
+        Agents.await(
+            "an offer of containers", () -> net.toldReady.contains(ContainerJob.CAPABILITY));
+        assertThat(node.status().trouble()).isEmpty();
+      }
+    } finally {
+      Sandboxes.removeTraces(home);
     }
   }
 

@@ -184,7 +184,7 @@ class ApprovedTeeTest {
         (ApprovedTee)
             tee.withContainers(Optional.of(hardware.forContainers())).containers().orElseThrow();
     List<Bytes32> attested = List.of(Keccak.hashUtf8("attested containers"));
-    OfferPublisher desk = publisher().withAttestedContainers(attested);
+    OfferPublisher desk = publisher().withAttestedContainers(() -> attested);
     BindableService withoutTheCall = new OracleIngressGrpc.OracleIngressImplBase() {};
 
     ask(oracle(PINNED, true), oracle(PINNED, true), oracle(PINNED), withoutTheCall);

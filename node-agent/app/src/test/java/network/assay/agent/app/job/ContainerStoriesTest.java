@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import network.assay.agent.execute.Assignment;
 import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Journal.Entry;
 import network.assay.agent.execute.Phase;
 import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.container.Availability;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -46,8 +50,24 @@ class ContainerStoriesTest {
   private final WordRuntime runtime = new WordRuntime();
   private final FakeNet net = new FakeNet(runtime, WordRuntime.MODEL);
 
+  private final List<GpuPool.Card> suspected = new CopyOnWriteArrayList<>();
+  private final Map<String, String> withheld = new ConcurrentHashMap<>();
+  private final Availability availability =
+      new Availability() {
+        @Override
+        public Optional<String> withheld(String uuid) {
+          return Optional.ofNullable(withheld.get(uuid));
+        }
+
+        @Override
+        public void suspect(List<GpuPool.Card> cards) {
+          suspected.addAll(cards);
+        }
+      };
+
   private Agents.Life agent(PaperSandbox sandbox) {
-    Containers here = new Containers(sandbox, ContainerLimits.small()).withCards(CARDS);
+    Containers here =
+        new Containers(sandbox, ContainerLimits.small()).withCards(CARDS).with(availability);
     return new Agents.Life(
         net, folder.resolve("agent.db"), runtime, ports -> ports.withContainers(Optional.of(here)));
   }
@@ -81,6 +101,20 @@ class ContainerStoriesTest {
       assertThat(note(life)).contains("SANDBOX_FAILED: 5 times").contains("no space left");
       assertThat(broken.ran).hasSize(5);
     }
+  }
+
+  @Test
+  void aJobGetsNoWithheldGpuAndAHostFaultAsksForASelfTest() throws Exception {
+    withheld.put("GPU-a", "a model uses it");
+    try (Agents.Life life = agent(new PaperSandbox(1))) {
+      order(3);
+      assertThat(life.loop.book().offerAssignment(net.assignment()))
+          .hasValueSatisfying(why -> assertThat(why).startsWith("UNSUPPORTED_WORK"));
+      order(1);
+      net.assignments.add(net.assignment());
+      Agents.await("acknowledged bundles", () -> net.ackedBundle.size() == 4);
+    }
+    assertThat(suspected).extracting(GpuPool.Card::uuid).containsExactly("GPU-b");
   }
 
   private PaperSandbox endingOnDelivery(EndReason reason, int exitCode) {

@@ -504,9 +504,12 @@ public final class FakeNet implements Chain, Oracles, Coordinator {
   volatile network.assay.contracts.wire.NodeHardware toldHardware =
       network.assay.contracts.wire.NodeHardware.getDefaultInstance();
 
+  volatile List<Bytes32> toldReady = List.of();
+
   @Override
   public synchronized void publish(
       Signed<Offer> offer, List<Bytes32> models, NodeHardware hardware) {
+    toldReady = models;
     offers.add(offer);
     offeredModels.add(models);
   }

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.ContainerNeeds;
 import network.assay.contracts.protocol.JobSpec;
@@ -26,7 +28,8 @@ public record Containers(
     GpuPool cards,
     Optional<PublicPorts> ports,
     PaymentTerms payment,
-    Optional<Programs> programs) {
+    Optional<Programs> programs,
+    Availability availability) {
   private static final RunId ASKED = new RunId("asked");
 
   /** Of an agent that opens no sealed inputs, and has neither cards nor served ports. */
@@ -38,19 +41,25 @@ public record Containers(
         GpuPool.none(),
         Optional.empty(),
         PaymentTerms.TRUSTING,
-        Optional.empty());
+        Optional.empty(),
+        Availability.FULL);
+  }
+
+  public Containers with(Availability tested) {
+    return new Containers(sandbox, most, keys, cards, ports, payment, programs, tested);
   }
 
   public Containers with(InputKeys other) {
-    return new Containers(sandbox, most, other, cards, ports, payment, programs);
+    return new Containers(sandbox, most, other, cards, ports, payment, programs, availability);
   }
 
   public Containers with(PaymentTerms terms) {
-    return new Containers(sandbox, most, keys, cards, ports, terms, programs);
+    return new Containers(sandbox, most, keys, cards, ports, terms, programs, availability);
   }
 
   public Containers with(Programs sold) {
-    return new Containers(sandbox, most, keys, cards, ports, payment, Optional.of(sold));
+    return new Containers(
+        sandbox, most, keys, cards, ports, payment, Optional.of(sold), availability);
   }
 
   /** The programs for which new jobs are taken. */
@@ -62,14 +71,27 @@ public record Containers(
         .toList();
   }
 
+  /** The GPUs that a new job may get. */
+  public GpuPool offeredCards() {
+    return new GpuPool(
+        cards.cards().stream()
+            .filter(card -> availability.withheld(card.uuid()).isEmpty())
+            .toList());
+  }
+
+  /** The optional features that a new job may use. */
+  public Set<ContainerFeature> offeredFeatures() {
+    return sandbox.optIns().stream().filter(availability::offers).collect(Collectors.toSet());
+  }
+
   /** The same with these cards. */
   public Containers withCards(GpuPool pool) {
-    return new Containers(sandbox, most, keys, pool, ports, payment, programs);
+    return new Containers(sandbox, most, keys, pool, ports, payment, programs, availability);
   }
 
   /** The same with ports that lead to what containers serve. */
   public Containers withPorts(Optional<PublicPorts> range) {
-    return new Containers(sandbox, most, keys, cards, range, payment, programs);
+    return new Containers(sandbox, most, keys, cards, range, payment, programs, availability);
   }
 
   /** The run of a job; the same after a restart. */

@@ -1,0 +1,22 @@
+package network.assay.agent.app.host;
+
+import network.assay.agent.execute.container.GpuPool;
+
+/** A failed self-test, in one line. */
+public record Failure(String subject, String cause, String remedy) {
+  public Failure {
+    cause = cause.strip().replaceAll("\\s+", " ").replaceFirst("\\.$", "");
+  }
+
+  static Failure ofGpu(GpuPool.Card card, String cause) {
+    return new Failure(
+        "GPU " + card.uuid(),
+        cause,
+        "check that nvidia-smi works, and generate the CDI file again as docs/provide/sandbox.md shows");
+  }
+
+  String text() {
+    return "The offer of %s is withdrawn, because its self-test failed: %s. To fix it, %s."
+        .formatted(subject, cause, remedy);
+  }
+}

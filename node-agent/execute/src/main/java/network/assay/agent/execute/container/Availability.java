@@ -1,0 +1,35 @@
+package network.assay.agent.execute.container;
+
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.protocol.ContainerFeature;
+
+/** What may be offered now. A withdrawal affects new jobs only. */
+public interface Availability {
+  /** Withdraws nothing. */
+  Availability FULL = new Availability() {};
+
+  default boolean offersContainers() {
+    return true;
+  }
+
+  default boolean offers(ContainerFeature feature) {
+    return true;
+  }
+
+  /** Why the GPU with this identifier is not offered; empty if it is. */
+  default Optional<String> withheld(String uuid) {
+    return Optional.empty();
+  }
+
+  /** The cause and the remedy of each withdrawal that the provider must act on. */
+  default List<String> failures() {
+    return List.of();
+  }
+
+  /** Asks for a new self-test, because the host may have failed a job with these GPUs. */
+  default void suspect(List<GpuPool.Card> cards) {}
+
+  /** Waits a limited time for the first self-test. */
+  default void awaitFirstTest() throws InterruptedException {}
+}

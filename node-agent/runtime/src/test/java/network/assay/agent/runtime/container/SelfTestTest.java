@@ -1,0 +1,101 @@
+package network.assay.agent.runtime.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.protocol.ContainerFeature;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class SelfTestTest {
+  private static final Set<ContainerFeature> RENTAL =
+      Set.of(
+          ContainerFeature.WRITABLE_ROOT, ContainerFeature.OPEN_NETWORK, ContainerFeature.RENTAL);
+
+  @TempDir Path folder = Path.of("unset");
+
+  private ContainerHome home() throws IOException {
+    return ContainerHome.open(folder, List.of(SelfTest.imageFolder(folder)), 64 << 20, 256 << 20);
+  }
+
+  private SelfTest on(String engine, OptIns optIns) throws Exception {
+    Sandbox sandbox = Sandboxes.byName(engine, home().offering(optIns));
+    Assumptions.assumeTrue(
+        sandbox.unfit().isEmpty(), () -> "SKIPPED: " + sandbox.unfit().orElse(""));
+    return new SelfTest(sandbox, folder);
+  }
+
+  private SelfTest renting(List<String> blocked) throws Exception {
+    var network = new OptIns.Network(1 << 20, false, blocked, List.of(), Optional.empty());
+    // The test rental has no volume, so the store is never called.
+    return on(
+        "podman",
+        new OptIns(true, Optional.of(network), Optional.of(URI.create("http://store.invalid"))));
+  }
+
+  @AfterEach
+  void nothingIsLeft() throws Exception {
+    Sandboxes.removeTraces(home());
+    assertThat(home().runs()).isEmptyDirectory();
+  }
+
+  @Test
+  void theImageIsTheSameEachTimeAndRunsInBubblewrap() throws Exception {
+    assertThat(on("bubblewrap", OptIns.NONE).failure(Set.of(), List.of())).isEmpty();
+    assertThat(SelfTestImage.write(folder.resolve("a")))
+        .isEqualTo(SelfTestImage.write(folder.resolve("b")));
+  }
+
+  @Test
+  void aRentalPassesOnlyIfALoginWorks() throws Exception {
+    SelfTest test = renting(List.of());
+    assertThat(test.failure(RENTAL, List.of())).isEmpty();
+
+    Files.delete(folder.resolve("tools/libexec/sshd"));
+    assertThat(test.failure(RENTAL, List.of()).orElseThrow()).contains("SSH login failed");
+  }
+
+  @Test
+  void rulesThatTheFirewallRefusesAreNamed() throws Exception {
+    SelfTest test = renting(List.of("192.0.2.0/99"));
+    assertThat(test.failure(Set.of(ContainerFeature.OPEN_NETWORK), List.of()).orElseThrow())
+        .contains("nft");
+  }
+
+  @Test
+  void aGpuPassesOnlyIfItsHookRuns() throws Exception {
+    SelfTest test = renting(List.of());
+    String name = "self-test-" + home().journalId();
+    Path cdi = Files.createDirectories(Path.of("/var/run/cdi")).resolve(name + ".yaml");
+    StateFiles.write(
+        cdi,
+        """
+        cdiVersion: "0.5.0"
+        kind: assay.test/%s
+        containerEdits: {deviceNodes: [{path: /dev/full}]}
+        devices:
+        - {name: good, containerEdits: {hooks: [{hookName: createContainer, path: /bin/true}]}}
+        - {name: bad, containerEdits: {hooks: [{hookName: createContainer, path: /bin/false}]}}
+        """
+            .formatted(name));
+    try {
+      assertThat(test.failure(Set.of(), List.of("assay.test/" + name + "=good"))).isEmpty();
+      assertThat(test.failure(Set.of(), List.of("assay.test/" + name + "=bad")).orElseThrow())
+          .contains("hook");
+    } finally {
+      Files.delete(cdi);
+    }
+  }
+}
