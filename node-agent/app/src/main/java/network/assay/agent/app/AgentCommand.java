@@ -84,6 +84,7 @@ public final class AgentCommand {
       description = "Run and manage a node agent, which sells this machine's compute.",
       subcommands = {
         InitCommand.class,
+        CheckCommand.class,
         EnrollCommand.class,
         Up.class,
         Status.class,

@@ -254,8 +254,10 @@ final class InitCommand implements Callable<Integer> {
     out.println("provider key  " + provider + " (stakes, pays gas and is paid)");
     out.println("stake         " + Amounts.dollars(stake));
     out.println(
-        (joined.isPresent() ? "Fund" : "Fill in " + file + ", fund")
-            + " the provider key with dollars and ETH, then run: assay agent up --config "
+        (joined.isPresent() ? "Check" : "Fill in " + file + ", and check")
+            + " this machine with: assay agent check --config "
             + file);
+    out.println(
+        "Fund the provider key with dollars and ETH, then run: assay agent up --config " + file);
   }
 }

@@ -59,7 +59,8 @@ public final class FaultDetector {
     faults.observe(found);
   }
 
-  private static List<GpuFault> reported(String gpu, GpuErrors state, long nowS) {
+  /** The serious faults in one GPU's error state, other than its loss. */
+  public static List<GpuFault> reported(String gpu, GpuErrors state, long nowS) {
     List<GpuFault> found = new ArrayList<>();
     state.xids().stream()
         .distinct()

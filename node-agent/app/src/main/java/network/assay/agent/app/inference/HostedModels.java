@@ -1,7 +1,5 @@
 package network.assay.agent.app.inference;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +23,6 @@ import org.slf4j.LoggerFactory;
 /** Follows the catalog: loads the configured models one at a time, and unloads revoked ones. */
 final class HostedModels implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostedModels.class);
-  private static final String ALL = "*";
 
   /** The most offers in one hello. */
   private static final int MODELS_MAX = 64;
@@ -84,29 +81,18 @@ final class HostedModels implements AutoCloseable {
     return progress.getOrDefault(id, "The model is waiting to be loaded.");
   }
 
-  /** Reads the catalog. A named model keeps its own prices even if {@code *} comes first. */
+  /** Reads the catalog. */
   void followCatalog() {
+    ModelSelection selection = ModelSelection.of(config, source::select);
     Map<Bytes32, Wanted> found = new LinkedHashMap<>();
-    List<String> missing = new ArrayList<>();
-    for (InferenceConfig.Model entry :
-        config.models().stream()
-            .sorted(Comparator.comparing(each -> each.name().equals(ALL)))
-            .toList()) {
-      // A checkpoint needs its own vLLM server, so it must be named.
-      List<ListedModel> matches =
-          source.select(entry.name()).stream()
-              .filter(listing ->
-                  !(entry.name().equals(ALL) && listing.manifest().modelKind().needsOwnEngine()))
-              .toList();
-      matches.forEach(listing ->
-          found.putIfAbsent(
-              listing.id(), new Wanted(listing, entry.prices(), entry.chat(), entry.cache())));
-      if (matches.isEmpty()) {
-        missing.add(entry.name());
-      }
+    for (ModelSelection.Selected model : selection.models()) {
+      InferenceConfig.Model entry = model.entry();
+      found.put(
+          model.listing().id(),
+          new Wanted(model.listing(), entry.prices(), entry.chat(), entry.cache()));
     }
     wanted = found.values().stream().limit(MODELS_MAX).toList();
-    unlisted = List.copyOf(missing);
+    unlisted = selection.unlisted();
     for (Bytes32 id : Set.copyOf(hosted.keySet())) {
       if (!found.containsKey(id)) {
         LOG.info("Unloading model {}, which is no longer listed.", id);

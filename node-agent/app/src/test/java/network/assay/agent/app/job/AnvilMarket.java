@@ -2,12 +2,14 @@ package network.assay.agent.app.job;
 
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import network.assay.agent.execute.Signed;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.AssayErrors;
@@ -39,7 +41,7 @@ import network.assay.contracts.protocol.payment.PaymentAuthorization;
  * The real contracts on a real Anvil, and whoever else is needed: deployer, consumer, matcher,
  * reporter.
  */
-final class AnvilMarket implements AutoCloseable {
+public final class AnvilMarket implements AutoCloseable {
   final AnvilProcess anvil;
   final AssayContracts contracts;
   private final SqliteStore store;
@@ -70,7 +72,18 @@ final class AnvilMarket implements AutoCloseable {
     contracts = new AssayContracts(anvil.rpc(), new Deployer(anvil.rpc(), sender).deploy(plan));
   }
 
-  Deployment deployment() {
+  /** For tests in which no oracle runs. */
+  public static AnvilMarket withTestOracles(Path folder) throws IOException {
+    List<Address> oracles =
+        IntStream.range(0, 4).mapToObj(i -> FakeNet.key("oracle " + i).address()).toList();
+    return new AnvilMarket(folder, oracles, NetServers.oraclePins(NetServers.certificates()));
+  }
+
+  public URI url() {
+    return anvil.url();
+  }
+
+  public Deployment deployment() {
     return contracts.deployment();
   }
 

@@ -2,7 +2,7 @@ package network.assay.oracle.node.cli;
 
 import java.util.List;
 import java.util.concurrent.Callable;
-import network.assay.oracle.node.preflight.Finding;
+import network.assay.contracts.service.preflight.Finding;
 import network.assay.oracle.node.preflight.Preflight;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

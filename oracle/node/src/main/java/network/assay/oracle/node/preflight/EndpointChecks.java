@@ -1,127 +1,18 @@
 package network.assay.oracle.node.preflight;
 
-import java.net.URI;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.rpc.BlockHeader;
-import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
-import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.client.rpc.RpcNode;
+import network.assay.contracts.service.preflight.Finding;
 
-/** Each endpoint alone, then whether they tell of one chain. */
+/** Compares the oracle's settings with the chain's pace. */
 final class EndpointChecks {
-  private static final String RPC = "endpoint ";
-  private static final String AGREEMENT = "endpoints agree";
-
-  /** Below the head, where a reorganisation in passing does not reach. */
-  private static final long DEPTH = 3;
-
-  private static final long LAG_MAX = 5;
 
   /** Blocks that tell a chain's pace; one that makes several a second shows it, too. */
   private static final long PACE_BLOCKS = 64;
 
-  private record Endpoint(String name, RpcEndpoints rpc, long head) {}
-
   private EndpointChecks() {}
-
-  static List<Finding> run(List<URI> urls, long chainId) {
-    List<Finding> found = new ArrayList<>();
-    List<Endpoint> open = new ArrayList<>();
-    try {
-      for (URI url : urls) {
-        found.add(open(url, chainId, open));
-      }
-      if (open.isEmpty()) {
-        found.add(
-            Finding.stop(
-                "chain", "no endpoint responds", "start a node, or name another in rpcUrls"));
-      } else if (urls.size() == 1) {
-        found.add(
-            Finding.look(
-                AGREEMENT,
-                "there is only one, so nothing is compared",
-                "add an endpoint of another operator to rpcUrls"));
-      } else if (open.size() > 1) {
-        found.add(agreement(open));
-      }
-      return found;
-    } finally {
-      open.forEach(one -> one.rpc().close());
-    }
-  }
-
-  private static Finding open(URI url, long chainId, List<Endpoint> open) {
-    // Without path and query: they often hold a secret.
-    String name =
-        url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
-    RpcConfig once =
-        new RpcConfig(
-            List.of(url),
-            chainId,
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(5),
-            1,
-            Duration.ofMillis(100),
-            Duration.ofMillis(100),
-            1 << 20);
-    try {
-      RpcEndpoints rpc = RpcEndpoints.open(once);
-      long head = rpc.read("the head", RpcNode::headNumber);
-      open.add(new Endpoint(name, rpc, head));
-      return Finding.good(RPC + name, "chain " + chainId + " at block " + head);
-    } catch (RpcException.WrongChain e) {
-      return Finding.stop(
-          RPC + name,
-          "does not serve chain " + chainId,
-          "remove it from rpcUrls, or use the address book of its chain");
-    } catch (RpcException e) {
-      return Finding.look(RPC + name, "does not respond", "fix it, or remove it from rpcUrls");
-    }
-  }
-
-  private static Finding agreement(List<Endpoint> open) {
-    long lowest = open.stream().mapToLong(Endpoint::head).min().orElse(0);
-    long highest = open.stream().mapToLong(Endpoint::head).max().orElse(0);
-    long height = Math.max(0, lowest - DEPTH);
-    Map<String, List<String>> byHash = new TreeMap<>();
-    for (Endpoint one : open) {
-      Optional<BlockHeader> header = one.rpc().read("a block", node -> node.header(height));
-      byHash
-          .computeIfAbsent(
-              header.map(BlockHeader::hash).orElse("no such block"), _ -> new ArrayList<>())
-          .add(one.name());
-    }
-    if (byHash.size() > 1) {
-      boolean majority = byHash.values().stream().anyMatch(same -> same.size() > 1);
-      String found = "they disagree on block " + height + ": " + byHash;
-      String todo = "check with a third endpoint, and remove the one on a fork from rpcUrls";
-      return majority ? Finding.look(AGREEMENT, found, todo) : Finding.stop(AGREEMENT, found, todo);
-    }
-    return highest - lowest > LAG_MAX
-        ? Finding.look(
-            AGREEMENT,
-            "one is " + (highest - lowest) + " blocks behind",
-            "fix or replace the slow one: two endpoints are compared before funds move")
-        : Finding.good(AGREEMENT, open.size() + " agree on block " + height);
-  }
-
-  /** What the oracle needs from its RPC plan. */
-  static List<Finding> plan(RpcEndpoints rpc) {
-    RpcNeeds needs = RpcNeeds.measure(rpc);
-    List<Finding> found = new ArrayList<>();
-    found.add(Finding.good("RPC calls", needs.summary(RpcNeeds.Role.ORACLE)));
-    needs
-        .rangeProblem()
-        .ifPresent(problem -> found.add(Finding.look("log range", problem, RpcNeeds.RANGE_REMEDY)));
-    return found;
-  }
 
   /**
    * Whether a report is in a block, and seen there, before it is the next oracle's turn. Empty

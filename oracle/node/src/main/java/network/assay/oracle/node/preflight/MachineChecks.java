@@ -2,59 +2,26 @@ package network.assay.oracle.node.preflight;
 
 import static network.assay.oracle.node.store.Jdbc.sql;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import network.assay.contracts.client.rpc.RpcEndpoints;
-import network.assay.contracts.client.rpc.RpcNode;
 import network.assay.contracts.client.store.StoreException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Web3SignerTx;
+import network.assay.contracts.service.preflight.Finding;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.store.SharedStore;
 import org.sqlite.SQLiteConfig;
 
-/** This machine: disk, clock, and whether the node's file is the newest copy of itself. */
+/** The payer's signer, and whether the node's file is the newest copy of itself. */
 final class MachineChecks {
   static final String FILE = "node's file";
 
-  private static final long MIB = 1 << 20;
-
-  /** A day of evidence at full load; below it the node could stop within hours. */
-  private static final long DISK_MIB_MIN = 512;
-
-  private static final long DISK_MIB_WANTED = 10_240;
-
-  /** Blocks come every 12 s on the slowest chains that we know; some are missed. */
-  private static final long HEAD_AGE_S_MAX = 120;
-
-  private static final long BEHIND_S_MAX = 5;
-
   private MachineChecks() {}
-
-  static Finding disk(Path dataFolder) {
-    try {
-      Path there = dataFolder.toAbsolutePath();
-      while (!Files.exists(there) && there.getParent() != null) {
-        there = there.getParent();
-      }
-      long freeMib = Files.getFileStore(there).getUsableSpace() / MIB;
-      String found = freeMib + " MiB are free for " + dataFolder;
-      if (freeMib < DISK_MIB_MIN) {
-        return Finding.stop(
-            "disk", found, "free at least 10 GiB: a node that cannot write stops at once");
-      }
-      return freeMib < DISK_MIB_WANTED
-          ? Finding.look("disk", found, "free at least 10 GiB, or lower retentionS")
-          : Finding.good("disk", found);
-    } catch (IOException e) {
-      return Finding.stop("disk", String.valueOf(e.getMessage()), "make dataFolder writable");
-    }
-  }
 
   static Finding signer(OracleConfig.Payer payer) {
     try {
@@ -67,24 +34,6 @@ final class MachineChecks {
           String.valueOf(e.getMessage()),
           "start the signer, or correct the setting payer; other oracles send the reports meanwhile");
     }
-  }
-
-  /** The newest block's time is the only other clock that everybody shares. */
-  static Finding clock(RpcEndpoints rpc) {
-    long aheadS =
-        System.currentTimeMillis() / 1_000 - rpc.read("the head", RpcNode::head).timestampS();
-    if (aheadS < -BEHIND_S_MAX) {
-      return Finding.look(
-          "clock",
-          -aheadS + " s behind the newest block",
-          "set it by NTP (systemd-timesyncd or chrony)");
-    }
-    return aheadS > HEAD_AGE_S_MAX
-        ? Finding.look(
-            "clock",
-            "the newest block is " + aheadS + " s old",
-            "set the clock by NTP; if it is correct, the endpoints lag or the chain has stopped")
-        : Finding.good("clock", "the newest block is " + aheadS + " s old");
   }
 
   /**

@@ -15,6 +15,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.NodeCertificate;
+import network.assay.contracts.service.preflight.Finding;
 import network.assay.contracts.wire.DecisionQuery;
 import network.assay.contracts.wire.OraclePeerGrpc;
 import network.assay.oracle.node.config.OracleConfig;

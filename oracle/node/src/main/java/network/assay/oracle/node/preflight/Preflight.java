@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.client.rpc.RpcException;
@@ -13,6 +14,9 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.NodeCertificate;
+import network.assay.contracts.service.preflight.Finding;
+import network.assay.contracts.service.preflight.HostChecks;
+import network.assay.contracts.service.preflight.RpcChecks;
 import network.assay.oracle.node.config.ConfiguredFiles;
 import network.assay.oracle.node.config.OracleConfig;
 
@@ -49,13 +53,13 @@ public final class Preflight {
   }
 
   private List<Finding> run(boolean everything) {
-    found.add(MachineChecks.disk(config.dataFolder()));
+    found.add(HostChecks.disk(config.dataFolder()));
     Optional<Address> key = file("signing key", () -> ConfiguredFiles.key(config).address());
     Optional<NodeCertificate> tls = file("TLS key", () -> NodeCertificate.load(config.tlsFile()));
     Optional<Deployment> deployment =
         file("address book", () -> ConfiguredFiles.deployment(config));
     if (deployment.isPresent()) {
-      found.addAll(EndpointChecks.run(config.rpcUrls(), deployment.get().chainId()));
+      found.addAll(new RpcChecks("rpcUrls").run(config.rpcUrls(), deployment.get().chainId()));
       if (found.stream().noneMatch(Finding::stops) && key.isPresent() && tls.isPresent()) {
         onChain(deployment.get(), key.get(), tls.get(), everything);
       }
@@ -82,7 +86,7 @@ public final class Preflight {
     Address payer = config.payer().map(OracleConfig.Payer::address).orElse(key);
     config.payer().ifPresent(other -> found.add(MachineChecks.signer(other)));
     try (RpcEndpoints rpc = RpcEndpoints.open(RpcConfig.of(config.rpcUrls(), at.chainId()))) {
-      found.add(MachineChecks.clock(rpc));
+      found.add(HostChecks.clock(rpc));
       EndpointChecks.stagger(rpc, config.staggerMs()).ifPresent(found::add);
       Finding code = SeatChecks.code(rpc, at);
       found.add(code);
@@ -97,7 +101,7 @@ public final class Preflight {
       found.addAll(PeerChecks.configured(config, seat.committee(), key));
       if (everything) {
         found.addAll(PeerChecks.reachable(config, seat.committee(), key, tls));
-        found.addAll(EndpointChecks.plan(rpc));
+        found.addAll(RpcChecks.plan(rpc, RpcNeeds.Role.ORACLE));
       }
     } catch (RpcException | ProtocolException e) {
       found.add(

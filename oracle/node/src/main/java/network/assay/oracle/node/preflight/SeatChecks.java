@@ -15,6 +15,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.service.preflight.Finding;
 
 /** What the chain says of the key: code, seat, TLS pin, stake, coins. */
 final class SeatChecks {

@@ -3,6 +3,7 @@ package network.assay.oracle.node.preflight;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import network.assay.contracts.client.testing.AnvilProcess;
+import network.assay.contracts.service.preflight.Finding;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -2,6 +2,7 @@ package network.assay.oracle.node.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import network.assay.contracts.service.preflight.Finding;
 import org.junit.jupiter.api.Test;
 
 class SeatChecksTest {

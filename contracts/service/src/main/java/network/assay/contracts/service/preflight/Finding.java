@@ -1,4 +1,4 @@
-package network.assay.oracle.node.preflight;
+package network.assay.contracts.service.preflight;
 
 /**
  * What one check found.
@@ -15,15 +15,15 @@ public record Finding(String check, Level level, String found, String todo) {
     STOP
   }
 
-  static Finding good(String check, String found) {
+  public static Finding good(String check, String found) {
     return new Finding(check, Level.GOOD, found, "");
   }
 
-  static Finding look(String check, String found, String todo) {
+  public static Finding look(String check, String found, String todo) {
     return new Finding(check, Level.LOOK, found, todo);
   }
 
-  static Finding stop(String check, String found, String todo) {
+  public static Finding stop(String check, String found, String todo) {
     return new Finding(check, Level.STOP, found, todo);
   }
 

@@ -1,0 +1,190 @@
+package network.assay.agent.app;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import network.assay.agent.app.check.ChainChecks;
+import network.assay.agent.app.check.DriverChecks;
+import network.assay.agent.app.check.EngineChecks;
+import network.assay.agent.app.check.MachineReport;
+import network.assay.agent.app.check.Secrets;
+import network.assay.agent.app.inference.ModelSelection;
+import network.assay.agent.execute.Gpu;
+import network.assay.agent.gpu.GpuDiscovery;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.service.Json;
+import network.assay.contracts.service.preflight.Finding;
+import network.assay.contracts.service.preflight.HostChecks;
+import network.assay.oracle.inference.workload.ChatServing;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code assay agent check}. */
+@Command(
+    name = "check",
+    mixinStandardHelpOptions = true,
+    description =
+        "Check the driver, containers, SSH, engines and RPC endpoints before any stake is locked.",
+    exitCodeListHeading = "%nExit codes:%n",
+    exitCodeList = {
+      "0:No check failed. There may be warnings.",
+      "1:A check failed, or the report could not be written.",
+      "2:The arguments are invalid."
+    })
+final class CheckCommand implements Callable<Integer> {
+  private final Supplier<Gpu> driver;
+  private final List<Finding> found = new ArrayList<>();
+  private Secrets secrets = new Secrets(List.of(), List.of(), System.getenv());
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Option(
+      names = "--config",
+      description = "The agent's configuration file. Default: ${DEFAULT-VALUE}.")
+  private Path file = Path.of(AgentCommand.DEFAULT_CONFIG);
+
+  @Option(
+      names = "--report",
+      paramLabel = "FILE",
+      description =
+          "Where to write the report, which has no secrets. Default: check-report.json beside the configuration.")
+  private Optional<Path> reportFile = Optional.empty();
+
+  @Option(names = "--skip-engines", description = "Do not download models or start their engines.")
+  private boolean skipEngines;
+
+  @Option(names = "--json", description = "Print the report as JSON.")
+  private boolean json;
+
+  CheckCommand() {
+    this(GpuDiscovery::open);
+  }
+
+  CheckCommand(Supplier<Gpu> driver) {
+    this.driver = driver;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (!Files.isRegularFile(file)) {
+      throw new ConfigProblem(
+          "There is no file " + file + ". Run assay agent init first, or give --config.");
+    }
+    Path target = reportFile.orElse(file.resolveSibling("check-report.json"));
+    Path folder = target.toAbsolutePath().resolveSibling("");
+    if (!Files.isWritable(folder)) {
+      throw new ConfigProblem(
+          "Cannot write a report in " + folder + ". Give --report another place.");
+    }
+    Gpu gpu = driver.get();
+    Optional<AgentSettings> settings = load("settings", this::readSettings);
+    add(DriverChecks.run(gpu));
+    if (settings.isPresent()) {
+      check(settings.get(), gpu);
+    }
+    return finish(target);
+  }
+
+  private AgentSettings readSettings() {
+    AgentSettings settings = AgentSettings.read(file, System.getenv());
+    List<Path> secretFiles = new ArrayList<>(settings.passwordFile().stream().toList());
+    settings.inference().stream()
+        .flatMap(section -> section.resolve().models().stream())
+        .forEach(model ->
+            model.chat().vllm().flatMap(ChatServing.Vllm::apiKeyFile).ifPresent(secretFiles::add));
+    secrets = new Secrets(settings.rpc(), secretFiles, System.getenv());
+    return settings;
+  }
+
+  /** A parser's message may quote a secret in any form, so it stays out of the report. */
+  private <T> Optional<T> load(String check, Supplier<T> reader) {
+    try {
+      return Optional.of(reader.get());
+    } catch (ConfigProblem | IllegalArgumentException | ProtocolException e) {
+      say("assay agent: " + e.getMessage());
+      add(
+          List.of(
+              Finding.stop(check, "they cannot be loaded", "correct what the error output names")));
+      return Optional.empty();
+    }
+  }
+
+  private void check(AgentSettings settings, Gpu gpu) throws InterruptedException {
+    add(List.of(HostChecks.disk(settings.dataFolder())));
+    Optional<ModelSelection> models =
+        load("keys, offer and address book", () -> LoadedAgent.of(settings))
+            .flatMap(this::checkChain);
+    if (settings.containers().isPresent()) {
+      say("Running test containers.");
+      add(
+          new ContainerChecks(settings, gpu, models.map(ModelSelection::listings).orElse(List.of()))
+              .run());
+    }
+    settings
+        .inference()
+        .ifPresent(section ->
+            checkEngines(
+                new EngineChecks(section.resolve(), settings.gpuPlan(gpu), this::say), models));
+  }
+
+  private Optional<ModelSelection> checkChain(LoadedAgent agent) {
+    say("Checking the RPC endpoints.");
+    ChainChecks chain =
+        ChainChecks.run(agent.settings().rpc(), agent.deployment(), agent.inference());
+    add(chain.findings());
+    return chain.models();
+  }
+
+  private void checkEngines(EngineChecks engines, Optional<ModelSelection> models) {
+    add(engines.servers());
+    if (skipEngines) {
+      add(List.of(Finding.look("engines", "not tested", "run the check without --skip-engines")));
+    } else if (models.isEmpty()) {
+      add(
+          List.of(
+              Finding.look(
+                  "engines",
+                  "not tested without the chain's catalog",
+                  "fix the failure above first")));
+    } else {
+      add(engines.models(models.get()));
+    }
+  }
+
+  private void add(List<Finding> findings) {
+    for (Finding finding : findings) {
+      found.add(secrets.removeFrom(finding));
+      if (!json) {
+        spec.commandLine().getOut().println(found.getLast().text());
+      }
+    }
+  }
+
+  private int finish(Path target) {
+    MachineReport report = MachineReport.of(found);
+    String verdict =
+        report.ready()
+            ? "No check failed. Start the agent with: assay agent up --config " + file
+            : "Fix each line marked STOP, and run this check again.";
+    spec.commandLine().getOut().println(json ? Json.write(report) : verdict);
+    try {
+      Files.writeString(target, Json.writePretty(report) + "\n");
+    } catch (IOException e) {
+      throw new ConfigProblem("Cannot write the report: " + e.getMessage(), e);
+    }
+    say("Wrote " + target + ". It has no keys or tokens, so you can attach it to a bug report.");
+    return report.ready() ? 0 : 1;
+  }
+
+  private void say(String progress) {
+    spec.commandLine().getErr().println(progress);
+  }
+}

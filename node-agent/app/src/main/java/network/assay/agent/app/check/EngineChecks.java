@@ -1,0 +1,81 @@
+package network.assay.agent.app.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import network.assay.agent.app.host.GpuPlan;
+import network.assay.agent.app.inference.InferenceConfig;
+import network.assay.agent.app.inference.ModelSelection;
+import network.assay.agent.engines.Engines;
+import network.assay.agent.engines.chat.ChatEngine;
+import network.assay.agent.engines.chat.Qualification;
+import network.assay.contracts.service.preflight.Finding;
+import network.assay.oracle.inference.manifest.LocalModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.inference.workload.Engine;
+import network.assay.oracle.inference.workload.EngineOptions;
+import network.assay.oracle.models.store.ModelStore;
+
+/** Starts the engine of each model that the agent would sell, one at a time, and qualifies it. */
+public record EngineChecks(InferenceConfig config, GpuPlan gpus, Consumer<String> progress) {
+  /** Where the attached servers listen. */
+  public List<Finding> servers() {
+    return config.models().stream()
+        .flatMap(model -> model.chat().vllm().stream())
+        .flatMap(server -> Stream.concat(Stream.of(server.url()), server.renderer().stream()))
+        .distinct()
+        .map(ListenCheck::run)
+        .toList();
+  }
+
+  public List<Finding> models(ModelSelection selection) {
+    List<Finding> found = new ArrayList<>();
+    for (String name : selection.unlisted()) {
+      found.add(
+          Finding.stop(
+              "engine of " + name, "no listed model matches", "choose one from assay models ls"));
+    }
+    selection
+        .models()
+        .forEach(model -> found.add(test(model.listing().manifest(), model.entry().chat())));
+    return found;
+  }
+
+  private Finding test(Manifest manifest, ChatServing chat) {
+    String check = "engine of " + manifest.name();
+    progress.accept("Testing the " + check + ".");
+    EngineOptions options = config.engine().with(gpus.assign(chat));
+    try {
+      LocalModel model = ModelStore.standard().load(manifest, progress);
+      try (Engine engine = Engines.open(model, options)) {
+        return engine instanceof ChatEngine started
+            ? judge(
+                check, Qualification.run(model, started, options.threads(), Qualification.SHORT))
+            : Finding.good(check, "it starts on " + engine.hardware());
+      }
+    } catch (RuntimeException | LinkageError e) {
+      return Finding.stop(check, String.valueOf(e.getMessage()), "see docs/provide/engines.md");
+    }
+  }
+
+  private static Finding judge(String check, Qualification result) {
+    String measured =
+        String.format(
+            Locale.ROOT,
+            "%s on %s, %d slots of %d tokens, at %.0f %% of the band",
+            result.engine(),
+            result.hardware(),
+            result.slots(),
+            result.contextTokens(),
+            100 * result.shareOfBand());
+    return result
+        .refusal()
+        .map(cause ->
+            Finding.stop(
+                check, measured + ". " + cause, "try other settings with assay agent qualify"))
+        .orElseGet(() -> Finding.good(check, "it qualifies: " + measured));
+  }
+}
