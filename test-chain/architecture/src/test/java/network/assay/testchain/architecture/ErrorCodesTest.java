@@ -45,7 +45,7 @@ class ErrorCodesTest {
               "ETHERSCAN_API_KEY|VLLM_.*|REGISTRY_AUTH_FILE|(NVIDIA|CUDA)_VISIBLE_DEVICES",
               // Names that other specifications define, and placeholders in help texts.
               "(EV|NV|TPM[ST]|TDX(?=_\\d)|Q\\d)_.*|.*_ROLE(?<!WRONG_ROLE)|TD_QE|DOMAIN_SEPARATOR",
-              "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS|F8_E4M3|PROVIDER_KEY_FILE",
+              "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS|F8_E4M3|PROVIDER_KEY_FILE|PRETTY_NAME",
               // Outcomes, timeline entries and a claim's name.
               "PASSED_ON|IN_FLIGHT|STOP_ON_CHAIN|NOT_TAKEN|PROVED_WRONG|WRONG_OR_SILENT",
               "QE_IDENTITY_MATCH"));
