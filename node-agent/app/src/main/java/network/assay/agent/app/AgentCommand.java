@@ -70,11 +70,12 @@ public final class AgentCommand {
     // Only the service warns about its endpoints. Its start resets the levels.
     LoggingSystem.get(AgentCommand.class.getClassLoader())
         .setLogLevel(RpcEndpoints.class.getName(), LogLevel.ERROR);
-    int code =
-        execute(
-            new PrintWriter(System.out, true, UTF_8),
-            new PrintWriter(System.err, true, UTF_8),
-            args);
+    PrintWriter out = new PrintWriter(System.out, true, UTF_8);
+    if (args.length > 1 && args[1].equals("check")) {
+      // The sandbox and the engines log to standard output, which must hold only the results.
+      System.setOut(System.err);
+    }
+    int code = execute(out, new PrintWriter(System.err, true, UTF_8), args);
     System.exit(code);
   }
 

@@ -88,7 +88,7 @@ record ContainerChecks(AgentSettings settings, Gpu gpu, List<ListedModel> listed
   }
 
   private Finding finding(ContainerHost host, String uuid) {
-    String check = "GPU " + uuid;
+    String check = uuid.isEmpty() ? "GPU" : uuid;
     if (!settings.gpuPlan(gpu).isForContainers(uuid)) {
       return Finding.good(check, "it is not in containers.gpus");
     }

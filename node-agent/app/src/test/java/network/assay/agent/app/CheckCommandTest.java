@@ -89,8 +89,43 @@ class CheckCommandTest {
       assertThat(check(gpu)).isEqualTo(1);
     }
     assertThat(out.toString())
-        .contains("GOOD  driver: version", "Xid 79", "GOOD  a writable root", "  GPU GPU-0000-0");
+        .contains("GOOD  driver: version", "Xid 79", "GOOD  a writable root", "  GPU-0000-0:");
     assertThat(job).exists();
+  }
+
+  @Test
+  @Tag("deep")
+  void theSandboxsLogStaysOutOfTheJson() throws Exception {
+    Assumptions.assumeTrue(
+        Sandboxes.hasPodman(), "SKIPPED: install podman and runc, and run as root");
+    init("--containers");
+    Path logging =
+        Files.writeString(
+            folder.resolve("logback.xml"),
+            """
+            <configuration>
+              <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+                <encoder><pattern>%msg%n</pattern></encoder>
+              </appender>
+              <root level="INFO"><appender-ref ref="console"/></root>
+            </configuration>
+            """);
+    Process check =
+        new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-Dlogback.configurationFile=" + logging,
+                "-cp",
+                System.getProperty("java.class.path"),
+                AgentCommand.class.getName(),
+                "agent",
+                "check",
+                "--json",
+                "--config=" + folder.resolve("agent.json"))
+            .redirectError(folder.resolve("errors").toFile())
+            .start();
+    assertThat(Json.mapper().readTree(check.getInputStream().readAllBytes()))
+        .isEqualTo(Json.mapper().readTree(report()));
+    assertThat(folder.resolve("errors")).content().contains("containers: podman");
   }
 
   @Test

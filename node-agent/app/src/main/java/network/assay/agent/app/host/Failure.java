@@ -5,12 +5,12 @@ import network.assay.agent.execute.container.GpuPool;
 /** A failed self-test, in one line. */
 public record Failure(String subject, String cause, String remedy) {
   public Failure {
-    cause = cause.strip().replaceAll("\\s+", " ").replaceFirst("\\.$", "");
+    cause = cause.strip().replaceAll("[ \\p{Cntrl}]+", " ").replaceFirst("\\.$", "");
   }
 
   static Failure ofGpu(GpuPool.Card card, String cause) {
     return new Failure(
-        "GPU " + card.uuid(),
+        card.uuid(),
         cause,
         "check that nvidia-smi works, and generate the CDI file again as docs/provide/sandbox.md shows");
   }
