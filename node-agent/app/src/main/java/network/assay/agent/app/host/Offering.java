@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 public enum Offering {
   CONTAINERS(
       "containers",
-      "check the free disk, that all users may traverse the path to containers.stateFolder, and the requirements in docs/provide/sandbox.md"),
+      "check the free disk of containers.stateFolder, and the requirements in docs/provide/sandbox.md"),
   WRITABLE_ROOT(
       "a writable root",
       "put containers.stateFolder on ext4 or XFS, and load the kernel modules overlay and loop"),

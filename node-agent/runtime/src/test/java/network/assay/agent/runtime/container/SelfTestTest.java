@@ -3,12 +3,18 @@ package network.assay.agent.runtime.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -26,6 +32,9 @@ class SelfTestTest {
 
   @TempDir Path folder = Path.of("unset");
 
+  /** Whether rentals get a working SSH server without any authorised key. */
+  private volatile boolean dropsKeys;
+
   private ContainerHome home() throws IOException {
     return ContainerHome.open(folder, List.of(SelfTest.imageFolder(folder)), 64 << 20, 256 << 20);
   }
@@ -34,7 +43,21 @@ class SelfTestTest {
     Sandbox sandbox = Sandboxes.byName(engine, home().offering(optIns));
     Assumptions.assumeTrue(
         sandbox.unfit().isEmpty(), () -> "SKIPPED: " + sandbox.unfit().orElse(""));
-    return new SelfTest(sandbox, folder);
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          if (dropsKeys && arguments[0] instanceof ContainerSpec spec) {
+            arguments[0] = spec.withOptions(new RunOptions(spec.options().features(), Map.of()));
+          }
+          try {
+            return method.invoke(sandbox, arguments);
+          } catch (InvocationTargetException e) {
+            throw e.getCause();
+          }
+        };
+    Object wrapped =
+        Proxy.newProxyInstance(
+            Sandbox.class.getClassLoader(), new Class<?>[] {Sandbox.class}, handler);
+    return new SelfTest((Sandbox) wrapped, folder);
   }
 
   private SelfTest renting(List<String> blocked) throws Exception {
@@ -63,8 +86,9 @@ class SelfTestTest {
     SelfTest test = renting(List.of());
     assertThat(test.failure(RENTAL, List.of())).isEmpty();
 
-    Files.delete(folder.resolve("tools/libexec/sshd"));
-    assertThat(test.failure(RENTAL, List.of()).orElseThrow()).contains("SSH login failed");
+    dropsKeys = true;
+    assertThat(test.failure(RENTAL, List.of()).orElseThrow())
+        .contains("SSH login failed", "Permission denied");
   }
 
   @Test
