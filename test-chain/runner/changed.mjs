@@ -10,7 +10,7 @@ export const INDIRECT_SECONDS = 200;
 const READERS = [
   [/\.md$|^test-chain\/(package|runner)\//, /\.(Documentation|ErrorCodes)Test$/],
   [/^docs\/.*\.md$/, /\.(DocsExamples|Drivers|Handbook|MonitoringFiles|SdkExample|ThreatsPage)Test$/],
-  [/^docs\/(\w+\/README|operate\/(oracle|coordinator|protocol-team))\.md$/, /\.GuidesTest$/],
+  [/^docs\/(\w+\/(README|handbook)|operate\/(oracle|coordinator|protocol-team|testnet))\.md$/, /\.GuidesTest$/],
   [/^docs\/helm\//, /\.HelmChartTest$/],
   [/^docs\/monitoring\//, /\.(Dashboard|\w*Alert\w*|\w*Monitoring\w*)Test$/],
   [/^docs\/examples\//, /\.(Examples|PaidRequest)Test$/],

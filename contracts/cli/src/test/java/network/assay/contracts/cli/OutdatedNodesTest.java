@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OutdatedNodesTest {
-  private static final String FAULTS = "\"Known faults of release 0.4.0\" in docs/trust/THREATS.md";
+  private static final String FAULTS =
+      "\"Known faults of release 0.4.0\" in docs/operate/upgrade-contracts.md";
   private static final Committee COMMITTEE =
       new Committee(
           1,

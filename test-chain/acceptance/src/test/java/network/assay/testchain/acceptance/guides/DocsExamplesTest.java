@@ -32,8 +32,8 @@ class DocsExamplesTest {
   /** Their readers run services or a cluster, and so do their own tests. */
   private static final Pattern OPERATOR_PAGES =
       Pattern.compile(
-          "docs/((buy|provide)/README|operate/(install|kubernetes|maintenance|oracle|coordinator"
-              + "|protocol-team|testnet|upgrade-contracts))\\.md");
+          "docs/((buy|provide)/(README|handbook)|operate/(install|kubernetes|maintenance|oracle"
+              + "|coordinator|protocol-team|testnet|upgrade-contracts))\\.md");
 
   private static final Pattern NEEDS_NO_DEVNET =
       Pattern.compile("\\./assay (demo|test|package|devnet up)\\b");

@@ -53,11 +53,14 @@ class GuidesTest {
   /** 3 % of the job's price of $1. The oracles get 60 % of it. */
   private static final long FEE = 30_000;
 
-  private final Guide teamGuide = new Guide("operate/protocol-team");
+  private final Guide teamGuide = new Guide("operate/testnet");
+  private final Guide teamHandbook = new Guide("operate/protocol-team");
   private final Guide oracleGuide = new Guide("operate/oracle");
   private final Guide coordinatorGuide = new Guide("operate/coordinator");
   private final Guide providerGuide = new Guide("provide/README");
+  private final Guide providerHandbook = new Guide("provide/handbook");
   private final Guide consumerGuide = new Guide("buy/README");
+  private final Guide consumerHandbook = new Guide("buy/handbook");
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
@@ -76,13 +79,14 @@ class GuidesTest {
     }
   }
 
+  /** {@link TestnetTest} counts the team's commands, whose page has the steps of all roles. */
   @Test
   void eachRoleNeedsAtMostFiveCommandsAndNoOtherTool() {
-    assertThat(List.of(teamGuide, oracleGuide, coordinatorGuide, providerGuide, consumerGuide))
+    assertThat(List.of(oracleGuide, coordinatorGuide, providerGuide, consumerGuide))
         .allSatisfy(guide ->
             assertThat(guide.steps())
                 .hasSizeBetween(1, 5)
-                .allMatch(line -> line.matches("(ASSAY_KEY=\\S+ )?\\./assay [^;&|`(]*")));
+                .allMatch(line -> line.matches("\\./assay [^;&|`(]*")));
   }
 
   /** The short version of the story below, which starts about seventy JVMs. */
@@ -171,7 +175,7 @@ class GuidesTest {
   }
 
   private void deploy(Terminal team, List<String> committee) throws Exception {
-    team.run(teamGuide, "1. Write the network file");
+    team.run(teamGuide, "2. Team: write the network file");
     Path file = team.file("network.jsonc");
     Files.writeString(
         file,
@@ -179,7 +183,8 @@ class GuidesTest {
             .replace("http://127.0.0.1:8545", team.get("RPC"))
             .replace("\"committee\": [", "\"committee\": [" + String.join(",", committee))
             .replaceFirst("\"feeBps\": 0", "\"feeBps\": 300"));
-    team.run(teamGuide, "2. Deploy");
+    team.run(teamHandbook, "Plan a public network");
+    team.run(teamGuide, "3. Team: deploy");
   }
 
   /** Returns the address that the coordinator publishes. */
@@ -190,7 +195,7 @@ class GuidesTest {
     together(
         () ->
             team.set("ACCOUNTS", String.join(",", accounts))
-                .run(teamGuide, "3. Fund the operators"),
+                .run(teamGuide, "5. Team: fund the operators"),
         () ->
             onEachOracle(oracle ->
                 oracle.set("NETWORK", description).run(oracleGuide, "2. Write the configuration")));
@@ -215,7 +220,7 @@ class GuidesTest {
   private Address join(String network, Terminal provider, Terminal consumer) throws Exception {
     // Tests run side by side, so the agent cannot have its default health port.
     provider.set("NETWORK", network).set("ASSAY_AGENT_HEALTH_PORT", LoopbackPorts.reserve());
-    String created = provider.run(providerGuide, "1. Create keys and a configuration");
+    String created = provider.run(providerHandbook, "Sell jobs");
     together(
         () -> {
           provider.run(providerGuide, "2. Fund the provider key");
@@ -232,8 +237,8 @@ class GuidesTest {
   /** Returns the job's number. */
   private String buyAJob(Terminal consumer) throws Exception {
     Files.writeString(consumer.file("README.md"), "Assay sells compute.\n\nOracles verify it.\n");
-    String bought = consumer.run(consumerGuide, "Buy a job");
-    assertThat(consumer.run(consumerGuide, "Check a receipt")).contains("the network");
+    String bought = consumer.run(consumerHandbook, "Buy a job");
+    assertThat(consumer.run(consumerHandbook, "Check a receipt")).contains("the network");
     consumer.set("ORDER", find("order (0x[0-9a-f]{64})", bought));
     return find("receipt-([0-9]+)\\.json", bought);
   }
@@ -245,7 +250,7 @@ class GuidesTest {
         .until(() ->
             money.credit(address).add(contracts.settlement().claimable(address).amount()).signum()
                 > 0);
-    assertThat(provider.run(providerGuide, "4. Collect your pay"))
+    assertThat(provider.run(providerHandbook, "Collect your pay"))
         .contains("withdrawable  $0.97", "Withdrew $0.97");
     assertThat(money.tokenBalance(address)).isEqualTo((100 - 10 + 1) * DOLLAR - FEE);
 
@@ -262,37 +267,37 @@ class GuidesTest {
     Terminal oracle = oracles.getFirst().set("JOB", job);
     together(
         () -> {
-          team.run(teamGuide, "4. Check the network");
-          team.run(teamGuide, "Change a parameter");
-          return team.run(teamGuide, "List a model");
+          team.run(teamHandbook, "Check the network");
+          team.run(teamHandbook, "Change a parameter");
+          return team.run(teamHandbook, "List a model");
         },
         () -> {
           oracle.runUntilHealthy(oracleGuide, "Check the node");
           return assertThat(oracle.run(oracleGuide, "See your first verdict")).contains("OK");
         },
         () -> {
-          assertThat(provider.run(providerGuide, "Watch the agent")).contains(job, "offer 0x");
-          return assertThat(provider.run(providerGuide, "Change your stake")).contains("$30.00");
+          assertThat(provider.run(providerHandbook, "Watch the agent")).contains(job, "offer 0x");
+          return assertThat(provider.run(providerHandbook, "Change your stake")).contains("$30.00");
         },
         () -> {
-          consumer.run(consumerGuide, "Return to a job");
-          assertThat(consumer.run(consumerGuide, "See what you spent")).contains("$1.00");
-          assertThat(consumer.run(consumerGuide, "Collect refunds")).contains("$99.00");
-          return consumer.run(providerGuide, "Delegate to a provider");
+          consumer.run(consumerHandbook, "Return to a job");
+          assertThat(consumer.run(consumerHandbook, "See what you spent")).contains("$1.00");
+          assertThat(consumer.run(consumerHandbook, "Collect refunds")).contains("$99.00");
+          return consumer.run(providerHandbook, "Delegate to a provider");
         });
   }
 
   private void leave(TestChain chain, MoneyCalls money, Terminal provider, Address address)
       throws Exception {
-    provider.run(providerGuide, "Stop or leave");
+    provider.run(providerHandbook, "Stop or leave");
     assertThat(offersAt(provider.get("NETWORK"))).as("offers after draining").isZero();
     assertThat(money.stake(address).unbonding()).isEqualTo(30 * DOLLAR);
     if (!StoryChain.isAnvil()) {
-      var _ = providerGuide.take("Withdraw your stake"); // Besu cannot skip the delay of a day.
+      var _ = providerHandbook.take("Withdraw your stake"); // Besu cannot skip the delay of a day.
       return;
     }
     chain.advanceTime(Duration.ofDays(2).toSeconds());
-    provider.run(providerGuide, "Withdraw your stake");
+    provider.run(providerHandbook, "Withdraw your stake");
     assertThat(money.tokenBalance(address)).isEqualTo(101 * DOLLAR - FEE);
   }
 
@@ -307,18 +312,17 @@ class GuidesTest {
     }
   }
 
-  /** The exceptions need another network, a chat model or more oracles, and have other tests. */
+  /**
+   * The exceptions need more oracles, and have other tests. {@link FirstHourTest} and {@link
+   * TestnetTest} run all of the three guides that need a chat model.
+   */
   private void assertEverySectionRan() {
-    assertThat(Stream.of(oracleGuide, coordinatorGuide, providerGuide))
+    assertThat(Stream.of(oracleGuide, coordinatorGuide, providerHandbook, consumerHandbook))
         .flatMap(Guide::notRun)
         .isEmpty();
-    assertThat(consumerGuide.notRun()).containsExactly("Before you start", "Buy a chat response");
-    assertThat(teamGuide.notRun())
+    assertThat(teamHandbook.notRun())
         .containsExactly(
-            "Before you start",
-            "Staff the appeal panel",
-            "Rotate the committee",
-            "Respond to an emergency");
+            "Staff the appeal panel", "Rotate the committee", "Respond to an emergency");
   }
 
   private interface OracleStep {
