@@ -77,11 +77,11 @@ class FirstHourTest {
 
   private void sell(Terminal provider) throws Exception {
     provider.set("MODEL", MODEL).set("ASSAY_AGENT_HEALTH_PORT", LoopbackPorts.reserve());
-    assertThat(provider.run(providerGuide, "Test your machine")).contains("\nQUALIFIED");
     assertThat(provider.run(providerGuide, "1. Create keys and a configuration"))
         .containsPattern("stake +\\$20.00");
     provider.run(providerGuide, "2. Fund the provider key");
-    provider.start(providerGuide, "3. Start the agent", "is up");
+    assertThat(provider.run(providerGuide, "3. Check the machine")).contains("it qualifies");
+    provider.start(providerGuide, "4. Start the agent", "is up");
     repeatUntil(provider, script(providerGuide, "See your offer"), ", offered");
 
     List<String> sale = providerGuide.take("Make a first sale");

@@ -224,7 +224,7 @@ class GuidesTest {
     together(
         () -> {
           provider.run(providerGuide, "2. Fund the provider key");
-          return provider.start(providerGuide, "3. Start the agent", "is up");
+          return provider.start(providerGuide, "4. Start the agent", "is up");
         },
         () -> {
           consumer.set("NETWORK", network).run(consumerGuide, "1. Create a wallet");
