@@ -47,15 +47,21 @@ final class PartialDeviations {
       logits.replaceAll(this::penalized);
       TopLogits known = TopLogits.sorted(logits);
       found.distances()[at] = distance(transcript.logits().get(at), token, row);
-      found.margins()[at] =
+      double margin =
           holdsAllCandidates(known, row)
               ? replay.margin(at, known, token, penalized(token, row.delivered()))
               : replay.marginAmong(at, known, token);
+      found.margins()[at] = margin / amplification();
       found.uncertainties()[at] =
           Deviations.uncertainty(known, Math.max(1, sampling.temperature()));
       countMax = Math.max(countMax, counts.merge(token, 1, Integer::sum));
     }
     return found;
+  }
+
+  /** A repetition penalty multiplies or divides a logit, and so its rounding error too. */
+  private double amplification() {
+    return Math.max(penalties.repetition(), 1 / penalties.repetition());
   }
 
   /** With k allowed tokens among the oracle's, only the provider's first k can be compared. */

@@ -17,6 +17,12 @@ public final class RatioJudge {
    */
   private static final double SAMPLING_FACTOR_MAX = 2;
 
+  /** A provider's own rounding moves its tokens, so its sampling band follows its distance. */
+  private static final double SAMPLING_BAND_PER_DISTANCE = 1.5;
+
+  /** The limits of the running sums are meant for answers of this length. */
+  private static final int BASE_TOKENS = 64;
+
   private final RatioLimits limits;
   private final Bands bands;
   private final double excessMax;
@@ -26,17 +32,24 @@ public final class RatioJudge {
    *
    * @param first of the limit of the tier {@code full}
    * @param second of the limit beyond which an answer is wrong
+   * @param sampling of the sampling limit for an engine of this ratio
+   * @param samplingAtFull of the sampling limit for an engine of the tier {@code full}
    */
   public record Shares(
-      Optional<Assessment.Ratio> ratio, double first, double second, double sampling) {
+      Optional<Assessment.Ratio> ratio,
+      double first,
+      double second,
+      double sampling,
+      double samplingAtFull) {
     String text() {
       return String.format(
           Locale.ROOT,
-          "ratio %s, at %.0f %% of the first limit and %.0f %% of the second; sampling at %.0f %% of its limit",
+          "ratio %s, at %.0f %% of the first limit and %.0f %% of the second; sampling at %.0f %% of its limit and %.0f %% of that for full",
           ratio.map(found -> String.format(Locale.ROOT, "%.2f", found.value())).orElse("unknown"),
           100 * first,
           100 * second,
-          100 * sampling);
+          100 * sampling,
+          100 * samplingAtFull);
     }
   }
 
@@ -68,15 +81,35 @@ public final class RatioJudge {
         deviations.corrected(
             yardstick.noise(),
             (value, noise) -> value * bands.distance() / (limits.reduced() * noise));
-    Deviations forSampling =
+    Optional<Assessment.Ratio> ratio = yardstick.ratio(distances, 0, distances.length);
+    double lengthFactor = lengthFactor(distances.length);
+    return new Shares(
+        ratio,
+        yardstick.largestExcess(distances, limits.full()) / excessMax / lengthFactor,
+        bands.scoreDistances(forSecond).ratio() / lengthFactor,
+        samplingShare(deviations, yardstick, engineFactor(ratio)),
+        samplingShare(deviations, yardstick, 1));
+  }
+
+  /** An honest answer's largest running sum grows with the logarithm of its length. */
+  private static double lengthFactor(int tokens) {
+    return Math.max(1, Math.log(tokens) / Math.log(BASE_TOKENS));
+  }
+
+  /** It is 1 for a prefill forgery, whose logits are the real model's. */
+  private double engineFactor(Optional<Assessment.Ratio> found) {
+    double ratio = found.map(Assessment.Ratio::value).orElse(limits.reduced());
+    double distance = Math.min(ratio, limits.reduced()) * limits.noise();
+    return Math.max(1, SAMPLING_BAND_PER_DISTANCE * distance / bands.margin());
+  }
+
+  private double samplingShare(Deviations deviations, Yardstick yardstick, double engineFactor) {
+    Deviations scaled =
         deviations.corrected(
             yardstick.noise(),
-            (value, noise) -> value / Math.clamp(noise / limits.noise(), 1, SAMPLING_FACTOR_MAX));
-    return new Shares(
-        yardstick.ratio(distances, 0, distances.length),
-        yardstick.largestExcess(distances, limits.full()) / excessMax,
-        bands.scoreDistances(forSecond).ratio(),
-        bands.scoreMargins(forSampling).ratio());
+            (value, noise) ->
+                value / engineFactor / Math.clamp(noise / limits.noise(), 1, SAMPLING_FACTOR_MAX));
+    return bands.scoreMargins(scaled).ratio();
   }
 
   /**
@@ -91,7 +124,8 @@ public final class RatioJudge {
       return Finding.rejected(reason, shares.text(), "at most 100 %");
     }
     boolean promisesFull = limits.of(tier) < limits.reduced();
-    if (shares.first() > 1 && promisesFull && !isSteered) {
+    boolean missesFull = (shares.first() > 1 && !isSteered) || shares.samplingAtFull() > 1;
+    if (promisesFull && missesFull) {
       return Finding.rejected(Assessment.LESS_PRECISE, shares.text(), "at most 100 %");
     }
     return Finding.accepted("The answer was re-run: " + shares.text() + ".");

@@ -85,6 +85,20 @@ class PartialDeviationsTest {
             .orElseThrow()];
   }
 
+  @Test
+  void aRepetitionPenaltyDoesNotEnlargeAMargin() {
+    assertThat(marginOfTheRunnerUp(0.5f)).isPositive().isEqualTo(marginOfTheRunnerUp(1));
+  }
+
+  private static double marginOfTheRunnerUp(float repetition) {
+    var options = new SamplerOptions(20, 0, 0, 0, repetition, Map.of(), OptionalInt.empty());
+    var greedy = new Sampling(0, 1, Keccak.hashUtf8("seed"), "", Sampler.VLLM_GPU, options);
+    TopLogits top = TopLogits.of(new float[] {0, 8, 7, 1}, 4);
+    var transcript = new Transcript(PROMPT, new int[] {2}, List.of(top), greedy.sampler());
+    List<KnownLogits> rows = List.of(KnownLogits.free(new TokenEngine.Row(top, 7)));
+    return new PartialDeviations(greedy, transcript).of(rows).margins()[0];
+  }
+
   /** With {@code cheats}, each token is the least likely that the oracle knows. */
   private Deviations audit(Sampling sampling, double shareAllowed, boolean cheats) {
     int[] answer = new int[POSITIONS];

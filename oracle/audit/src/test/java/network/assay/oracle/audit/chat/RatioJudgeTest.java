@@ -80,6 +80,28 @@ class RatioJudgeTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "4.5, 1.7, REDUCED, passed",
+    "4.5, 1.7, FULL, LESS_PRECISE",
+    "1.0, 1.7, REDUCED, WRONG_SAMPLING",
+    "5.4, 3.0, REDUCED, WRONG_SAMPLING"
+  })
+  void aProvidersOwnDistanceWidensItsSamplingCheck(
+      double ratio, double bands, InferenceTier tier, String expected) {
+    assertThat(
+            outcome(filled(1_000, ratio * USUAL), filled(1_000, bands * BAND), USUAL, tier, true))
+        .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64, WRONG_LOGITS", "4096, passed"})
+  void aLongerAnswerMayHaveALongerUnluckyStretch(int tokens, String expected) {
+    double[] distances = filled(tokens, USUAL);
+    Arrays.fill(distances, 40, 50, 12 * USUAL);
+    assertThat(outcome(distances, USUAL, InferenceTier.FULL)).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
   @CsvSource({"1, 1.8, WRONG_SAMPLING", "2, 1.8, passed", "50, 3, WRONG_SAMPLING"})
   void noisyTextWidensTheSamplingCheckOnlyUpToACap(
       double noiseFactor, double bands, String expected) {

@@ -52,6 +52,7 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
     GRANITE_RATIOS,
     SMOLLM_RATIOS,
     MEMORY,
+    LONG_REDUCED,
     HONEST,
     SEARCH,
     CHEATS,
@@ -105,6 +106,13 @@ public final class CheckpointsBenchCommand extends BenchmarkCommand {
     }
     if (parts.contains(Part.SMOLLM_RATIOS)) {
       ratios("SmolLM2-360M", SMOLLM, false, folders, progress);
+    }
+    if (parts.contains(Part.LONG_REDUCED)) {
+      try (RatioTrials trials =
+          new RatioTrials(
+              "Granite in BF16", calibrated(GRANITE, progress), folders, results, progress)) {
+        trials.longAtReduced();
+      }
     }
     if (Stream.of(Part.HONEST, Part.SEARCH, Part.CHEATS, Part.LONG_FORGERY, Part.FP8)
         .anyMatch(parts::contains)) {

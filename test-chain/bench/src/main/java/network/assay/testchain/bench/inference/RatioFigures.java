@@ -58,6 +58,10 @@ record RatioFigures(String name, List<Judge.Result> audits, Results results) {
         results,
         name + ": % of the sampling limit",
         shares.stream().mapToDouble(RatioJudge.Shares::sampling));
+    addRange(
+        results,
+        name + ": % of the sampling limit for full",
+        shares.stream().mapToDouble(RatioJudge.Shares::samplingAtFull));
   }
 
   private static void addRange(Results results, String name, DoubleStream values) {

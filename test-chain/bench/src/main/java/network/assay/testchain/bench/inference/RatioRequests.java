@@ -58,6 +58,15 @@ final class RatioRequests {
         .toList();
   }
 
+  /** Long answers, also with the repetition penalty that enlarges rounding errors the most. */
+  static List<Call> longAndPenalized(RenderingCodec codec) {
+    Stream<Call> penalized =
+        FOR_LONG_ANSWERS.stream()
+            .map(text -> withoutEnd(body(text, LONG_ANSWER_TOKENS), codec))
+            .map(body -> call(body.put("repetition_penalty", 0.5).put("frequency_penalty", 2)));
+    return Stream.concat(longAnswers(codec).stream(), penalized).toList();
+  }
+
   /** They start alike and share a cache, so the second is mostly a hit in the prefix cache. */
   static List<Call> longPrompts(RenderingCodec codec) {
     Call.Serving oneConsumer = Call.Serving.of(Address.ZERO);

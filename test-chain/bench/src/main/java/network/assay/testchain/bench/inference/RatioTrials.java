@@ -221,6 +221,17 @@ final class RatioTrials implements AutoCloseable {
     return sales;
   }
 
+  /** An honest provider of the tier {@code reduced}, which computes in BF16. */
+  void longAtReduced() throws IOException {
+    List<Sale> sales;
+    try (Provider provider = new Provider(EngineSetup.FP8)) {
+      sales = provider.sell(RatioRequests.longAndPenalized(codec));
+    }
+    figures("FP8 weights at reduced, long answers", auditor, sales, InferenceTier.REDUCED)
+        .withShares()
+        .expect("passed", RatioFigures::isPassed, 100);
+  }
+
   private List<Sale> forged(List<Sale> sales) throws IOException {
     TokenEngine real = new TokenEngine(reference.address(), "");
     return sales.stream()
