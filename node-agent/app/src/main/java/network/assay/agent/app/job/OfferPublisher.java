@@ -42,6 +42,7 @@ public final class OfferPublisher {
   private final Coordinator coordinator;
   private final Chain chain;
   private final Clock clock;
+  private final OfferVolume volume;
   private final Supplier<List<Bytes32>> models;
   private final Supplier<NodeHardware> hardware;
   private final BooleanSupplier draining;
@@ -77,6 +78,7 @@ public final class OfferPublisher {
     this.coordinator = coordinator;
     this.chain = chain;
     this.clock = clock;
+    this.volume = new OfferVolume(chain, clock);
     this.models = models;
     this.hardware = hardware;
     this.draining = draining;
@@ -187,6 +189,7 @@ public final class OfferPublisher {
       coordinator.publish(offer, ready, current);
       listedHardware = current;
       listed = ready;
+      volume.published();
     } catch (PortException e) {
       forgotten = true;
       throw e;
@@ -206,7 +209,7 @@ public final class OfferPublisher {
         terms.price(),
         durationMinS(),
         terms.durationMaxS(),
-        chain.volumeOf(signer.device(), terms.unit()).add(terms.volumeMax()),
+        volume.of(signer.device(), terms.unit()).add(terms.volumeMax()),
         concurrentMax,
         terms.regions(),
         grades(),

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import network.assay.agent.app.job.OfferTerms;
+import network.assay.agent.app.job.OfferVolume;
 import network.assay.agent.app.link.Wire;
 import network.assay.agent.app.schedule.TaskGroup;
 import network.assay.agent.execute.Chain;
@@ -67,6 +68,7 @@ public final class SessionLoop implements AutoCloseable {
   private final DeviceSigner signer;
   private final Chain chain;
   private final Clock clock;
+  private final OfferVolume volume;
   private final WorkloadRuntime runtime;
   private final SessionBook book;
   private final SessionClaims claims;
@@ -93,6 +95,7 @@ public final class SessionLoop implements AutoCloseable {
     this.signer = signer;
     this.chain = chain;
     this.clock = clock;
+    this.volume = new OfferVolume(chain, clock);
     this.runtime = runtime;
     this.book = book;
     this.claims = claims;
@@ -137,6 +140,7 @@ public final class SessionLoop implements AutoCloseable {
           var _ = over.get(CLAIMS_S, TimeUnit.SECONDS);
         } catch (TimeoutException e) {
           LOG.trace("sessions are served");
+          volume.published();
         }
       }
     } catch (ExecutionException e) {
@@ -163,7 +167,7 @@ public final class SessionLoop implements AutoCloseable {
         terms.pricePerRequest().orElseThrow(),
         terms.durationMinS(),
         terms.durationMaxS(),
-        chain.volumeOf(signer.device(), Offer.RATE).add(terms.volumeMax()),
+        volume.of(signer.device(), Offer.RATE).add(terms.volumeMax()),
         SessionBook.SESSIONS_MAX,
         terms.regions(),
         Grade.ACCEPTED.bit(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.Set;
+import network.assay.agent.evidence.SystemClock;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Offer;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,16 @@ class ChainReadsTest {
       rounds(life, 10);
       assertThat(net.wakes).hasValueGreaterThanOrEqualTo(10);
     }
+  }
+
+  @Test
+  void retriesOfAnOfferShareOneReadingOfTheVolume() throws Exception {
+    var volume = new OfferVolume(net, new SystemClock());
+    assertThat(volume.of(net.self.device(), Offer.FIXED)).isZero();
+    net.volume = BigInteger.TEN;
+    assertThat(volume.of(net.self.device(), Offer.FIXED)).isZero();
+    volume.published();
+    assertThat(volume.of(net.self.device(), Offer.FIXED)).isEqualTo(10);
   }
 
   @Test
