@@ -63,7 +63,7 @@ class FirstHourTest {
     assumeFalse(
         started.contains("No open-weight model"),
         "SKIPPED: the model hub or llama.cpp is not available");
-    return reader.set("NETWORK", find("coordinator at (\\S+)", started));
+    return reader.set("NETWORK", find("ASSAY_NETWORK=(\\S+)", started));
   }
 
   private void buy(Terminal consumer) throws Exception {
