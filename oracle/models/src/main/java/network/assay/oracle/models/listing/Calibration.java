@@ -204,10 +204,12 @@ public record Calibration(
       throw new ModelException(
           String.format(
               Locale.ROOT,
-              "Audits could not tell this model from a cheaper one: honest engines lie up to %.3f from the reference, and a control only %.3f. That must be %.2f times as far. Allow fewer set-ups with --also.",
+              "Audits could not tell this model from a cheaper one: honest engines lie up to %.3f from the reference, and a control only %.3f. That must be %.2f times as far. Honest: %s. Controls: %s. Allow fewer set-ups: --also=--enforce-eager replaces the default FP8 cache.",
               worstHonest(),
               nearestControl(),
-              SEPARATION_MIN));
+              SEPARATION_MIN,
+              summary(honest, Distances::most),
+              summary(controls, Distances::least)));
     }
     return rounded(Math.sqrt(worstHonest() * nearestControl()));
   }
