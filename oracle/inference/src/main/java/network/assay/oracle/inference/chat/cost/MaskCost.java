@@ -21,6 +21,7 @@ import network.assay.oracle.inference.chat.grammar.Steps;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.BooleanNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Bounds the time for one token's mask. It grows with the subschemas that can apply at one place of
@@ -126,7 +127,7 @@ final class MaskCost {
   }
 
   private double maskUs(List<JsonNode> readings, ToDoubleFunction<PatternCost> patternUs) {
-    Set<List<JsonNode>> strings = new HashSet<>();
+    Set<JsonNode> strings = new HashSet<>();
     double sumUs = 0;
     for (JsonNode schema : readings) {
       boolean isLiteral = schema.has("const") || schema.has("enum");
@@ -142,13 +143,9 @@ final class MaskCost {
     return sumUs;
   }
 
-  private List<JsonNode> constraints(JsonNode schema) {
+  private JsonNode constraints(JsonNode schema) {
     steps.spend(schema.size());
-    return schema
-        .propertyStream()
-        .filter(entry -> !SchemaCost.ANNOTATIONS.contains(entry.getKey()))
-        .map(Map.Entry::getValue)
-        .toList();
+    return SchemaCost.withoutAnnotations((ObjectNode) schema);
   }
 
   private double stringUs(JsonNode schema, ToDoubleFunction<PatternCost> patternUs) {

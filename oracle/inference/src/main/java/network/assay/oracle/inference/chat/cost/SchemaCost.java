@@ -34,7 +34,8 @@ public final class SchemaCost {
 
   private static final List<String> RANGES =
       List.of("minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "minItems", "maxItems");
-  static final List<String> ANNOTATIONS = List.of("title", "description", "default", "examples");
+  private static final List<String> ANNOTATIONS =
+      List.of("title", "description", "default", "examples");
 
   private final PatternWidth widths = new PatternWidth();
   private final Map<String, PatternCost> patterns = new HashMap<>();
@@ -126,7 +127,7 @@ public final class SchemaCost {
   }
 
   /** xgrammar compiles equal schemas once. */
-  private static JsonNode withoutAnnotations(ObjectNode schema) {
+  static JsonNode withoutAnnotations(ObjectNode schema) {
     return schema.objectNode().setAll(schema).without(ANNOTATIONS);
   }
 

@@ -177,6 +177,19 @@ class CheckpointSchemasTest {
     return cost.slowestMask();
   }
 
+  @Test
+  void theSameValuesUnderOtherKeywordsHideNoPattern() {
+    ObjectNode schema = JSON.createObjectNode();
+    schema
+        .putArray("anyOf")
+        .add(JSON.createObjectNode().put("pattern", "^a$").put("$comment", ARN))
+        .add(JSON.createObjectNode().put("$comment", "^a$").put("pattern", ARN));
+    SchemaCost cost = new SchemaCost();
+    cost.add(new Fields(schema, "schema"));
+
+    assertThat(cost.slowestMask()).isGreaterThan(slowestMask(ARN));
+  }
+
   /** xgrammar was measured at 2.3 s for one token of an ARN after 200 colons. */
   @Test
   void theSlowestMaskCoversATextThatRepeatsADelimiter() {
