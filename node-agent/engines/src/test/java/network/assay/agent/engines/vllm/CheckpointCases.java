@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -353,6 +354,27 @@ abstract class CheckpointCases {
             auditor.auditStart(
                 weather, new Answer(new byte[0], honest.transcript(), honest.usage())))
         .isInstanceOf(Finding.Accepted.class);
+  }
+
+  @Test
+  void anAnswersStartEndsWhileItsMasksCanFinish() {
+    Call call = call(SCHEMA);
+    Answer whole = answer(call);
+    AtomicInteger checkedTokens = new AtomicInteger();
+    servers.editRequest =
+        (path, body) -> {
+          if (path.endsWith("/masks") && !body.contains("timed_from")) {
+            checkedTokens.set(JSON.readTree(body).path("answer").size());
+          }
+          return body;
+        };
+    // Each token takes 10 s, and the grammar forbids the first.
+    servers.editResponse =
+        (path, response) ->
+            path.endsWith("/masks") ? "200{\"rows\":[],\"took_ns\":10000000000}" : response;
+
+    assertThat(auditor.auditStart(call, whole)).isInstanceOf(Finding.Rejected.class);
+    assertThat(checkedTokens).hasValue(4);
   }
 
   @Test

@@ -8,7 +8,7 @@ import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.models.chat.AnswerText;
 import network.assay.oracle.models.chat.PromptCodec;
 
-/** Cuts an answer short, as if its consumer had cancelled it. */
+/** Cuts an answer to what can be checked in time, as if its consumer had cancelled it. */
 final class AnswerStart {
   static final int TOKENS = 1_024;
 
@@ -17,7 +17,8 @@ final class AnswerStart {
   /** The output is made again from the tokens, so only the transcript is the device's. */
   static Answer of(PromptCodec codec, Call call, Answer whole) {
     Transcript signed = Transcript.decode(whole.transcript()).orElseThrow();
-    int count = Math.min(TOKENS, signed.answer().length);
+    int count =
+        codec.checkableTokens(call, Arrays.stream(signed.answer()).limit(TOKENS).boxed().toList());
     Transcript start =
         new Transcript(
             signed.prompt(),

@@ -36,6 +36,11 @@ public interface PromptCodec extends RequestCodec, AnswerTokens {
     return new Delivery() {};
   }
 
+  /** How many of an answer's first tokens this node can check in time. */
+  default int checkableTokens(Call call, List<Integer> answer) {
+    return answer.size();
+  }
+
   /** False while the process that renders prompts restarts. */
   boolean isReady();
 }

@@ -1,7 +1,6 @@
 package network.assay.oracle.models.checkpoint;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -153,10 +152,7 @@ public final class RenderingCodec implements PromptCodec {
     CheckpointRequest request = rendered.request();
     TextStream stream = new TextStream(request, basic, controls, tokens -> parse(rendered, tokens));
     MaskBudget masks =
-        new MaskBudget(
-            renderer.timeout(),
-            request.slowestMask(),
-            tokens -> timeMasks(rendered.prompt(), tokens));
+        new MaskBudget(renderer.timeout(), request.slowestMask(), maskTimer(rendered.prompt()));
     return new Delivery() {
       @Override
       public boolean mayGoOn(List<Integer> tokens) {
@@ -181,11 +177,17 @@ public final class RenderingCodec implements PromptCodec {
     };
   }
 
-  private Duration timeMasks(Prompt prompt, List<Integer> tokens) {
-    long startNs = System.nanoTime();
-    int[] answer = tokens.stream().mapToInt(Integer::intValue).toArray();
-    var _ = masks(prompt, answer, Collections.nCopies(answer.length, TopLogits.NONE));
-    return Duration.ofNanos(System.nanoTime() - startNs);
+  @Override
+  public int checkableTokens(Call call, List<Integer> answer) {
+    Prompt prompt = prompt(call);
+    return prompt.grammar().isEmpty()
+        ? answer.size()
+        : MaskBudget.checkableTokens(answer, maskTimer(prompt));
+  }
+
+  private MaskBudget.Timer maskTimer(Prompt prompt) {
+    return (tokens, from) ->
+        renderer.timeMasks(prompt.grammar(), settings().endTokens(), tokens, from);
   }
 
   private static ParsedAnswer message(

@@ -3,6 +3,7 @@ package network.assay.oracle.models.vllm;
 import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -174,21 +175,42 @@ public record Renderer(Supplier<String> url, Duration timeout, Runnable onTimeou
    */
   public List<Mask> masks(
       String grammar, List<Integer> endTokens, int[] answer, List<TopLogits> candidates) {
+    return postMasks(masksRequest(grammar, endTokens, answer, candidates))
+        .path("rows")
+        .valueStream()
+        .map(row ->
+            new Mask(ids(row.path("allowed")), row.path("count").asInt(), ids(row.path("choices"))))
+        .toList();
+  }
+
+  /**
+   * How long an answer's masks take from a position on. An attached renderer of release 0.4.0
+   * computes them all and reports no time, so its whole call counts.
+   */
+  public Duration timeMasks(
+      String grammar, List<Integer> endTokens, List<Integer> tokens, int from) {
+    int[] answer = tokens.stream().mapToInt(Integer::intValue).toArray();
     ObjectNode request =
-        NODES
-            .objectNode()
-            .put("tag", grammar)
-            .putPOJO("end_tokens", endTokens)
-            .putPOJO("answer", answer)
-            .putPOJO("candidates", candidates.stream().map(TopLogits::ids).toList());
+        masksRequest(
+            grammar, endTokens, answer, Collections.nCopies(answer.length, TopLogits.NONE));
+    long startNs = System.nanoTime();
+    JsonNode response = postMasks(request.put("timed_from", from));
+    return Duration.ofNanos(response.path("took_ns").longValue(System.nanoTime() - startNs));
+  }
+
+  private static ObjectNode masksRequest(
+      String grammar, List<Integer> endTokens, int[] answer, List<TopLogits> candidates) {
+    return NODES
+        .objectNode()
+        .put("tag", grammar)
+        .putPOJO("end_tokens", endTokens)
+        .putPOJO("answer", answer)
+        .putPOJO("candidates", candidates.stream().map(TopLogits::ids).toList());
+  }
+
+  private JsonNode postMasks(ObjectNode request) {
     try {
-      return post("/assay/masks", request)
-          .path("rows")
-          .valueStream()
-          .map(row ->
-              new Mask(
-                  ids(row.path("allowed")), row.path("count").asInt(), ids(row.path("choices"))))
-          .toList();
+      return post("/assay/masks", request);
     } catch (VllmHttp.Refusal refusal) {
       if (refusal.status() == HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
         throw refused(refusal);

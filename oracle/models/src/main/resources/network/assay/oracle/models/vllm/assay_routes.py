@@ -8,9 +8,11 @@ time of every request and the pixels of its images.
 import asyncio
 import base64
 import faulthandler
+import hashlib
 import io
 import json
 import re
+import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -37,6 +39,9 @@ CHOICES_MAX = 64
 # Stands for the first byte of an end token, and of a token without text.
 NO_BYTE = -1
 GRAMMAR_CACHE_BYTES = 256 << 20
+# A paused matcher keeps its compiled grammar in memory.
+PAUSED_MAX = 256
+PAUSE_MAX_S = 60
 # xgrammar names the source line of the check that a grammar has failed.
 GRAMMAR_ERROR = re.compile(r"/cpp/\S+:\d+: ")
 
@@ -82,6 +87,36 @@ class Watchdog:
             faulthandler.cancel_dump_traceback_later()
 
 
+class PausedMatchers:
+    """Keeps the matchers of growing answers, so that each measurement goes on where the last one ended."""
+
+    def __init__(self) -> None:
+        self.lock = threading.Lock()
+        self.paused: list[tuple[float, bytes, xgrammar.GrammarMatcher]] = []
+
+    @staticmethod
+    def key(body: Json, position: int) -> bytes:
+        place = [body["tag"], body["end_tokens"], body["answer"][:position]]
+        return hashlib.sha256(json.dumps(place).encode()).digest()
+
+    def put(self, body: Json, matcher: xgrammar.GrammarMatcher) -> None:
+        key = self.key(body, len(body["answer"]))
+        now = time.monotonic()
+        with self.lock:
+            self.paused.append((now, key, matcher))
+            while len(self.paused) > PAUSED_MAX or self.paused[0][0] < now - PAUSE_MAX_S:
+                del self.paused[0]
+
+    def take(self, body: Json, position: int) -> xgrammar.GrammarMatcher | None:
+        wanted = self.key(body, position)
+        with self.lock:
+            for index, (_, key, matcher) in enumerate(self.paused):
+                if key == wanted:
+                    del self.paused[index]
+                    return matcher
+        return None
+
+
 class Routes:
     """ASGI middleware that serves POST /assay/NAME, and passes every other request on."""
 
@@ -90,6 +125,7 @@ class Routes:
         self.compiler: xgrammar.GrammarCompiler | None = None
         self.first_bytes = numpy.empty(0, numpy.int16)
         self.watchdog = Watchdog()
+        self.matchers = PausedMatchers()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope.get("method") != "POST":
@@ -147,26 +183,52 @@ class Routes:
     def masks(self, state: Any, body: Json, deadline: float) -> Json:
         """Follows an answer through a grammar. The rows end before the first token that the grammar forbids.
 
-        A last token of -1 asks only what the grammar allows at its position.
+        A last token of -1 asks only what the grammar allows at its position. With timed_from, the rows start at that
+        position, and the response has their time.
         """
+        start = body.get("timed_from", 0)
+        paused = self.matchers.take(body, start) if start else None
+        matcher = paused or self.matcher_at(state, body, start, deadline)
+        began_ns = time.monotonic_ns()
+        rows = self.rows(state, body, matcher, start, deadline) if matcher else []
+        took_ns = time.monotonic_ns() - began_ns
+        if "timed_from" not in body:
+            return {"rows": rows}
+        if matcher and start + len(rows) == len(body["answer"]):
+            self.matchers.put(body, matcher)
+        return {"rows": rows, "took_ns": took_ns}
+
+    def matcher_at(self, state: Any, body: Json, position: int, deadline: float) -> xgrammar.GrammarMatcher | None:
+        """Accepts the earlier tokens without their masks. None if the grammar forbids one."""
         matcher = xgrammar.GrammarMatcher(self.compile(state, body["tag"]), override_stop_tokens=body["end_tokens"])
+        for token in body["answer"][:position]:
+            require_time(deadline)
+            if matcher.is_terminated() or not matcher.accept_token(token):
+                return None
+        return matcher
+
+    def rows(self, state: Any, body: Json, matcher: xgrammar.GrammarMatcher, start: int, deadline: float) -> list[Json]:
         size = state.vllm_config.model_config.get_vocab_size()
         bitmask = xgrammar.allocate_token_bitmask(1, size)
         first_bytes = self.first_bytes.copy()
         first_bytes[body["end_tokens"]] = NO_BYTE
         rows = []
-        for token, candidates in zip(body["answer"], body["candidates"], strict=True):
+        for token, candidates in zip(body["answer"][start:], body["candidates"][start:], strict=True):
             if matcher.is_terminated():
                 break
-            if time.monotonic() > deadline:
-                raise TooCostlyError("Checking this answer against its schemas takes too long. Simplify them.")
+            require_time(deadline)
             matcher.fill_next_token_bitmask(bitmask)
             allowed = numpy.unpackbits(bitmask.numpy().view(numpy.uint8), count=size, bitorder="little")
             row = mask_row(allowed, candidates, first_bytes, token < 0)
             if token >= 0 and not (allowed[token] and matcher.accept_token(token)):
                 break
             rows.append(row)
-        return {"rows": rows}
+        return rows
+
+
+def require_time(deadline: float) -> None:
+    if time.monotonic() > deadline:
+        raise TooCostlyError("Checking this answer against its schemas takes too long. Simplify them.")
 
 
 def is_invalid(error: Exception) -> bool:

@@ -95,4 +95,9 @@ class RendererTest {
                     .isInstanceOf(Finding.Rejected.class));
     assertThat(aborts).hasValue(0);
   }
+
+  @Test
+  void theMasksOfARendererThatReportsNoTimeStillCount() {
+    assertThat(renderer.timeMasks("", List.of(0), List.of(1, 2), 1)).isPositive();
+  }
 }

@@ -222,6 +222,35 @@ class RealRendererTest {
     assertThat(granite.rendering()).isEqualTo(GRANITE_RENDERING);
   }
 
+  /** The rows of a text's characters, from a position on. */
+  private static List<JsonNode> timedRows(String grammar, String text, int from) throws Exception {
+    JsonMapper json = JsonMapper.shared();
+    JsonNode ids = json.readTree(granite.tokenizer()).at("/model/vocab");
+    List<JsonNode> answer = text.chars().mapToObj(Character::toString).map(ids::path).toList();
+    JsonNode request =
+        json.createObjectNode()
+            .put("tag", grammar)
+            .put("timed_from", from)
+            .putPOJO("end_tokens", List.of(granite.endToken()))
+            .putPOJO("answer", answer)
+            .putPOJO("candidates", Collections.nCopies(answer.size(), List.of()));
+    JsonNode response =
+        json.readTree(post("/assay/masks", json.writeValueAsString(request)).body());
+    assertThat(response.has("took_ns")).as("%s", response).isTrue();
+    return response.path("rows").valueStream().toList();
+  }
+
+  @Test
+  void aMeasurementComputesOnlyTheNewMasks() throws Exception {
+    String grammar = grammarOf("[a-z]{2}[0-9]{2}");
+    List<JsonNode> all = timedRows(grammar, "\"ab12", 0);
+
+    assertThat(timedRows(grammar, "\"ab", 0)).isEqualTo(all.subList(0, 3));
+    assertThat(timedRows(grammar, "\"ab12", 3)).as("resumed").isEqualTo(all.subList(3, 5));
+    assertThat(timedRows(grammar, "\"ab12", 3)).as("replayed").isEqualTo(all.subList(3, 5));
+    assertThat(timedRows(grammar, "\"0b12", 3)).as("forbidden").isEmpty();
+  }
+
   private static HttpResponse<String> post(String route, String body) throws Exception {
     try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(
