@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
 final class SplitVotes {
   private static final Logger LOG = LoggerFactory.getLogger(SplitVotes.class);
 
+  private static final int REVIEWS_PER_VOTE = 4;
+  private static final int MISSED_CALLS_MIN = 3;
+
   private final AuditContext context;
   private final Ballot.Voters voters;
   private final Map<Bytes32, Split> splits =
@@ -32,13 +36,20 @@ final class SplitVotes {
 
   private static final class Split {
     final AtomicBoolean asking = new AtomicBoolean();
-    volatile long sinceS;
+    final Map<Address, Silence> silences = new ConcurrentHashMap<>();
+    final long sinceS;
+    volatile long nextReviewS;
+
+    /** Stays set, because a signed refund cannot be taken back. */
     volatile boolean isFinal;
 
     Split(long sinceS) {
       this.sinceS = sinceS;
     }
   }
+
+  /** A member's unanswered calls in a row, and the time of the first. */
+  private record Silence(long sinceS, int calls) {}
 
   SplitVotes(AuditContext context, Ballot.Voters voters) {
     this.context = context;
@@ -58,9 +69,7 @@ final class SplitVotes {
     if (!context.view().isSolvent(context.view().provider(claim.session().device()))) {
       return false;
     }
-    if (!split.isFinal
-        && nowS - split.sinceS > context.market().params().voteS()
-        && split.asking.compareAndSet(false, true)) {
+    if (!split.isFinal && nowS >= split.nextReviewS && split.asking.compareAndSet(false, true)) {
       context.executor().execute(() -> review(split, accusation, supported));
     }
     return split.isFinal;
@@ -68,30 +77,49 @@ final class SplitVotes {
 
   private void review(Split split, Accusation accusation, AuditFailure supported) {
     try {
-      split.isFinal = !mayGetQuorum(accusation, supported);
-      split.sinceS = context.view().nowS();
+      long nowS = context.view().nowS();
+      split.isFinal = !mayGetQuorum(split, accusation, supported) && nowS - split.sinceS > voteS();
+      split.nextReviewS = context.view().nowS() + voteS() / REVIEWS_PER_VOTE + 1;
     } finally {
       split.asking.set(false);
     }
   }
 
-  /** A silent member counts as faulty. */
-  private boolean mayGetQuorum(Accusation accusation, AuditFailure supported) {
+  private boolean mayGetQuorum(Split split, Accusation accusation, AuditFailure supported) {
     long epoch = InferenceWindow.fromWords(accusation.getWindow().toByteArray()).epoch();
     Committee committee = context.chain().committee(epoch);
     ByteString words = ByteString.copyFrom(supported.words());
     long votes =
         committee.keys().stream()
             .filter(oracle -> !context.chain().removedKeys().contains(oracle))
-            .flatMap(oracle -> ask(oracle, accusation).stream())
-            .filter(answer -> answer.getWillRerun() || answer.getFailure().getWords().equals(words))
+            .filter(oracle -> maySign(split, oracle, accusation, words))
             .count();
     return votes >= committee.quorum();
   }
 
+  /** A member counts as faulty only after it has missed several calls in a row, over voteS. */
+  private boolean maySign(Split split, Address oracle, Accusation accusation, ByteString failure) {
+    Optional<AccusationAnswer> answer = ask(oracle, accusation);
+    if (answer.isPresent()) {
+      split.silences.remove(oracle);
+      return answer.get().getWillRerun() || answer.get().getFailure().getWords().equals(failure);
+    }
+    long nowS = context.view().nowS();
+    Silence before = split.silences.getOrDefault(oracle, new Silence(nowS, 0));
+    Silence silence = new Silence(before.sinceS(), before.calls() + 1);
+    split.silences.put(oracle, silence);
+    return silence.calls() < MISSED_CALLS_MIN || nowS - silence.sinceS() <= voteS();
+  }
+
+  private long voteS() {
+    return context.market().params().voteS();
+  }
+
+  /** Also empty if the member cannot say yet, as when its chain is behind. */
   private Optional<AccusationAnswer> ask(Address oracle, Accusation accusation) {
     try {
-      return Optional.of(voters.ask(oracle, accusation));
+      return Optional.of(voters.ask(oracle, accusation))
+          .filter(answer -> answer.getWillRerun() || !answer.hasPending());
     } catch (RuntimeException e) {
       LOG.debug("Oracle {} gave no answer about a split vote: {}", oracle, e.getMessage());
       return Optional.empty();

@@ -25,6 +25,7 @@ class SplitVotesTest {
   private AuditCommittee committee;
   private SqliteStore store;
   private SplitVotes splits;
+  private boolean unreachable;
   private AccusationAnswer late =
       AccusationAnswer.newBuilder().setPending("").setWillRerun(true).build();
 
@@ -50,7 +51,7 @@ class SplitVotesTest {
             (oracle, _) ->
                 switch (chain.committee(1).indexOf(oracle)) {
                   case 0, 1 -> vote(AuditFailure.SAMPLED);
-                  case 2 -> late;
+                  case 2 -> askLate();
                   default -> vote(AuditFailure.UNJUDGED);
                 });
     assertThat(isFinalAfterVoteS()).isFalse();
@@ -69,8 +70,19 @@ class SplitVotesTest {
         .build();
   }
 
+  private AccusationAnswer askLate() {
+    if (unreachable) {
+      throw new IllegalStateException("deadline exceeded");
+    }
+    return late;
+  }
+
   private boolean isFinalAfterVoteS() {
-    committee.pass(FakeMarket.PARAMS.voteS() + 1);
+    return isFinalAfter(FakeMarket.PARAMS.voteS() + 1);
+  }
+
+  private boolean isFinalAfter(long seconds) {
+    committee.pass(seconds);
     Accusation accusation =
         Accusation.newBuilder()
             .setWindow(TestDevice.propose(served).getWindow().getWords())
@@ -89,5 +101,27 @@ class SplitVotesTest {
   void itIsGivenUpOnceTheLateOracleHasPassedTheResponse() {
     late = vote(AuditFailure.UNJUDGED);
     assertThat(isFinalAfterVoteS()).isTrue();
+  }
+
+  @Test
+  void lostCallsBetweenAnswersDoNotGiveItUp() {
+    for (int call = 1; call <= 9; call++) {
+      unreachable = call % 3 != 0;
+      assertThat(isFinalAfterVoteS()).isFalse();
+    }
+  }
+
+  @Test
+  void itIsGivenUpOnceEveryCallHasFailedForVoteS() {
+    unreachable = true;
+    assertThat(Stream.generate(() -> isFinalAfter(FakeMarket.PARAMS.voteS() * 2 / 5)).limit(4))
+        .containsExactly(false, false, false, true);
+  }
+
+  @Test
+  void anOracleWhoseChainIsBehindGetsAsLongAsASilentOne() {
+    late = AccusationAnswer.newBuilder().setPending("The window is not committed.").build();
+    assertThat(Stream.generate(this::isFinalAfterVoteS).limit(3))
+        .containsExactly(false, false, true);
   }
 }
