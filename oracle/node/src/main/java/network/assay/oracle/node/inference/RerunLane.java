@@ -14,10 +14,10 @@ import network.assay.contracts.protocol.Bytes32;
 final class RerunLane {
   private final RerunQueue queue = new RerunQueue();
   private final ExecutorService threads;
-  private final Consumer<Bytes32> rerun;
+  private final Consumer<RerunQueue.Entry> rerun;
 
-  /** {@code rerun} takes a leaf, and must not throw. Interrupting the threads ends the lane. */
-  RerunLane(ExecutorService threads, Consumer<Bytes32> rerun) {
+  /** {@code rerun} must not throw. Interrupting the threads ends the lane. */
+  RerunLane(ExecutorService threads, Consumer<RerunQueue.Entry> rerun) {
     this.threads = threads;
     this.rerun = rerun;
   }
@@ -69,7 +69,7 @@ final class RerunLane {
 
   private long timed(Bytes32 leaf) {
     long startNanos = System.nanoTime();
-    rerun.accept(leaf);
+    rerun.accept(queue.running(leaf));
     return System.nanoTime() - startNanos;
   }
 

@@ -200,6 +200,11 @@ public final class RerunQueue {
     }
   }
 
+  /** The entry of a re-run that was taken and is not finished. */
+  synchronized Entry running(Bytes32 leaf) {
+    return Objects.requireNonNull(unfinished.get(leaf));
+  }
+
   public synchronized void finish(Turn turn, long tookNanos) {
     Backlog backlog = Objects.requireNonNull(backlogs.get(turn.provider()));
     for (Bytes32 leaf : turn.leaves()) {

@@ -112,22 +112,26 @@ final class Reruns implements AutoCloseable {
     return failures;
   }
 
-  private void tryRerun(Bytes32 leaf) {
+  private void tryRerun(RerunQueue.Entry entry) {
     try {
-      rerun(leaf);
+      rerun(entry);
     } catch (RuntimeException e) {
       LOG.warn("An audit could not be completed and will be retried: {}", e.getMessage());
     }
   }
 
-  private void rerun(Bytes32 leaf) {
+  private void rerun(RerunQueue.Entry entry) {
+    Bytes32 leaf = entry.leaf();
     if (closed || !isPending(leaf)) {
       return;
     }
     Opening opening = openings.load(leaf).orElseThrow();
     SupervisedAuditor auditor = context.auditor(opening.claim().session().model());
     long startNanos = System.nanoTime();
-    Optional<Assessment> found = auditor.attempt(opening.signed());
+    Optional<Assessment> found =
+        entry.isCommitted()
+            ? auditor.attempt(opening.signed())
+            : auditor.attemptUncommitted(opening.signed());
     // A shutdown may have made the re-run inconclusive. Whoever waits requests it again.
     if (!closed && found.isPresent()) {
       context.metrics().took("inference_audit_seconds", System.nanoTime() - startNanos);

@@ -84,6 +84,16 @@ public final class SupervisedAuditor implements Auditor, NextTokens.Source {
     return found;
   }
 
+  /**
+   * Only the first attempt, which shares the engine. A response costs nothing before its commit, so
+   * it must not make other audits wait.
+   */
+  Optional<Assessment> attemptUncommitted(SignedAnswer signed) {
+    return inconclusiveRuns.containsKey(signed.response().leaf())
+        ? Optional.empty()
+        : attempt(signed);
+  }
+
   /** A less precise answer is only refunded, so it must not hide a wrong discount. */
   private Assessment auditWhole(SignedAnswer signed) {
     Assessment found = auditor.assess(signed.call(), signed.answer());

@@ -31,10 +31,10 @@ class RerunLaneTest {
   private final RerunLane lane =
       new RerunLane(
           threads,
-          leaf -> {
-            running.add(leaf);
+          entry -> {
+            running.add(entry.leaf());
             ends.acquireUninterruptibly();
-            running.remove(leaf);
+            running.remove(entry.leaf());
           });
 
   @AfterEach

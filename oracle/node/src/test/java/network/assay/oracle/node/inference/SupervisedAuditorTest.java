@@ -160,4 +160,15 @@ class SupervisedAuditorTest {
     engine.model.gate.countDown();
     assertThat(repeated.join().orElseThrow().holds()).isTrue();
   }
+
+  @Test
+  void anAuditIsRepeatedOnlyAfterItsCommit() {
+    SignedAnswer forged = device.serve(FORGED_AND_FATAL).signed();
+    for (int request = 0; request < 10; request++) {
+      engine.model.down = false;
+      assertThat(auditor.attemptUncommitted(forged)).isEmpty();
+    }
+    assertThat(engine.crashes).isOne();
+    assertThat(verdictOf(forged)).isInstanceOf(Finding.Rejected.class);
+  }
 }
