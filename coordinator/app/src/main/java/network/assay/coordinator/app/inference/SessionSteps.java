@@ -165,6 +165,11 @@ record SessionSteps(
       store.refuse(session.id(), session.refusal(), refundableAt);
       return;
     }
+    // Anyone can submit a transfer that has failed here, until its signature expires.
+    long signatureEndS = refundableAt + ForwardedPayments.SIGNATURE_S;
+    boolean mayStillArrive =
+        session.purchase().filter(purchase -> purchase.transaction().isEmpty()).isPresent()
+            && chain.nowS() < signatureEndS;
     if (forward(session).isPresent()) {
       return;
     }
@@ -172,7 +177,7 @@ record SessionSteps(
         || deposited(session).signum() == 0
         || chain.refundDeposit(session.id(), session.terms().consumer(), refundableAt)
             instanceof Sender.Included) {
-      store.refuse(session.id(), session.refusal(), null);
+      store.refuse(session.id(), session.refusal(), mayStillArrive ? signatureEndS : null);
     }
   }
 }

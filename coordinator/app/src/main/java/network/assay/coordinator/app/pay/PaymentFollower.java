@@ -262,14 +262,22 @@ public final class PaymentFollower {
         .toList();
   }
 
-  private void giveBack(Payment payment) {
-    boolean transferOwed =
+  /** Anyone can submit a transfer that has failed here, until its signature expires. */
+  private boolean mayStillArrive(Payment payment) {
+    String transfer =
         database
             .transaction(tx -> Outbox.end(tx, PaymentService.key(payment.orderHash())))
-            .filter(end -> end.state().equals("DUE"))
-            .isPresent();
-    if (transferOwed) {
-      return; // its own time ends before this, so it ends soon
+            .map(Outbox.End::state)
+            .orElse("DONE");
+    if (transfer.equals("FAILED") && payment.state() != State.ORDERED) {
+      return chain.nowS() <= payment.refundableAt() + ForwardedPayments.SIGNATURE_S;
+    }
+    return transfer.equals("DUE");
+  }
+
+  private void giveBack(Payment payment) {
+    if (mayStillArrive(payment)) {
+      return;
     }
     if (forwards(payment, "forward-late/")) {
       return;

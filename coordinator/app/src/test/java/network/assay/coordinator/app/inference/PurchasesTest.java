@@ -442,7 +442,27 @@ class PurchasesTest extends X402Test {
     rig.market.time.addAndGet(100);
     rig.market.execute(transferOf(payment));
     rig.module.keeper().advance(claimed).join();
+    awaitForwardedRefund(sessionOf(quote, wallet.address()));
+    assertThat(rig.market.transactions(claimed)).isEmpty();
+  }
+
+  @Test
+  void aTransferThatFailedAndArrivesLateIsRefunded() {
+    JsonNode quote = keylessQuote();
     Bytes32 session = sessionOf(quote, wallet.address());
+    rig.market.time.addAndGet(150);
+    String payment = sign(quote, wallet, 1);
+    rig.market.emptiedBeforeMining.add(wallet.address());
+    rig.send(keyless(X402.SIGNATURE, payment)).assertError(409, "INSUFFICIENT_FUNDS");
+
+    rig.market.time.addAndGet(100);
+    rig.module.keeper().advance(session).join();
+    rig.market.balances.put(wallet.address(), WALLET);
+    rig.market.execute(transferOf(payment));
+    awaitForwardedRefund(session);
+  }
+
+  private void awaitForwardedRefund(Bytes32 session) {
     await("the refund")
         .atMost(TIMEOUT)
         .until(() -> {
@@ -451,7 +471,6 @@ class PurchasesTest extends X402Test {
           return rig.market.transactions(session).equals(List.of("forward", "refund"));
         });
     assertThat(rig.market.tokenBalance(wallet.address())).isEqualTo(WALLET);
-    assertThat(rig.market.transactions(claimed)).isEmpty();
   }
 
   @Test

@@ -37,6 +37,8 @@ import network.assay.coordinator.pay.X402;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.ResponseEntity;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -196,8 +198,11 @@ class PaidOnceTest {
     assertThat(owed()).hasSize(1);
   }
 
-  @Test
-  void aSecondPayersLateTransferIsForwardedOnlyToItsOwnDepositAddress() {
+  /** The first payer's transfer fails, and the second finds the price taken. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRefusedPayersLateTransferIsForwardedOnlyToItsOwnDepositAddress(boolean isFirst) {
+    Address late = (isFirst ? TestParties.key(8) : TestParties.CONSUMER).address();
     var keyless =
         new PaidRequests.Asked(
             "/v1/embeddings",
@@ -219,8 +224,7 @@ class PaidOnceTest {
     chain.nowS += 250;
     follower.step();
     chain.balances.put(price.payTo(), price.amount());
-    chain.transfers.add(
-        new FakeChain.Transfer(TestParties.CONSUMER.address(), price.payTo(), price.amount()));
+    chain.transfers.add(new FakeChain.Transfer(late, price.payTo(), price.amount()));
     chain.nowS += 120;
     follower.step();
 
@@ -228,7 +232,7 @@ class PaidOnceTest {
         database
             .jdbc()
             .sql("SELECT order_hash FROM payments WHERE payer = ?")
-            .param(TestParties.CONSUMER.address().toArray())
+            .param(late.toArray())
             .query((row, _) -> Bytes32.of(row.getBytes(1)))
             .single();
     assertThat(owed()).extracting(Outbox.Entry::key).containsExactly("forward-late/" + order.hex());
