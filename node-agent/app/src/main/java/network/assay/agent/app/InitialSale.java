@@ -87,21 +87,19 @@ final class InitialSale {
       List<ListedModel> listed = new ModelCatalog(contracts).listed();
       List<Object> entries = models.stream().distinct().map(name -> entry(name, listed)).toList();
       return Optional.of(
-          new Sale(
-              new TreeMap<>(
-                  Map.of(
-                      "models",
-                      entries,
-                      "inputPrice",
-                      input.toString(),
-                      "cachedPrice",
-                      cached.toString(),
-                      "outputPrice",
-                      output.toString(),
-                      "spareOracles",
-                      1)),
-              contracts.inference().params().bond()));
+          new Sale(section(entries, input, cached, output), contracts.inference().params().bond()));
     }
+  }
+
+  static Map<String, Object> section(
+      List<Object> entries, BigInteger input, BigInteger cached, BigInteger output) {
+    Map<String, Object> section = new TreeMap<>();
+    section.put("models", entries);
+    section.put("inputPrice", input.toString());
+    section.put("cachedPrice", cached.toString());
+    section.put("outputPrice", output.toString());
+    section.put("spareOracles", 1);
+    return section;
   }
 
   private Object entry(String name, List<ListedModel> listed) {
