@@ -27,7 +27,6 @@ final class SplitVotes {
   private static final Logger LOG = LoggerFactory.getLogger(SplitVotes.class);
 
   private static final int REVIEWS_PER_VOTE = 4;
-  private static final int MISSED_CALLS_MIN = 3;
 
   private final AuditContext context;
   private final Ballot.Voters voters;
@@ -36,7 +35,7 @@ final class SplitVotes {
 
   private static final class Split {
     final AtomicBoolean asking = new AtomicBoolean();
-    final Map<Address, Silence> silences = new ConcurrentHashMap<>();
+    final Map<Address, Long> silentSinceS = new ConcurrentHashMap<>();
     final long sinceS;
     volatile long nextReviewS;
 
@@ -47,9 +46,6 @@ final class SplitVotes {
       this.sinceS = sinceS;
     }
   }
-
-  /** A member's unanswered calls in a row, and the time of the first. */
-  private record Silence(long sinceS, int calls) {}
 
   SplitVotes(AuditContext context, Ballot.Voters voters) {
     this.context = context;
@@ -97,18 +93,15 @@ final class SplitVotes {
     return votes >= committee.quorum();
   }
 
-  /** A member counts as faulty only after it has missed several calls in a row, over voteS. */
+  /** A member counts as faulty only after it has missed every call for more than voteS. */
   private boolean maySign(Split split, Address oracle, Accusation accusation, ByteString failure) {
     Optional<AccusationAnswer> answer = ask(oracle, accusation);
     if (answer.isPresent()) {
-      split.silences.remove(oracle);
+      split.silentSinceS.remove(oracle);
       return answer.get().getWillRerun() || answer.get().getFailure().getWords().equals(failure);
     }
     long nowS = context.view().nowS();
-    Silence before = split.silences.getOrDefault(oracle, new Silence(nowS, 0));
-    Silence silence = new Silence(before.sinceS(), before.calls() + 1);
-    split.silences.put(oracle, silence);
-    return silence.calls() < MISSED_CALLS_MIN || nowS - silence.sinceS() <= voteS();
+    return nowS - split.silentSinceS.computeIfAbsent(oracle, _ -> nowS) <= voteS();
   }
 
   private long voteS() {

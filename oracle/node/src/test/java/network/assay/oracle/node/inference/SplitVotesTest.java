@@ -107,7 +107,7 @@ class SplitVotesTest {
   void lostCallsBetweenAnswersDoNotGiveItUp() {
     for (int call = 1; call <= 9; call++) {
       unreachable = call % 3 != 0;
-      assertThat(isFinalAfterVoteS()).isFalse();
+      assertThat(isFinalAfter(FakeMarket.PARAMS.voteS() * 3 / 5)).isFalse();
     }
   }
 
@@ -121,7 +121,6 @@ class SplitVotesTest {
   @Test
   void anOracleWhoseChainIsBehindGetsAsLongAsASilentOne() {
     late = AccusationAnswer.newBuilder().setPending("The window is not committed.").build();
-    assertThat(Stream.generate(this::isFinalAfterVoteS).limit(3))
-        .containsExactly(false, false, true);
+    assertThat(Stream.generate(this::isFinalAfterVoteS).limit(2)).containsExactly(false, true);
   }
 }
