@@ -50,6 +50,8 @@ if [[ $1 == deep ]]; then
   has iperf3 || packages+=(iperf3)
   # Ordinary containers and rentals run on a Debian image.
   [[ -x /usr/sbin/debootstrap ]] || packages+=(debootstrap)
+  # The sandbox also runs in a chroot with Debian 13.
+  has mmdebstrap || packages+=(mmdebstrap)
   # A container job trains a model with real PyTorch.
   [[ -d /usr/lib/python3/dist-packages/torch ]] || packages+=(python3-torch python3-numpy)
 fi

@@ -28,6 +28,10 @@ export const SHARDS = {
   vllm: { about: "a real vLLM server on the CPU", classes: /\.vllm\.|\.(Tuned)?CheckpointsTest/ },
   clients: { about: "coding agents and agent frameworks", classes: /\.OtherClientsTest/ },
   programs: { about: "fine-tuning with PyTorch, and rendering with Blender", classes: /ProgramsTest/ },
+  hosts: {
+    about: "GPU containers and rentals, here and in a Debian 13 chroot",
+    classes: /\.container\.(Debian13|GpuHost|RentalHost)Test/,
+  },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };
