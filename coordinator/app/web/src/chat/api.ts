@@ -31,7 +31,7 @@ export type AuditState = "pending" | "not_sampled" | "passed" | "failed" | "inco
 export interface Receipt {
   response: string;
   responseSignature: string;
-  audit: { state: AuditState };
+  audit: { state: AuditState; unrefunded?: boolean };
 }
 
 export interface Result {

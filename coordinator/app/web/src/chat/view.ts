@@ -37,7 +37,9 @@ function facts(turn: Turn): HTMLElement[] {
   if (!turn.receipt) return notes;
   const { inputTokens, outputTokens } = INFERENCE_RESPONSE.parse(turn.receipt.response);
   const cost = make("span", { class: "cost" }, `${dollars(costOf(turn.receipt))} for ${inputTokens} input and ${outputTokens} output tokens`);
-  return [...notes, tag(...(AUDIT_WORDS[turn.receipt.audit.state] ?? AUDIT_WORDS.pending)), cost, receiptLink(turn, turn.receipt)];
+  const { state, unrefunded } = turn.receipt.audit;
+  const audit = unrefunded ? tag("bad", "Audited: it failed, but was not refunded") : tag(...(AUDIT_WORDS[state] ?? AUDIT_WORDS.pending));
+  return [...notes, audit, cost, receiptLink(turn, turn.receipt)];
 }
 
 /** Adds or updates a turn, and returns the element of its answer. */

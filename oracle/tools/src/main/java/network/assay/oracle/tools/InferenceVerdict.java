@@ -45,6 +45,7 @@ final class InferenceVerdict {
   private ReducedSetups reduced = ReducedSetups.NONE;
   private final List<Check> checks = new ArrayList<>();
   private Optional<String> doubt = Optional.empty();
+  private boolean refunded;
 
   /** The state that signatures or the chain prove; empty where they prove no audit. */
   private Optional<AuditState> audit = Optional.empty();
@@ -140,7 +141,7 @@ final class InferenceVerdict {
       doubt = Optional.of("The receipt reports a failed audit. Confirm it with --rpc URL.");
     } else if (!auditors().isEmpty() && book.firstCommitteeKeys().containsAll(auditors())) {
       checks.add(new Check("oracles", true, ""));
-      audit = signedOutcome();
+      takeSignedOutcome(book.firstCommitteeKeys().size());
     } else {
       doubt =
           Optional.of(
@@ -167,10 +168,14 @@ final class InferenceVerdict {
     rulesOut = facts.rulesOut().filter(_ -> receipt.audit().ratios().isEmpty());
     limits = facts.model().flatMap(RatioLimits::of);
     reduced = facts.model().map(ReducedSetups::of).orElse(ReducedSetups.NONE);
-    audit = facts.failed() ? Optional.of(AuditState.FAILED) : signedOutcome();
-    if (facts.failed()) {
+    refunded = facts.failed();
+    if (refunded) {
+      audit = Optional.of(AuditState.FAILED);
       checks.add(new Check("audit", false, cause(facts.failure())));
-    } else if (receipt.audit().state() == AuditState.FAILED) {
+      return;
+    }
+    takeSignedOutcome(facts.oracles().size());
+    if (failedCheck().isEmpty() && receipt.audit().state() == AuditState.FAILED) {
       checks.add(new Check("audit", false, "The chain has no failure for this request."));
     }
   }
@@ -207,6 +212,22 @@ final class InferenceVerdict {
     reading.rulesOut().ifPresent(text -> out.put("rulesOut", text));
     out.put("meaning", reading.describe());
     return out;
+  }
+
+  /** More than f signed failures include an honest oracle's. */
+  private void takeSignedOutcome(int members) {
+    long failures =
+        receipt.audit().results().stream()
+            .filter(result -> result.message().outcome() == AuditResult.FAILED)
+            .flatMap(result -> InferenceReceiptCheck.auditor(receipt.domain(), result).stream())
+            .distinct()
+            .count();
+    if (failures > (members - 1) / 3) {
+      audit = Optional.of(AuditState.FAILED);
+      checks.add(new Check("audit", false, failures + " oracles signed that the response failed."));
+    } else {
+      audit = signedOutcome();
+    }
   }
 
   /** A failure that a single oracle signed proves nothing until the chain has applied it. */
@@ -252,7 +273,10 @@ final class InferenceVerdict {
     return switch (audit.get()) {
       case PASSED ->
           "AUDITED: it passed the re-run by " + auditors().size() + " of the committee's oracles.";
-      case FAILED -> "AUDITED: it FAILED, and its price was refunded.";
+      case FAILED ->
+          refunded
+              ? "AUDITED: it FAILED, and its price was refunded."
+              : "AUDITED: it FAILED, but no refund is confirmed.";
       default -> "AUDITED: the re-run gave no clear result.";
     };
   }

@@ -244,4 +244,27 @@ class InferenceVerdictTest {
     assertThat(receipt(InferenceRules.FULL.flags()).toTree().path("tier").asString())
         .isEqualTo("full");
   }
+
+  @Test
+  void failuresOfMoreThanFOraclesRejectAReceiptWithoutARefund() {
+    var result = new AuditResult(PENDING.id(), Bytes32.ZERO, AuditResult.FAILED);
+    var first = new SignedMessage<>(result, result.sign(DOMAIN, ORACLE));
+    var second = new SignedMessage<>(result, result.sign(DOMAIN, SIGNER));
+
+    assertThat(beforeFourOracles(List.of(first, first)))
+        .containsEntry("auditResult", "inconclusive");
+    assertThat(beforeFourOracles(List.of(first, second)))
+        .containsEntry("auditResult", "failed")
+        .containsEntry("accepted", false);
+  }
+
+  private static Map<String, Object> beforeFourOracles(List<SignedMessage<AuditResult>> results) {
+    List<Address> oracles = List.of(ORACLE.address(), SIGNER.address(), DEVICE.address(), MARKET);
+    var facts = new ChainFacts(true, oracles, 0, Optional.empty());
+    return InferenceVerdict.of(
+            PENDING.withAudit(new Audit(AuditState.INCONCLUSIVE, results)),
+            Optional.of(book(MARKET)),
+            Optional.of(_ -> facts))
+        .toJson();
+  }
 }

@@ -65,11 +65,13 @@ public record InferenceReceipt(
    * The state of the audit, and the results that oracles signed.
    *
    * @param ratios measured by those of these oracles that use a reference server
+   * @param unrefunded whether f+1 oracles signed a failure that the chain never applied
    */
   public record Audit(
       AuditState state,
       List<SignedMessage<AuditResult>> results,
-      List<SignedMessage<AuditRatio>> ratios) {
+      List<SignedMessage<AuditRatio>> ratios,
+      boolean unrefunded) {
     public static final Audit PENDING = new Audit(AuditState.PENDING, List.of());
     public static final int RESULTS_MAX = Committee.SIZE_MAX;
 
@@ -80,6 +82,18 @@ public record InferenceReceipt(
 
     public Audit(AuditState state, List<SignedMessage<AuditResult>> results) {
       this(state, results, List.of());
+    }
+
+    public Audit(
+        AuditState state,
+        List<SignedMessage<AuditResult>> results,
+        List<SignedMessage<AuditRatio>> ratios) {
+      this(state, results, ratios, false);
+    }
+
+    /** Whether the audit failed, and the consumer got the price back. */
+    public boolean isRefunded() {
+      return state == AuditState.FAILED && !unrefunded;
     }
 
     /** The ratio that proves the least about the provider's precision. */

@@ -136,6 +136,9 @@ final class InferenceReceiptJson {
 
   private static void writeAudit(Audit audit, ObjectNode out) {
     out.put("state", audit.state().jsonName()).put("audited", audit.state().audited());
+    if (audit.unrefunded()) {
+      out.put("unrefunded", true);
+    }
     ArrayNode results = out.putArray("results");
     for (SignedMessage<AuditResult> result : audit.results()) {
       results
@@ -231,7 +234,8 @@ final class InferenceReceiptJson {
         readSigned(in.path("results"), "result", AuditResult::fromWords),
         in.has("ratios")
             ? readSigned(in.path("ratios"), "ratio", AuditRatio::fromWords)
-            : List.of());
+            : List.of(),
+        in.path("unrefunded").booleanValue(false));
   }
 
   private static <T extends TypedStruct> List<SignedMessage<T>> readSigned(

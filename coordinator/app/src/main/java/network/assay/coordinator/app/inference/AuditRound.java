@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Derives the audit states of a batch of receipts from one query to each oracle and from the chain.
  *
- * <p>Up to f oracles may lie. So {@code failed} comes from the chain alone, a response's window
- * needs f+1 oracles, and {@code not_sampled} follows from the seeds that the window committed to.
+ * <p>Up to f oracles may lie. So {@code failed} needs the chain or f+1 signatures, a response's
+ * window needs f+1 oracles, and {@code not_sampled} follows from the seeds that the window
+ * committed to.
  */
 final class AuditRound {
   private static final Logger LOG = LoggerFactory.getLogger(AuditRound.class);
@@ -169,12 +170,32 @@ final class AuditRound {
     if (suspect && chain.failed(receipt.id())) {
       return settled(AuditState.FAILED, results);
     }
-    boolean holdOver = window.isHoldOver(nowS);
-    if (!holdOver
-        && (tracked.complained()
-            || (has(results, AuditResult.FAILED)
-                && !RequestedAudits.isPassed(results, committee)))) {
+    return withoutRefund(tracked, window, selection, results, committee);
+  }
+
+  private Outcome withoutRefund(
+      Tracked tracked,
+      CommittedWindow window,
+      Selection selection,
+      List<SignedMessage<AuditResult>> results,
+      Committee committee) {
+
+    boolean requested = tracked.receipt().request().message().auditRequested();
+    boolean confirmed = RequestedAudits.isPassed(results, committee);
+    boolean disputed = !confirmed && has(results, AuditResult.FAILED);
+    boolean awaitsPasses = requested && !confirmed && has(results, AuditResult.PASSED);
+    boolean open = tracked.complained() || disputed || awaitsPasses;
+    boolean awaitsRerun = selection == Selection.SELECTED && !has(results, AuditResult.PASSED);
+    boolean holdOver = open || awaitsRerun ? areAuditsOver(window) : window.isHoldOver(nowS);
+    if (!holdOver && open) {
       return new Outcome(new Audit(AuditState.PENDING, results), Optional.of(nowS));
+    }
+    // Oracles ration the gas for small refunds.
+    if (RequestedAudits.isFailed(results, committee)) {
+      return new Outcome(new Audit(AuditState.FAILED, results, List.of(), true), Optional.empty());
+    }
+    if (requested && disputed) {
+      return settled(AuditState.INCONCLUSIVE, results);
     }
     AuditState state = state(selection, results, holdOver);
     if (holdOver || state == AuditState.NOT_SAMPLED) {
@@ -182,6 +203,11 @@ final class AuditRound {
     }
     long dueS = state == AuditState.PASSED ? window.onChain().holdUntil() + 1 : nowS;
     return new Outcome(new Audit(state, results), Optional.of(dueS));
+  }
+
+  /** With clearance, slow re-runs and votes go on after the hold, until the pay is released. */
+  private boolean areAuditsOver(CommittedWindow window) {
+    return window.isHoldOver(chain.terms().params().clears() ? nowS - GIVE_UP_S : nowS);
   }
 
   private static AuditState state(

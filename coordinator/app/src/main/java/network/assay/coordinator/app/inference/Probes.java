@@ -2,14 +2,17 @@ package network.assay.coordinator.app.inference;
 
 import java.math.BigInteger;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
@@ -34,7 +37,6 @@ final class Probes {
 
   private static final long FUNDS_AGE_MAX_MS = 60_000;
 
-  private static final int RESULT_POLLS = 300;
   private static final int UNANSWERED_MAX = 2;
 
   private final InferenceModule module;
@@ -43,8 +45,16 @@ final class Probes {
   private final LongSupplier clockMs;
   private final SecureRandom random = new SecureRandom();
 
-  /** How many probes each suspected offer has had. */
-  private final Map<Router.Target, Integer> suspected = new ConcurrentHashMap<>();
+  /** The probes of one offer since it last passed. */
+  private static final class Suspicion {
+    final AtomicInteger bought = new AtomicInteger();
+    final AtomicInteger unanswered = new AtomicInteger();
+
+    /** The request ids of answered probes without a verdict, by their number. */
+    final NavigableMap<Integer, Bytes32> undecided = new ConcurrentSkipListMap<>();
+  }
+
+  private final Map<Router.Target, Suspicion> suspected = new ConcurrentHashMap<>();
 
   private final Map<Router.Target, Long> notBeforeS = new ConcurrentHashMap<>();
 
@@ -88,7 +98,7 @@ final class Probes {
 
   void suspect(Router.Target offer) {
     if (chain.terms().params().clears()) {
-      suspected.putIfAbsent(offer, 0);
+      suspected.putIfAbsent(offer, new Suspicion());
     }
   }
 
@@ -102,30 +112,18 @@ final class Probes {
     }
     long nowS = chain.nowS();
     notBeforeS.values().removeIf(atS -> atS <= nowS);
-    for (Router.Target offer : suspected.keySet()) {
-      long pauseS = chain.terms().params().holdS() << suspected.getOrDefault(offer, 0);
+    suspected.forEach((offer, suspicion) -> {
+      executor.execute(() -> readVerdicts(offer, suspicion));
+      long pauseS = chain.terms().params().holdS() << suspicion.bought.get();
       if (notBeforeS.putIfAbsent(offer, nowS + pauseS) == null) {
-        executor.execute(() -> probe(offer));
+        executor.execute(() -> probe(offer, suspicion));
       }
-    }
+    });
   }
 
-  private void probe(Router.Target offer) {
+  private void probe(Router.Target offer, Suspicion suspicion) {
     try {
-      buy(offer)
-          .flatMap(this::outcome)
-          .ifPresent(outcome -> {
-            boolean passed = outcome == AuditResult.PASSED;
-            LOG.info(
-                "Device {} {} a probe of model {}.",
-                offer.device(),
-                passed ? "passed" : "failed",
-                offer.model());
-            module.offers().setPaused(offer, !passed);
-            if (passed) {
-              suspected.remove(offer);
-            }
-          });
+      buy(offer, suspicion);
     } catch (RuntimeException e) {
       LOG.warn(
           "Device {} failed an audit, and cannot be probed now: {}",
@@ -134,42 +132,79 @@ final class Probes {
     }
   }
 
-  private Optional<InferenceReceipt> buy(Router.Target offer) {
+  private void buy(Router.Target offer, Suspicion suspicion) {
     DeviceOffer terms = module.offers().link(offer.device()).offers().get(offer.model());
     ModelDirectory.Loaded model = module.models().loaded(offer.model()).orElseThrow();
     Optional<byte[]> body =
         model.workload().probe(model.listed().manifest().name(), random.nextInt(Integer.MAX_VALUE));
     if (terms == null || body.isEmpty()) {
-      return Optional.empty();
+      return;
     }
     TokenPrices prices = terms.terms().prices();
     BigInteger budget =
         chain.terms().cost(prices, model.codec().usageMax(body.get()), true).min(COST_MAX);
     try (OwnRequests.Session session = own.open(terms.terms(), budget)) {
-      if (suspected.merge(offer, 1, Integer::sum) > UNANSWERED_MAX) {
-        module.offers().setPaused(offer, true);
-      }
-      return Optional.of(
+      int number = suspicion.bought.incrementAndGet();
+      // Counted first, because a device can keep a request open.
+      countUnanswered(offer, suspicion);
+      InferenceReceipt receipt =
           session
               .request(body.get(), InferenceRequest.AUDIT | terms.rules().flags(), () -> false)
-              .receipt());
+              .receipt();
+      suspicion.unanswered.decrementAndGet();
+      suspicion.undecided.put(number, receipt.id());
     }
   }
 
-  /** Waits until f+1 oracles agree that the response passed or failed. */
+  /** An offer that has just passed is not probed again, so nothing would end its pause. */
+  private synchronized void countUnanswered(Router.Target offer, Suspicion suspicion) {
+    if (suspicion.unanswered.incrementAndGet() > UNANSWERED_MAX
+        && suspicion.equals(suspected.get(offer))) {
+      module.offers().setPaused(offer, true);
+    }
+  }
+
+  /** A reference server can take hours, so a verdict has no deadline. The newest probe counts. */
+  private void readVerdicts(Router.Target offer, Suspicion suspicion) {
+    try {
+      suspicion
+          .undecided
+          .descendingMap()
+          .forEach((number, request) ->
+              module
+                  .receipts()
+                  .find(request)
+                  .flatMap(this::outcome)
+                  .ifPresent(outcome -> apply(offer, suspicion, number, outcome)));
+    } catch (RuntimeException e) {
+      LOG.debug("The probes of device {} cannot be read now: {}", offer.device(), e.getMessage());
+    }
+  }
+
+  private synchronized void apply(
+      Router.Target offer, Suspicion suspicion, int number, int outcome) {
+    if (!suspicion.undecided.containsKey(number) || !suspicion.equals(suspected.get(offer))) {
+      return;
+    }
+    suspicion.undecided.headMap(number, true).clear();
+    boolean passed = outcome == AuditResult.PASSED;
+    LOG.info(
+        "Device {} {} a probe of model {}.",
+        offer.device(),
+        passed ? "passed" : "failed",
+        offer.model());
+    module.offers().setPaused(offer, !passed);
+    if (passed) {
+      suspected.remove(offer);
+    }
+  }
+
+  /** Empty until f+1 oracles agree that the response failed or passed. */
   private Optional<Integer> outcome(InferenceReceipt receipt) {
     int f =
         chain.committee(module.sessions().get(receipt.request().message().session()).epoch()).f();
-    for (int poll = 0; poll < RESULT_POLLS && Futures.pause(Duration.ofSeconds(1)); poll++) {
-      var results = module.receipts().get(receipt.id()).audit().results();
-      Optional<Integer> agreed =
-          Stream.of(AuditResult.PASSED, AuditResult.FAILED)
-              .filter(outcome -> RequestedAudits.count(results, outcome) > f)
-              .findFirst();
-      if (agreed.isPresent()) {
-        return agreed;
-      }
-    }
-    return Optional.empty();
+    return Stream.of(AuditResult.FAILED, AuditResult.PASSED)
+        .filter(outcome -> RequestedAudits.count(receipt.audit().results(), outcome) > f)
+        .findFirst();
   }
 }

@@ -130,7 +130,9 @@ final class ReceiptStore {
     return jdbc.sql(
             """
             SELECT COALESCE(SUM(cost), 0) FROM inference_receipts
-            WHERE session = ? AND audit_state NOT IN ('FAILED', 'UNCLAIMED')
+            WHERE session = ? AND CASE audit_state
+              WHEN 'FAILED' THEN convert_from(receipt, 'UTF8')::jsonb @> '{"audit": {"unrefunded": true}}'
+              ELSE audit_state <> 'UNCLAIMED' END
             """)
         .param(session.toArray())
         .query(BigDecimal.class)

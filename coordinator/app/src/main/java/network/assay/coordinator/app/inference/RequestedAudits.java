@@ -108,7 +108,11 @@ final class RequestedAudits {
   }
 
   static boolean isPassed(List<SignedMessage<AuditResult>> results, Committee committee) {
-    return count(results, AuditResult.PASSED) > committee.f();
+    return count(results, AuditResult.PASSED) > committee.f() && !isFailed(results, committee);
+  }
+
+  static boolean isFailed(List<SignedMessage<AuditResult>> results, Committee committee) {
+    return count(results, AuditResult.FAILED) > committee.f();
   }
 
   static long count(List<SignedMessage<AuditResult>> results, int outcome) {

@@ -49,6 +49,6 @@ final class SignedRatios {
           .ifPresent(oracle -> byOracle.putIfAbsent(oracle, ratio));
     }
     return new InferenceReceipt.Audit(
-        audit.state(), audit.results(), List.copyOf(byOracle.values()));
+        audit.state(), audit.results(), List.copyOf(byOracle.values()), audit.unrefunded());
   }
 }

@@ -131,6 +131,11 @@ final class EchoWorkload implements Workload, RequestCodec {
   }
 
   @Override
+  public Optional<byte[]> probe(String model, int seed) {
+    return Optional.of(body("probe " + seed, false));
+  }
+
+  @Override
   public Importer importer() {
     throw new AssertionError("A coordinator imports no model.");
   }

@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.coordinator.app.inference.InferenceRig.Buyer;
@@ -246,5 +247,34 @@ class ReceiptsTest extends RigTest {
     assertThat(
             InferenceReceiptCheck.problems(rig.module.receipts().get(claimed.message().request())))
         .isEmpty();
+  }
+
+  @Test
+  void twoSignedFailuresOutweighPassesAlsoWithoutARefund() {
+    InferenceReceipt receipt = buyer.ask("hello").receipt();
+    certifyAndCommit(receipt, EMPTY_RESERVE);
+    rig.oracles.subList(0, 2).forEach(oracle -> oracle.audit(receipt, AuditResult.PASSED));
+    rig.oracles.subList(2, 4).forEach(oracle -> oracle.audit(receipt, AuditResult.FAILED));
+    rig.oracles.getLast().measure(receipt, 3_000);
+    assertThat(read(receipt).state()).isEqualTo(AuditState.PENDING);
+
+    endHold();
+
+    assertThat(read(receipt).state()).isEqualTo(AuditState.FAILED);
+    assertThat(read(receipt).isRefunded()).isFalse();
+    assertThat(buyer.view().path("spent").asString()).isEqualTo(receipt.cost().toString());
+  }
+
+  @Test
+  void oneOracleCannotPassARequestedAuditThatAnotherFails() {
+    InferenceReceipt receipt = buyer.send(buyer.request("hello", InferenceRequest.AUDIT)).receipt();
+    certifyAndCommit(receipt, EMPTY_RESERVE);
+    liar.audit(receipt, AuditResult.PASSED);
+    assertThat(read(receipt).state()).isEqualTo(AuditState.PENDING);
+
+    rig.oracles.get(1).audit(receipt, AuditResult.FAILED);
+    endHold();
+
+    assertThat(read(receipt).state()).isEqualTo(AuditState.INCONCLUSIVE);
   }
 }

@@ -5,15 +5,19 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import network.assay.agent.app.link.Wire;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Signed;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.SignedMessage;
 import network.assay.contracts.protocol.inference.WindowAck;
 import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.AuditQuery;
+import network.assay.contracts.wire.AuditStates;
 import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.FailedAudits;
 import network.assay.contracts.wire.FailureQuery;
@@ -56,6 +60,15 @@ final class AuditOracles {
     FailureQuery query =
         FailureQuery.newBuilder().setDevice(ByteString.copyFrom(device.toArray())).build();
     return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.listFailures(query));
+  }
+
+  AuditStates audits(Committee committee, Address oracle, Set<Bytes32> requests)
+      throws PortException {
+    AuditQuery query =
+        AuditQuery.newBuilder()
+            .addAllRequests(requests.stream().map(id -> ByteString.copyFrom(id.toArray())).toList())
+            .build();
+    return call(committee, oracle, QUERY_TIMEOUT_S, stub -> stub.getAudits(query));
   }
 
   SignedMessage<WindowAck> certify(Committee committee, Address oracle, WindowProposal proposal)

@@ -109,17 +109,19 @@ final class Claims {
         .map(why -> "Sales are paused until a window is certified. " + why);
   }
 
-  /** The weight of a model's responses in windows that an oracle may still sample. */
+  /** The weight of a model's responses in windows that may still become strikes. */
   BigInteger atRisk(Bytes32 model, Function<List<ServedResponse>, BigInteger> weigh) {
-    return context.journal().windows().stream()
+    Exposure exposure = new Exposure();
+    context.journal().windows().stream()
         .filter(window -> window.model().equals(model))
         .map(window -> window.digest(context.domain()))
-        .map(id ->
+        .forEach(id ->
             Optional.ofNullable(running.get(id))
                 .flatMap(WindowClaim::openings)
-                .map(openings -> openings.atRisk(weigh))
-                .orElseGet(() -> weigh.apply(context.journal().responses(id))))
-        .reduce(BigInteger.ZERO, BigInteger::add);
+                .ifPresentOrElse(
+                    openings -> openings.addRisk(exposure, weigh),
+                    () -> exposure.add(weigh.apply(context.journal().responses(id)))));
+    return exposure.total();
   }
 
   int count() {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,17 +42,19 @@ final class Openings {
   /** A tenth is over three times the share that all certifiers together are expected to sample. */
   private static final BigInteger SILENT_PARTS = BigInteger.TEN;
 
-  /** What one oracle has received. Used by one task at a time. */
+  /** What one oracle has received. One task at a time delivers to it. */
   private static final class Recipient {
     final Address oracle;
-    final Set<Bytes32> delivered = new HashSet<>();
+    final SignedPasses passes;
+    final Set<Bytes32> delivered = ConcurrentHashMap.newKeySet();
     final Set<Bytes32> seeds = ConcurrentHashMap.newKeySet();
     final Set<Bytes32> seedsDone = ConcurrentHashMap.newKeySet();
     final AtomicBoolean active = new AtomicBoolean();
     volatile @Nullable Bytes32 unrevealed;
 
-    Recipient(Address oracle, @Nullable Bytes32 seedHash) {
+    Recipient(Address oracle, @Nullable Bytes32 seedHash, SignedPasses passes) {
       this.oracle = oracle;
+      this.passes = passes;
       this.unrevealed = seedHash;
     }
 
@@ -92,7 +93,10 @@ final class Openings {
       Optional<Bytes32> seedHash =
           Optional.ofNullable(acks.get(oracle)).map(ack -> ack.message().seedHash());
       recipients.add(
-          new Recipient(oracle, seedHash.filter(sampling.seedHashes()::contains).orElse(null)));
+          new Recipient(
+              oracle,
+              seedHash.filter(sampling.seedHashes()::contains).orElse(null),
+              new SignedPasses(context, committee, oracle)));
     }
   }
 
@@ -115,28 +119,51 @@ final class Openings {
   }
 
   /**
-   * The weight of the responses that certifiers audit, or still may. A silent certifier's sample is
-   * estimated, because one faulty oracle could otherwise stop the sales of every provider.
+   * Adds the responses that certifiers have drawn at random, or still may. A silent certifier's
+   * sample is estimated, because one faulty oracle could otherwise stop the sales of every
+   * provider.
    */
-  BigInteger atRisk(Function<List<ServedResponse>, BigInteger> weigh) {
-    Map<Bytes32, List<Bytes32>> known = Map.copyOf(selections);
-    BigInteger selected =
-        weigh.apply(
-            known.values().stream()
-                .flatMap(List::stream)
-                .distinct()
-                .flatMap(request -> context.journal().unpaid(request).stream())
-                .toList());
-    if (known.keySet().stream()
-        .map(AuditSampling::seedHash)
-        .toList()
-        .containsAll(sampling.seedHashes())) {
-      return selected;
+  void addRisk(Exposure exposure, Function<List<ServedResponse>, BigInteger> weigh) {
+    Set<Bytes32> seeds = Set.copyOf(selections.keySet());
+    if (!seeds.stream().map(AuditSampling::seedHash).toList().containsAll(sampling.seedHashes())) {
+      BigInteger all = weigh.apply(context.journal().responses(window));
+      if (context.monotonicMs() - startedMs < REVEAL_MS) {
+        exposure.add(all);
+        return;
+      }
+      exposure.add(all.divide(SILENT_PARTS));
     }
-    BigInteger all = weigh.apply(context.journal().responses(window));
-    return context.monotonicMs() - startedMs < REVEAL_MS
-        ? all
-        : selected.add(all.divide(SILENT_PARTS));
+    List<ServedResponse> sampled =
+        seeds.stream()
+            .flatMap(seed -> selections.getOrDefault(seed, List.of()).stream())
+            .distinct()
+            .flatMap(request -> context.journal().unpaid(request).stream())
+            .filter(served -> isSampled(served, seeds))
+            .toList();
+    sampled.forEach(
+        served -> exposure.addSampled(weigh.apply(List.of(served)), committee, passedBy(served)));
+    recipients.forEach(recipient -> askForPasses(recipient, sampled));
+  }
+
+  private boolean isSampled(ServedResponse served, Set<Bytes32> seeds) {
+    return seeds.stream()
+        .anyMatch(seed -> sampling.samples(seed, served.request(), served.response()));
+  }
+
+  private List<Address> passedBy(ServedResponse served) {
+    return recipients.stream()
+        .filter(recipient -> recipient.passes.contains(served.response().request()))
+        .map(recipient -> recipient.oracle)
+        .toList();
+  }
+
+  private void askForPasses(Recipient recipient, List<ServedResponse> sampled) {
+    recipient.passes.refresh(
+        sampled.stream()
+            .map(ServedResponse::response)
+            .filter(response -> recipient.delivered.contains(response.request()))
+            .toList(),
+        executor);
   }
 
   void stop() {

@@ -106,7 +106,7 @@ final class PrecisionGuard {
     boolean reduced =
         request.rules().tier() == InferenceTier.REDUCED
             && model.ratioLimits().filter(RatioLimits::hasReducedTier).isPresent();
-    return !reduced && !request.auditRequested() && !request.sealed();
+    return !reduced && !request.sealed();
   }
 
   /** Whether windows should close early, because a commit takes most answers out of the risk. */

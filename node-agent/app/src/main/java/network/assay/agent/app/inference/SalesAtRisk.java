@@ -15,7 +15,8 @@ import network.assay.contracts.protocol.inference.internal.WarningRules;
 
 /**
  * Keeps this device's sales of a checkpoint at {@code full} within what a warning would excuse. An
- * answer is at risk until its window's sample leaves it out, or its pay is released. Thread-safe.
+ * answer is at risk until its window's sample leaves it out, an honest oracle has passed it, or its
+ * pay is released. Thread-safe.
  */
 final class SalesAtRisk {
   private static final long REPORTED_MS = 60_000;

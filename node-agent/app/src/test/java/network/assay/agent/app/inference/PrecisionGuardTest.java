@@ -15,7 +15,6 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
 import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.contracts.wire.FailedAudit;
-import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.oracle.inference.workload.EngineProfile;
 import network.assay.oracle.inference.workload.Sampler;
@@ -120,17 +119,38 @@ class PrecisionGuardTest extends ProviderTestBase {
   }
 
   @Test
-  void requestedAuditsTakeNoRoomAlsoAfterARestart() {
+  void requestedAuditsTakeRoomToo() {
     market.commitsFail = true;
     start(true);
     InferenceSession session = provider.open(10_000);
-    for (int i = 0; i < 6; i++) {
-      InferenceCall audited = provider.call(session, "hi", InferenceRequest.AUDIT);
-      assertThat(coordinator.send(audited).last().hasResult()).isTrue();
+    for (int i = 0; i < 4; i++) {
+      Provider.until(
+          "a sale",
+          () ->
+              coordinator
+                  .send(provider.call(session, "hi", InferenceRequest.AUDIT))
+                  .last()
+                  .hasResult());
     }
-    provider.kill();
-    provider.start();
-    assertThat(provider.ask(session, "hi").last().hasResult()).isTrue();
+
+    assertThat(provider.ask(session, "hi").error()).isEqualTo("503 BUSY");
+  }
+
+  @Test
+  void passedAnswersMakeRoomBeforeTheirPayIsReleased() {
+    market.reserve.set(0); // Every certifier samples every answer.
+    start(true);
+    InferenceSession session = provider.open(1_000);
+    for (int i = 0; i < 4; i++) {
+      Provider.until("a sale", () -> provider.ask(session, "hi").last().hasResult());
+    }
+    Provider.until(
+        "an opening", () -> provider.oracles.stream().anyMatch(each -> !each.openings.isEmpty()));
+    assertThat(provider.ask(session, "hi").error()).isEqualTo("503 BUSY");
+
+    provider.oracles.forEach(oracle -> oracle.passes = true);
+
+    Provider.until("a sale after the passes", () -> provider.ask(session, "hi").last().hasResult());
   }
 
   @Test

@@ -30,6 +30,10 @@ final class LongSelfTest {
     TokenEngine.Passes passes =
         server.bothPasses(
             codec.enginePrompt(sample.call()), sample.sample().answer(), Prediction.TOKENS);
+    require(sample, limits, passes);
+  }
+
+  static void require(LongSample sample, RatioLimits limits, TokenEngine.Passes passes) {
     double distance = sample.distanceOf(passes.exact().stream().map(TokenEngine.Row::top).toList());
     if (distance > SHARE_OF_NOISE_MAX * limits.noise()) {
       throw new ModelException(

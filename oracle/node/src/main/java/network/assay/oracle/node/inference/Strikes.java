@@ -31,7 +31,7 @@ public final class Strikes {
    * An answer at {@code full} that failed its re-run.
    *
    * @param promptId equal for prompts with the same tokens
-   * @param sampled whether it was drawn at random, and its consumer did not request the audit
+   * @param sampled whether it was drawn at random, with or without a requested audit
    */
   public record Failed(
       Bytes32 request, long promptId, BigInteger amount, long issuedAtS, boolean sampled) {}
@@ -43,6 +43,10 @@ public final class Strikes {
   private BigInteger counted = BigInteger.ZERO;
   private BigInteger excused = BigInteger.ZERO;
   private long lastCountedS;
+
+  /** Not stored: after a restart, the next sampled answer beyond the allowance sets it again. */
+  private boolean allowanceExceeded;
+
   private OptionalLong warnedAtS = OptionalLong.empty();
 
   public Strikes(InferenceParams params, List<Strike> stored) {
@@ -71,8 +75,12 @@ public final class Strikes {
         && answer.issuedAtS() > warnedAtS.getAsLong() + WarningRules.GRACE_S) {
       return Consequence.PENALTY;
     }
-    if (!answer.sampled() || strikes.containsKey(answer.request())) {
+    if (strikes.containsKey(answer.request())) {
       return Consequence.REFUND;
+    }
+    if (!answer.sampled()) {
+      // A refund for the requested audit could otherwise forestall every sampled answer's penalty.
+      return allowanceExceeded ? Consequence.PENALTY : Consequence.REFUND;
     }
     BigInteger weight = rules.weight(answer.amount());
     boolean usesAllowance = warnedAtS.isPresent() || isWarningDue();
@@ -90,6 +98,7 @@ public final class Strikes {
   /** If the others do not sign the warning, the vote is split, and ends in the milder outcome. */
   private Consequence beyondAllowance(long nowS) {
     if (warnedAtS.isPresent()) {
+      allowanceExceeded = true;
       return Consequence.PENALTY;
     }
     return nowS <= lastCountedS + params.voteS() ? Consequence.WAIT : Consequence.REFUND;

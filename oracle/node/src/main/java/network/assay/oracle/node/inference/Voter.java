@@ -18,12 +18,15 @@ import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 import network.assay.oracle.node.store.OpeningStore.Held;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
+import network.assay.oracle.node.store.WindowStore;
 import network.assay.oracle.verify.Finding;
 
 /** Answers accusations, this oracle's own included. It trusts nothing in them. Thread-safe. */
 final class Voter {
   private static final String NO_ENGINE = "This oracle is waiting for its engine.";
 
+  private static final String CANNOT_RERUN =
+      "This oracle acknowledged the response, but can no longer re-run it.";
   private static final String NO_WARNING = "The committee has not signed the warning yet.";
 
   private final AuditContext context;
@@ -245,6 +248,7 @@ final class Voter {
     }
     boolean objects =
         consequence == Strikes.Consequence.REFUND
+            || owesRerun(claim)
             || (!own.equals(Verdict.PENDING)
                 && own.outcome() != AuditResult.FAILED
                 && !defersToRatios(claim));
@@ -255,7 +259,8 @@ final class Voter {
 
   /** The votes count too, so that a faulty accuser gets no refund by leaving out the seed. */
   private boolean isSampled(Claim claim, Accusation accusation, AuditFailure supported) {
-    if (supported.kind() == AuditFailure.SAMPLED || supported.kind() == AuditFailure.ROUNDED_UP) {
+    if (supported.kind() == AuditFailure.SAMPLED
+        || (supported.kind() == AuditFailure.ROUNDED_UP && !claim.request().auditRequested())) {
       return true;
     }
     InferenceWindow terms = InferenceWindow.fromWords(accusation.getWindow().toByteArray());
@@ -286,7 +291,10 @@ final class Voter {
 
   private AccusationAnswer endorse(Bytes32 window, Claim claim, Accusation accusation) {
     return supported(window, claim, accusation)
-        .map(this::signed)
+        .map(failure ->
+            failure.kind() != AuditFailure.UNJUDGED && owesRerun(claim)
+                ? pending(CANNOT_RERUN)
+                : signed(failure))
         .orElseGet(() -> pending("This oracle cannot judge the response, and needs f+1 votes."));
   }
 
@@ -314,6 +322,21 @@ final class Voter {
         .find(model)
         .map(claim::fits)
         .orElseGet(() -> context.auditors().isExpected(model));
+  }
+
+  /**
+   * Whether this oracle acknowledged the response and has not re-run it. The provider counted on
+   * that re-run, so losing the context, the rules or the model must not turn it into an
+   * endorsement.
+   */
+  private boolean owesRerun(Claim claim) {
+    Verdict own = openings.find(claim.response().leaf()).map(Held::verdict).orElse(Verdict.PENDING);
+    return own.equals(Verdict.PENDING)
+        && context
+            .store()
+            .inTransaction(tx -> WindowStore.request(tx, claim.id()))
+            .filter(request -> Messages.isResponse(request, claim.response()))
+            .isPresent();
   }
 
   private AccusationAnswer signed(AuditFailure failure) {

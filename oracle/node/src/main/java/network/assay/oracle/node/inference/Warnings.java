@@ -105,11 +105,7 @@ final class Warnings {
         judge(
             sellerOf(claim),
             new Strikes.Failed(
-                claim.id(),
-                promptId,
-                claim.response().amount(),
-                request.issuedAt(),
-                sampled && !request.auditRequested()));
+                claim.id(), promptId, claim.response().amount(), request.issuedAt(), sampled));
     return verdict.lessPrecise() ? found : Strikes.Consequence.PENALTY;
   }
 

@@ -249,7 +249,7 @@ final class WindowAudit {
     // The others must count a strike even if its failure is never sent.
     boolean needsVotes =
         agreed.isEmpty()
-            && !duty.claim().request().auditRequested()
+            && sampling.samples(seed, duty.claim().request(), duty.claim().response())
             && tools.warnings().concerns(duty.claim(), verdict);
     if (!needsVotes && !tools.rations().allows(provider, duty.claim().id())) {
       AuditFailure failure = agreed.orElse(own);
@@ -266,16 +266,29 @@ final class WindowAudit {
     int applied = context.market().failure(duty.claim().id());
     if (applied != 0
         && !(applied == AuditFailure.REQUESTED && own.kind() == AuditFailure.ROUNDED_UP)) {
-      return true;
+      return !needsVotes || !duty.claim().request().auditRequested() || showStrike(leaf, duty);
     }
     return vote(leaf, duty, verdict, state);
   }
 
+  /**
+   * Those who voted on a requested audit have not seen that this seed also draws the response.
+   * Returns whether they have had their time.
+   */
+  private boolean showStrike(Bytes32 leaf, Duty duty) {
+    Ballot ballot = ballot(leaf, duty);
+    ballot.ask(accusation(leaf, duty), false);
+    return !ballot.isRecent();
+  }
+
+  private Ballot ballot(Bytes32 leaf, Duty duty) {
+    return ballots.computeIfAbsent(
+        leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
+  }
+
   /** Returns whether the committee has rejected the failure. */
   private boolean vote(Bytes32 leaf, Duty duty, Verdict verdict, InferenceState.Window state) {
-    Ballot ballot =
-        ballots.computeIfAbsent(
-            leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
+    Ballot ballot = ballot(leaf, duty);
     Optional<Ballot.Quorum> quorum = ballot.quorum();
     boolean overdue = context.view().isVoteOverdue(state);
     if (quorum.isPresent()) {

@@ -76,6 +76,7 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
 
   void reset() {
     isStrict = false;
+    contextTokens = OptionalInt.empty();
     measuresRatios = false;
     distinctPrompts = false;
     gate.countDown();

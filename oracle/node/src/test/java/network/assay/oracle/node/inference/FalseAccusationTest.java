@@ -13,10 +13,13 @@ import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.Windows;
@@ -176,5 +179,26 @@ class FalseAccusationTest {
 
     committee.open(0, window, served);
     assertThat(committee.outcome(0, served)).isEqualTo(AuditResult.PASSED);
+  }
+
+  @Test
+  void aCertifierThatRestartsWithASmallerContextEndorsesNoPenalty() {
+    Opening served = device.serve(HONEST);
+    Committed window = committee.commit(ZERO, served);
+    var failure =
+        new AuditFailure(
+            window.id(), served.claim().id(), AuditFailure.SAMPLED, FakeAuditor.PROMPT_TAG);
+    Accusation accusation =
+        accusation(window, served)
+            .setOpening(served.message())
+            .addVotes(TestDevice.signed(failure, committee.nodes.key(1)))
+            .addVotes(TestDevice.signed(failure, committee.nodes.key(3)))
+            .build();
+    FakeAuditor engine = committee.auditors.getFirst();
+    engine.contextTokens = OptionalInt.of(29);
+    engine.gate = new CountDownLatch(1);
+    committee.restart(0);
+
+    assertThat(committee.fromLiar(0).accuse(accusation).getPending()).contains("no longer re-run");
   }
 }

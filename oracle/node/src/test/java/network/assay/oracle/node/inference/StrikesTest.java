@@ -42,7 +42,7 @@ class StrikesTest {
   }
 
   @Test
-  void replaysAndRequestedAuditsNeverWarnAndUseNoAllowance() {
+  void replaysAndUnsampledAnswersNeverWarnAndUseNoAllowance() {
     for (int i = 0; i < 1_000; i++) {
       assertThat(judge(answer(i % 2, 1_000_000, true))).isEqualTo(REFUND);
       assertThat(judge(answer(i, 1_000_000, false))).isEqualTo(REFUND);
@@ -106,5 +106,15 @@ class StrikesTest {
     assertThat(warned.expire(PERIOD_S)).isEmpty();
     assertThat(strikes.expire(PERIOD_S)).hasSize(3);
     assertThat(strikes.isWarningDue()).isFalse();
+  }
+
+  @Test
+  void requestedAuditsCostThePenaltyOnlyOnceTheAllowanceIsExceeded() {
+    strikes.warn(nowS);
+    assertThat(sample(4, 500)).containsOnly(REFUND);
+    assertThat(judge(answer(1, 500, false))).isEqualTo(REFUND);
+
+    assertThat(sample(1, 500)).containsOnly(PENALTY);
+    assertThat(judge(answer(2, 500, false))).isEqualTo(PENALTY);
   }
 }

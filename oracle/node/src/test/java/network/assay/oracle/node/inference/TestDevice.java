@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -50,6 +51,7 @@ final class TestDevice {
 
   final InferenceSession session;
   long issuedAt = 1;
+  InferenceParams params = FakeMarket.PARAMS;
 
   /** Multiplies the prices. */
   private final long scale;
@@ -154,7 +156,9 @@ final class TestDevice {
             turn.isPresent() ? 16 : 10,
             20,
             amount,
-            request.auditRequested() ? FakeMarket.PARAMS.auditFee(AMOUNT) : BigInteger.ZERO);
+            request.auditRequested()
+                ? params.auditFee(AMOUNT.multiply(BigInteger.valueOf(scale)))
+                : BigInteger.ZERO);
     WindowEntry entry =
         WindowEntry.newBuilder()
             .setRequest(Wire.struct(request, request.sign(domain, SIGNER)))

@@ -10,6 +10,7 @@ import network.assay.contracts.client.assay.InferenceParams;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.contracts.wire.FailureQuery;
 import network.assay.oracle.inference.chat.Transcript;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Less precise answers before three real oracles on the real contracts. The fourth is silent. */
 @Tag("integration")
@@ -143,11 +146,15 @@ class WarningsTest {
   }
 
   /** Each refund is below penaltyMin, so each oracle sends at most 20 of the about 108. */
-  @Test
-  void everyOracleCountsEveryStrikeBeyondTheGasRation() throws Exception {
-    TestDevice device = committee.openSession(180, 40_000_000);
+  @ParameterizedTest
+  @ValueSource(ints = {0, InferenceRequest.AUDIT})
+  void everyOracleCountsEveryStrikeBeyondTheGasRation(int flags) throws Exception {
+    TestDevice device = committee.openSession(180, 100_000_000);
+    device.params = params;
     List<Opening> served =
-        Stream.generate(() -> device.serve(FakeAuditor.EIGHT_BITS)).limit(3_600).toList();
+        Stream.generate(() -> device.serve(FakeAuditor.EIGHT_BITS, flags, new byte[1]))
+            .limit(3_600)
+            .toList();
     Bytes32 window = committee.commit(AuditCommittee.CERTIFIERS, served);
     committee.openSamples(window, served);
     AuditSampling sampling = committee.sampling(window);
@@ -166,5 +173,19 @@ class WarningsTest {
     AuditCommittee.await("every re-run at every oracle")
         .until(() ->
             committee.auditors.stream().allMatch(auditor -> auditor.reruns.containsAll(sampled)));
+  }
+
+  @Test
+  void requestedAuditsThatTheDrawAlsoPicksBringAWarning() throws Exception {
+    TestDevice device = committee.openSession(ALWAYS_SAMPLED, 3 * 150 * ALWAYS_SAMPLED);
+    device.params = params;
+    List<Opening> served =
+        Stream.generate(
+                () -> device.serve(FakeAuditor.EIGHT_BITS, InferenceRequest.AUDIT, new byte[1]))
+            .limit(3)
+            .toList();
+
+    assertThat(awaitKinds(commit(served))).containsOnly(AuditFailure.UNJUDGED);
+    awaitWarning();
   }
 }

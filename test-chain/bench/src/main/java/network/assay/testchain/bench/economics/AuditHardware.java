@@ -8,7 +8,8 @@ import picocli.CommandLine.Option;
  * The assumptions about an oracle's hardware for large checkpoints. Rates are sustained, not peak.
  */
 final class AuditHardware {
-  private static final int REFERENCE_PASSES = 2;
+  /** The most that an oracle sends to its reference server at once. */
+  private static final int AUDITS_PER_READ = 128;
 
   @Option(names = "--gpu-memory", description = "Assumed GB of the GPU that costs --gpu-cost.")
   double gpuGb = 24;
@@ -30,7 +31,7 @@ final class AuditHardware {
 
   @Option(
       names = "--weights-share",
-      description = "The assumed share of a GPU's memory that weights can use.")
+      description = "The assumed share of a GPU's memory that weights can use under vLLM.")
   double weightsShare = 0.8;
 
   @Option(
@@ -47,9 +48,9 @@ final class AuditHardware {
   double diskCost = 3.3;
 
   @Option(
-      names = "--pass-tokens",
-      description = "Assumed tokens that are audited for each read of the weights.")
-  double passTokens = 250_000;
+      names = "--audit-tokens",
+      description = "Assumed tokens of one audit, prompt and answer together.")
+  double auditTokens = 2_000;
 
   /**
    * The smallest machine that audits a model.
@@ -71,25 +72,40 @@ final class AuditHardware {
                 attentionFactor,
                 diskGbPerS,
                 diskCost,
-                passTokens)
+                auditTokens)
             .allMatch(value -> value > 0 && value < 1e9);
   }
 
   /**
    * A reference server on one GPU. Both of its passes use 32-bit products, and it computes nothing
-   * while it reads. Empty if a layer fits neither GPU.
+   * while it reads. Empty if it starts on neither GPU.
    */
   Optional<Machine> fromDisk(LargeModel model, double gpuCost) {
-    if (model.layerGb() <= gpuGb * weightsShare) {
-      return Optional.of(fromDisk(model, gpuCost, gpuFp32));
-    }
-    return Optional.of(fromDisk(model, largeCost, largeFp32))
-        .filter(_ -> model.layerGb() <= largeGb * weightsShare);
+    return memory(model)
+        .map(memory ->
+            new ReferenceMemory(model, gpuGb).fits()
+                ? referenceServer(memory, gpuCost, gpuFp32)
+                : referenceServer(memory, largeCost, largeFp32));
   }
 
-  private Machine fromDisk(LargeModel model, double gpuCost, double teraflops) {
-    double computeS = REFERENCE_PASSES * attentionFactor * model.teraflopPerToken() / teraflops;
-    double readS = model.weightsGb() / diskGbPerS / passTokens;
+  /** The memory of the first GPU on which a reference server starts. */
+  Optional<ReferenceMemory> memory(LargeModel model) {
+    return Stream.of(gpuGb, largeGb)
+        .map(gb -> new ReferenceMemory(model, gb))
+        .filter(ReferenceMemory::fits)
+        .findFirst();
+  }
+
+  double tokensPerRead(ReferenceMemory memory) {
+    return Math.min(memory.tokensPerRead(), AUDITS_PER_READ * auditTokens);
+  }
+
+  private Machine referenceServer(ReferenceMemory memory, double gpuCost, double teraflops) {
+    LargeModel model = memory.model();
+    double computeS =
+        ReferenceMemory.PRECISIONS * attentionFactor * model.teraflopPerToken() / teraflops;
+    double readS =
+        memory.keepsLayers() ? 0 : model.weightsGb() / diskGbPerS / tokensPerRead(memory);
     return new Machine(1, gpuCost + diskCost(model), 1 / (computeS + readS));
   }
 

@@ -44,9 +44,9 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
       names = "--models",
       split = ",",
       paramLabel = "SIZE",
-      defaultValue = "30:3:48:2:0.1,120:12:46:2:0.3,700:40:78:1:1",
+      defaultValue = "30:3:48:2:0.1:2048,120:12:46:2:0.3:4096,700:40:78:1:1:6144",
       description =
-          "Assumed checkpoints, each as billions of parameters:billions active:layers:bytes a parameter:dollars a million tokens.")
+          "Assumed checkpoints, each as billions of parameters:billions active:layers:bytes a parameter:dollars a million tokens:hidden size.")
   private List<String> models = List.of();
 
   private final PartResults results = new PartResults();
@@ -129,12 +129,21 @@ public final class EconomicsBenchCommand extends BenchmarkCommand {
 
   private void addCoverage(LargeModel model) {
     String prefix = "model_" + model.billions() + "b_";
-    results.figure(prefix + "layer_mb", Math.round(1_000 * model.layerGb()));
+    results.figure(
+        prefix + "reference_memory_mb", Math.round(ReferenceMemory.neededBytes(model) / 1e6));
+    hardware
+        .memory(model)
+        .filter(memory -> !memory.keepsLayers())
+        .ifPresent(memory ->
+            results.figure(
+                prefix + "disk_tokens_per_read", Math.round(hardware.tokensPerRead(memory))));
     hardware
         .fromDisk(model, prices.gpuCost)
         .ifPresentOrElse(
             machine -> addCoverage(prefix + "disk_", model, machine),
-            () -> notes.put(prefix + "disk", "not possible: one layer fits neither GPU"));
+            () ->
+                notes.put(
+                    prefix + "disk", "not possible: one layer and the embeddings fit neither GPU"));
     addCoverage(prefix + "vllm_", model, hardware.inMemory(model));
   }
 

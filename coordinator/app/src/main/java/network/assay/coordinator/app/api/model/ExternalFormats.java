@@ -59,6 +59,8 @@ public final class ExternalFormats {
               })
           String state,
       boolean audited,
+      @Schema(description = "True if the audit failed, but the price was not refunded")
+          @Nullable Boolean unrefunded,
       List<AuditResult> results,
       @Schema(description = "The tier of a checkpoint that is judged by a ratio")
           @Nullable String tier,

@@ -31,7 +31,7 @@ public record UsageTotals(
     boolean failed = state == InferenceReceipt.AuditState.FAILED;
     BigInteger charged =
         state == InferenceReceipt.AuditState.UNCLAIMED ? BigInteger.ZERO : response.total();
-    BigInteger refunded = failed ? response.amount() : BigInteger.ZERO;
+    BigInteger refunded = receipt.audit().isRefunded() ? response.amount() : BigInteger.ZERO;
     return new UsageTotals(
         1,
         response.inputTokens(),
