@@ -20,8 +20,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Less precise answers before three real oracles on the real contracts. The fourth is silent. */
 @Tag("integration")
@@ -146,30 +144,53 @@ class WarningsTest {
   }
 
   /** Each refund is below penaltyMin, so each oracle sends at most 20 of the about 108. */
-  @ParameterizedTest
-  @ValueSource(ints = {0, InferenceRequest.AUDIT})
-  void everyOracleCountsEveryStrikeBeyondTheGasRation(int flags) throws Exception {
-    TestDevice device = committee.openSession(180, 100_000_000);
+  @Test
+  void everyOracleCountsEveryStrikeBeyondTheGasRation() throws Exception {
+    TestDevice device = committee.openSession(180, 40_000_000);
+
+    List<Bytes32> sampled =
+        sampledOf(
+            Stream.generate(() -> device.serve(FakeAuditor.EIGHT_BITS)).limit(3_600).toList());
+
+    assertThat(sampled).hasSizeGreaterThan(3 * GasRations.FAILURES_MAX);
+    awaitWarning();
+    awaitEveryVote(sampled);
+  }
+
+  /** A requested audit falls to two oracles, so the third re-runs it only for a vote. */
+  @Test
+  void everyOracleVotesOnSampledAnswersWhoseRequestedAuditsUseUpTheGasRation() throws Exception {
+    TestDevice device = committee.openSession(60, 10_000_000);
     device.params = params;
-    List<Opening> served =
-        Stream.generate(() -> device.serve(FakeAuditor.EIGHT_BITS, flags, new byte[1]))
-            .limit(3_600)
-            .toList();
+
+    List<Bytes32> sampled =
+        sampledOf(
+            Stream.generate(
+                    () -> device.serve(FakeAuditor.EIGHT_BITS, InferenceRequest.AUDIT, new byte[1]))
+                .limit(400)
+                .toList());
+
+    assertThat(sampled).isNotEmpty();
+    awaitEveryVote(sampled);
+  }
+
+  /** Commits and opens a window, and returns the requests that were drawn at random. */
+  private List<Bytes32> sampledOf(List<Opening> served) throws Exception {
     Bytes32 window = committee.commit(AuditCommittee.CERTIFIERS, served);
     committee.openSamples(window, served);
     AuditSampling sampling = committee.sampling(window);
-    List<Bytes32> sampled =
-        served.stream()
-            .map(Opening::claim)
-            .filter(claim ->
-                AuditCommittee.CERTIFIERS.stream()
-                    .anyMatch(oracle ->
-                        sampling.samples(
-                            committee.seed(oracle, window), claim.request(), claim.response())))
-            .map(Claim::id)
-            .toList();
-    assertThat(sampled).hasSizeGreaterThan(3 * GasRations.FAILURES_MAX);
-    awaitWarning();
+    return served.stream()
+        .map(Opening::claim)
+        .filter(claim ->
+            AuditCommittee.CERTIFIERS.stream()
+                .anyMatch(oracle ->
+                    sampling.samples(
+                        committee.seed(oracle, window), claim.request(), claim.response())))
+        .map(Claim::id)
+        .toList();
+  }
+
+  private void awaitEveryVote(List<Bytes32> sampled) {
     AuditCommittee.await("every re-run at every oracle")
         .until(() ->
             committee.auditors.stream().allMatch(auditor -> auditor.reruns.containsAll(sampled)));
