@@ -83,6 +83,11 @@ public record ContainerHome(
         real, Files.readString(file), imageFolders, imageBytesMax, cacheBytesMax);
   }
 
+  /** The image folder of {@link ControlRuns}. */
+  Path controlImages() {
+    return state.resolve("control-images");
+  }
+
   Path runs() {
     return state.resolve("runs");
   }

@@ -109,7 +109,7 @@ final class ControlRuns {
     RunId run = new RunId("control-" + UUID.randomUUID().toString().substring(0, 8));
     RunFolder folder = RunFolder.of(home.runs(), run);
     ContainerSpec spec =
-        ContainerSpec.of(run, image(), LIMITS, ControlImage.SLEEP, "600")
+        ContainerSpec.of(run, image(), LIMITS, "/bin/sleep", "600")
             .withDevices(devices)
             .withOptions(new RunOptions(features, Map.of()));
     try {
@@ -147,7 +147,7 @@ final class ControlRuns {
   private synchronized ImageDigest image()
       throws SandboxException, IOException, InterruptedException {
     if (image == null) {
-      image = ControlImage.write(home);
+      image = SelfTestImage.write(home.controlImages().resolve("host"));
     }
     return image;
   }

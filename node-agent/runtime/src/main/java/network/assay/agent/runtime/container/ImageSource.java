@@ -38,7 +38,7 @@ final class ImageSource {
     this.home = home;
     this.staged = home.state().resolve("staged");
     List<Path> folders = new ArrayList<>(home.imageFolders());
-    folders.add(ControlImage.folder(home));
+    folders.add(home.controlImages());
     this.local = new LocalImages(folders, home.state().resolve("archive-peek"));
   }
 
