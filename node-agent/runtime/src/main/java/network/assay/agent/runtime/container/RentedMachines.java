@@ -81,6 +81,7 @@ final class RentedMachines {
   /** Writes the server's files, once the container exists and before it starts. */
   void admit(ContainerSpec spec, RunFolder folder, long pid)
       throws SandboxException, IOException, InterruptedException {
+    Disk.own(folder.access(), PodmanSetup.OWNER, "rwxr-xr-x");
     Path key = folder.access().resolve("host_key");
     String _ =
         Commands.must(
