@@ -111,6 +111,13 @@ class CheckpointShapesTest {
     assertRefusedWithoutWeights("all of them in 4 bits, or all in 8");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"bitsandbytes", "hqq"})
+  void methodsThatCannotBeRoundedAreRefused(String method) {
+    publishQuantization("\"quant_method\": \"" + method + "\"");
+    assertRefusedWithoutWeights("cannot round the weights of " + method);
+  }
+
   @Test
   void aTokenizerThatNeedsItsOwnCodeIsRefused() {
     mock.files.remove("tokenizer.json");
