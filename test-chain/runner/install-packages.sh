@@ -52,6 +52,7 @@ if [[ $1 == deep ]]; then
   [[ -x /usr/sbin/debootstrap ]] || packages+=(debootstrap)
   # The sandbox also runs in a chroot with Debian 13.
   has mmdebstrap || packages+=(mmdebstrap)
+  [[ ${ASSAY_TEST_QEMU:-} != 1 ]] || has qemu-system-x86_64 || packages+=(qemu-system-x86)
   # A container job trains a model with real PyTorch.
   [[ -d /usr/lib/python3/dist-packages/torch ]] || packages+=(python3-torch python3-numpy)
 fi

@@ -21,6 +21,9 @@ class Debian13Test {
   private static final Path SCRIPTS = Path.of("src/test/resources/debian13");
   private static final Duration TIMEOUT = Duration.ofHours(1);
 
+  /** Boots Debian 13's own kernel instead, with systemd and cgroup v2. Emulation is slow. */
+  private static final boolean QEMU = "1".equals(System.getenv("ASSAY_TEST_QEMU"));
+
   /** Raise the number when make-root.sh changes what it installs. */
   private static final Path ROOT =
       Path.of(
@@ -61,7 +64,7 @@ class Debian13Test {
         Commands.must(
             TIMEOUT,
             "bash",
-            SCRIPTS + "/run-chroot.sh",
+            SCRIPTS + (QEMU ? "/run-guest.sh" : "/run-chroot.sh"),
             ROOT.toString(),
             folder.toString(),
             System.getProperty("java.home"),
