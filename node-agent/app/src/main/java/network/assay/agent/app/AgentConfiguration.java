@@ -16,6 +16,7 @@ import network.assay.agent.app.challenge.ChallengeAnswer;
 import network.assay.agent.app.challenge.ChallengeLoop;
 import network.assay.agent.app.fault.GpuFaults;
 import network.assay.agent.app.inference.InferenceService;
+import network.assay.agent.app.inference.ModelSelection;
 import network.assay.agent.app.job.InputKeyRing;
 import network.assay.agent.app.job.ResourceAllocator;
 import network.assay.agent.app.journal.SqliteJournal;
@@ -149,6 +150,8 @@ class AgentConfiguration {
     }
     AgentContainers.Choice choice = settings.containers().get();
     Path state = choice.state(settings.dataFolder());
+    SingletonSupplier<ModelCatalog> catalog =
+        SingletonSupplier.of(() -> ModelCatalog.watched(contracts));
     ContainerHost host =
         ContainerHost.of(
             settings,
@@ -156,10 +159,12 @@ class AgentConfiguration {
                 choice, state, AgentContainers.wanted(journal), gpu, settings.pullRules()),
             state,
             gpu,
-            ContainerHost.reserved(
-                settings,
-                gpu,
-                SingletonSupplier.of(() -> new ModelCatalog(contracts).listed())::obtain),
+            () ->
+                settings
+                    .inference()
+                    .map(section ->
+                        ModelSelection.of(
+                            section.resolve(), name -> catalog.obtain().select(List.of(name)))),
             new ResourceAllocator(journal)::lentCards);
     host.tests().start();
     return host;

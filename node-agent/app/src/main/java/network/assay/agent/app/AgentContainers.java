@@ -209,7 +209,7 @@ final class AgentContainers {
     return new GpuPool(cards);
   }
 
-  private static ContainerSpec largest(ContainerLimits most) {
+  static ContainerSpec largest(ContainerLimits most) {
     return ContainerSpec.of(new RunId("most"), new ImageDigest("sha256:" + "0".repeat(64)), most);
   }
 

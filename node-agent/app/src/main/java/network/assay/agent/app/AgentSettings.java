@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.agent.app.host.GpuPlan;
+import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.inference.InferenceSettings;
 import network.assay.agent.app.job.OfferTerms;
 import network.assay.agent.app.link.Endpoint;
@@ -165,6 +166,10 @@ public record AgentSettings(
 
   GpuPlan gpuPlan(Gpu gpu) {
     return new GpuPlan(gpu.uuids(), containers.flatMap(AgentContainers.Choice::gpus));
+  }
+
+  List<InferenceConfig.Model> configuredModels() {
+    return inference.map(section -> section.resolve().models()).orElse(List.of());
   }
 
   PullRules pullRules() {

@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import network.assay.agent.app.check.ChainChecks;
 import network.assay.agent.app.check.DriverChecks;
 import network.assay.agent.app.check.EngineChecks;
 import network.assay.agent.app.check.MachineReport;
 import network.assay.agent.app.check.Secrets;
+import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.app.inference.ModelSelection;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.gpu.GpuDiscovery;
@@ -41,6 +43,7 @@ import picocli.CommandLine.Spec;
     })
 final class CheckCommand implements Callable<Integer> {
   private final Supplier<Gpu> driver;
+  private final BooleanSupplier hasGpu;
   private final List<Finding> found = new ArrayList<>();
   private Secrets secrets = new Secrets(List.of(), List.of(), System.getenv());
 
@@ -65,11 +68,12 @@ final class CheckCommand implements Callable<Integer> {
   private boolean json;
 
   CheckCommand() {
-    this(GpuDiscovery::open);
+    this(GpuDiscovery::open, DriverChecks::machineHasGpu);
   }
 
-  CheckCommand(Supplier<Gpu> driver) {
+  CheckCommand(Supplier<Gpu> driver, BooleanSupplier hasGpu) {
     this.driver = driver;
+    this.hasGpu = hasGpu;
   }
 
   @Override
@@ -86,7 +90,7 @@ final class CheckCommand implements Callable<Integer> {
     }
     Gpu gpu = driver.get();
     Optional<AgentSettings> settings = load("settings", this::readSettings);
-    add(DriverChecks.run(gpu));
+    add(DriverChecks.run(gpu, hasGpu.getAsBoolean()));
     if (settings.isPresent()) {
       check(settings.get(), gpu);
     }
@@ -118,15 +122,14 @@ final class CheckCommand implements Callable<Integer> {
   }
 
   private void check(AgentSettings settings, Gpu gpu) throws InterruptedException {
+    add(DriverChecks.forVllm(gpu.driverVersion(), LocalServer.of(settings.configuredModels())));
     add(List.of(HostChecks.disk(settings.dataFolder())));
     Optional<ModelSelection> models =
         load("keys, offer and address book", () -> LoadedAgent.of(settings))
             .flatMap(this::checkChain);
     if (settings.containers().isPresent()) {
       say("Running test containers.");
-      add(
-          new ContainerChecks(settings, gpu, models.map(ModelSelection::listings).orElse(List.of()))
-              .run());
+      add(new ContainerChecks(settings, gpu, models).run());
     }
     settings
         .inference()

@@ -6,22 +6,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import network.assay.agent.app.host.Failure;
 import network.assay.agent.app.host.Offering;
 import network.assay.agent.app.host.TestedHost;
+import network.assay.agent.app.inference.ModelSelection;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.preflight.Finding;
-import network.assay.oracle.inference.catalog.ListedModel;
 
 /**
  * Runs the agent's self-test once. It has a sandbox of its own, so a running agent's jobs are safe.
  */
-record ContainerChecks(AgentSettings settings, Gpu gpu, List<ListedModel> listed) {
+record ContainerChecks(AgentSettings settings, Gpu gpu, Optional<ModelSelection> models) {
   List<Finding> run() throws InterruptedException {
     AgentContainers.Choice choice = settings.containers().orElseThrow();
     try {
@@ -50,14 +50,13 @@ record ContainerChecks(AgentSettings settings, Gpu gpu, List<ListedModel> listed
   private List<Finding> test(AgentContainers.Choice choice, ContainerHome home)
       throws IOException, InterruptedException {
 
-    Map<String, String> reserved = ContainerHost.reserved(settings, gpu, () -> listed);
     try (ContainerHost host =
         ContainerHost.of(
             settings,
             AgentContainers.open(choice, home.state(), Set.of(), gpu, settings.pullRules()),
             home.state(),
             gpu,
-            reserved,
+            () -> models,
             Set::of)) {
       TestedHost tests = host.tests();
       tests.round();

@@ -4,20 +4,26 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
+import network.assay.agent.app.host.GpuPlan;
 import network.assay.agent.app.host.GpuUse;
+import network.assay.agent.app.host.LlamaGpus;
+import network.assay.agent.app.host.ModelGpus;
 import network.assay.agent.app.host.Probe;
 import network.assay.agent.app.host.TestedGpus;
 import network.assay.agent.app.host.TestedHost;
+import network.assay.agent.app.inference.InferenceConfig;
+import network.assay.agent.app.inference.ModelSelection;
 import network.assay.agent.execute.Gpu;
+import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.runtime.container.SelfTest;
 import network.assay.contracts.client.rpc.RpcException;
-import network.assay.oracle.inference.catalog.ListedModel;
-import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.ModelException;
 
 /** The sandbox together with its self-test, for a running agent and for {@code agent check}. */
@@ -26,7 +32,7 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
    * Runs no test yet.
    *
    * @param state the sandbox's state folder
-   * @param reserved see {@link GpuPlan#reserved}
+   * @param selection the listed models that the agent sells; empty if that is unknown
    * @param lent the UUIDs of the GPUs that jobs have now
    */
   static ContainerHost of(
@@ -34,7 +40,7 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
       Containers opened,
       Path state,
       Gpu gpu,
-      Map<String, String> reserved,
+      Supplier<Optional<ModelSelection>> selection,
       Supplier<Set<String>> lent) {
     Probe probe = new SelfTest(opened.sandbox(), state)::failure;
     // A cluster chooses a pod's GPUs, so no particular one can be tested or withheld.
@@ -45,7 +51,12 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
             inCluster ? GpuPool.none() : opened.cards(),
             new GpuUse(
                 gpu,
-                inCluster ? Map.of() : withUnnamed(reserved, gpu, opened.cards()),
+                inCluster ? Map.of() : reserved(settings.gpuPlan(gpu), gpu, opened),
+                new ModelGpus(
+                    settings.gpuPlan(gpu),
+                    settings.configuredModels(),
+                    () -> chatEntries(selection),
+                    new LlamaGpus(gpu.cards(), System.getenv())::usedBy),
                 matrixCard(settings),
                 lent),
             settings.gpuPlan(gpu).unknown());
@@ -53,13 +64,21 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
     return new ContainerHost(opened.with(tests), tests);
   }
 
-  private static Map<String, String> withUnnamed(
-      Map<String, String> reserved, Gpu gpu, GpuPool named) {
-    Map<String, String> reasons = new HashMap<>(reserved);
+  /** Why containers never get a GPU, by its UUID. */
+  private static Map<String, String> reserved(GpuPlan plan, Gpu gpu, Containers opened) {
+    Map<String, String> reasons = new HashMap<>();
     for (String uuid : gpu.uuids()) {
-      if (named.cards().stream().noneMatch(card -> card.uuid().equals(uuid))) {
-        reasons.putIfAbsent(
-            uuid, "it had no CDI name when the agent started (nvidia-ctk cdi generate)");
+      Optional<GpuPool.Card> named =
+          opened.cards().cards().stream().filter(card -> card.uuid().equals(uuid)).findFirst();
+      if (!plan.isForContainers(uuid)) {
+        reasons.put(uuid, "it is not in containers.gpus");
+      } else if (named.isEmpty()) {
+        reasons.put(uuid, "it had no CDI name when the agent started (nvidia-ctk cdi generate)");
+      } else {
+        ContainerSpec job =
+            AgentContainers.largest(ContainerLimits.small())
+                .withDevices(List.of(named.get().device()));
+        opened.sandbox().refusal(job).ifPresent(why -> reasons.put(uuid, why));
       }
     }
     return reasons;
@@ -72,23 +91,12 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
     return settings.offer().exactWork() ? OptionalInt.of(0) : OptionalInt.empty();
   }
 
-  /** The GPUs that containers never get. A model of unknown kind counts as a chat model. */
-  static Map<String, String> reserved(
-      AgentSettings settings, Gpu gpu, Supplier<List<ListedModel>> listed) {
-    return settings
-        .gpuPlan(gpu)
-        .reserved(
-            settings.inference().map(section -> section.resolve().models()).orElse(List.of()),
-            name -> mayBeChat(name, listed));
-  }
-
-  private static boolean mayBeChat(String name, Supplier<List<ListedModel>> listed) {
+  private static Optional<List<InferenceConfig.Model>> chatEntries(
+      Supplier<Optional<ModelSelection>> selection) {
     try {
-      return ModelCatalog.resolve(listed.get(), name)
-          .map(model -> model.manifest().modelKind().isChat())
-          .orElse(true);
+      return selection.get().map(ModelSelection::chatEntries);
     } catch (RpcException | ModelException _) {
-      return true;
+      return Optional.empty();
     }
   }
 

@@ -45,7 +45,7 @@ class CheckCommandTest {
   private int check(Gpu gpu, String... options) {
     List<String> words = new ArrayList<>(List.of(options));
     words.add("--config=" + folder.resolve("agent.json"));
-    return new CommandLine(new CheckCommand(() -> gpu))
+    return new CommandLine(new CheckCommand(() -> gpu, () -> false))
         .setOut(new PrintWriter(out, true))
         .setErr(new PrintWriter(err, true))
         .execute(words.toArray(String[]::new));

@@ -10,6 +10,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.DrawReveal;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.TelemetryNonce;
 
 /**
@@ -39,6 +40,9 @@ public record AgentJob(
     boolean resultTaken,
     boolean containerRemoved,
     long sinceMs) {
+
+  /** Long enough for the usual stop, last voucher and verdict. */
+  private static final long SETTLING_MS = 120_000;
 
   public AgentJob {
     nonces = Collections.unmodifiableSortedMap(new TreeMap<>(nonces));
@@ -75,6 +79,13 @@ public record AgentJob(
 
   public long jobId() {
     return ticket.jobId();
+  }
+
+  /** Whether a metered job ended here a while ago, and still has neither a verdict nor a refund. */
+  public boolean awaitsClose(Moment now) {
+    return JobIds.isMetered(jobId())
+        && (phase == Phase.FAILING || phase == Phase.COMMITTED)
+        && now.monotonicMs() - sinceMs >= SETTLING_MS;
   }
 
   /** Whether 2f+1 oracles acknowledged the bundle. */

@@ -193,4 +193,14 @@ class MeteredJobTest {
     assertThat(job.phase()).isEqualTo(Phase.FAILING);
     assertThat(wants).containsExactly(new Effect.SubmitFail("OUT_OF_TIME"));
   }
+
+  @Test
+  void onlyAJobThatEndedAWhileAgoAwaitsItsClose() {
+    for (Phase phase : Phase.values()) {
+      AgentJob entered = job.at(phase, "", new Moment(nowS, 0));
+      assertThat(entered.awaitsClose(new Moment(nowS, 119_000))).isFalse();
+      assertThat(entered.awaitsClose(new Moment(nowS, 120_000)))
+          .isEqualTo(phase == Phase.FAILING || phase == Phase.COMMITTED);
+    }
+  }
 }

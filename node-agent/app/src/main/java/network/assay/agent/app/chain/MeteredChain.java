@@ -40,6 +40,9 @@ final class MeteredChain {
   /** Whether a job's last verdict is FRAUD, for as long as it can be appealed. */
   private final Map<Long, Boolean> fraud = new ConcurrentHashMap<>();
 
+  /** The last reading of each running job. Retries wait for the close on it, without any call. */
+  private final Map<Long, RateFacts> running = new ConcurrentHashMap<>();
+
   MeteredChain(AssayContracts contracts, Address provider, ChainTransactions transactions) {
     this.contracts = contracts;
     this.market = contracts.metered();
@@ -51,6 +54,11 @@ final class MeteredChain {
     return read(() -> {
       long jobId = ticket.jobId();
       RateFacts job = market.job(jobId);
+      if (job.state() == JobState.RUNNING) {
+        running.put(jobId, job);
+      } else {
+        running.remove(jobId);
+      }
       boolean isFinal = job.state() == JobState.FINAL;
       boolean claimable = isFinal && !contracts.settlement().claimable(provider).isZero();
       return new ChainFacts(
@@ -104,9 +112,10 @@ final class MeteredChain {
    */
   void giveUp(Ticket ticket, JobCard card, long nowS) throws PortException, InterruptedException {
     long jobId = ticket.jobId();
-    RateFacts job = read(() -> market.job(jobId));
+    RateFacts job = lastRead(jobId);
     // Only the provider's own key can stop a job. Without it, the job closes at its deadline.
     if (nowS <= job.runUntil() && !job.stopping() && transactions.sendsAs(provider)) {
+      running.remove(jobId);
       transactions.send("stop/" + JobIds.text(jobId), id -> market.stop(id, jobId, card));
     } else {
       close(jobId, card, nowS);
@@ -127,12 +136,18 @@ final class MeteredChain {
 
   /** Closes a job that can no longer be reported. */
   void close(long jobId, JobCard card, long nowS) throws PortException, InterruptedException {
-    long closesAtS = read(() -> market.job(jobId)).closesAt();
+    long closesAtS = lastRead(jobId).closesAt();
     if (nowS <= closesAtS) {
       throw new PortException(
           "The job is stopped. The rest is refunded when it closes, after %s."
               .formatted(Instant.ofEpochSecond(closesAtS)));
     }
+    running.remove(jobId);
     transactions.send("close/" + JobIds.text(jobId), id -> market.close(id, jobId, card));
+  }
+
+  private RateFacts lastRead(long jobId) throws PortException {
+    RateFacts known = running.get(jobId);
+    return known != null ? known : read(() -> market.job(jobId));
   }
 }

@@ -1,20 +1,43 @@
 package network.assay.agent.app.check;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import network.assay.agent.app.fault.FaultDetector;
+import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.GpuErrors;
+import network.assay.agent.runtime.container.Cdi;
 import network.assay.contracts.service.preflight.Finding;
 
 /** The GPUs and their driver. */
 public final class DriverChecks {
   private static final String REPAIR = "reset or replace the GPU";
+  private static final String NVIDIA_VENDOR = "10DE";
+
+  /** The first with CUDA 13. */
+  private static final int VLLM_DRIVER_MIN = 580;
 
   private DriverChecks() {}
 
-  public static List<Finding> run(Gpu gpu) {
+  /**
+   * Checks the driver and each GPU.
+   *
+   * @param hasGpu see {@link #machineHasGpu}
+   */
+  public static List<Finding> run(Gpu gpu, boolean hasGpu) {
+    if (gpu.cards().isEmpty() && hasGpu) {
+      return List.of(
+          Finding.stop(
+              "driver",
+              "the PCI bus or a CDI file shows an NVIDIA GPU, but the driver lists none: "
+                  + gpu.describe(),
+              "install the driver, reboot and check nvidia-smi, or delete the CDI file of a removed GPU"));
+    }
     if (gpu.cards().isEmpty()) {
       return List.of(
           Finding.look(
@@ -35,5 +58,53 @@ public final class DriverChecks {
           .forEach(fault -> found.add(Finding.stop(name, fault.detail(), REPAIR)));
     }
     return found;
+  }
+
+  /**
+   * A server that answers has a build that fits the driver. Only NVIDIA's versions have three
+   * digits.
+   */
+  public static List<Finding> forVllm(String version, List<LocalServer> servers) {
+    boolean tooOld =
+        version.matches("\\d{3}\\..*")
+            && Integer.parseInt(version.substring(0, 3)) < VLLM_DRIVER_MIN;
+    if (!tooOld || servers.stream().allMatch(LocalServer::answers)) {
+      return List.of();
+    }
+    return List.of(
+        Finding.stop(
+            "driver for vLLM",
+            "version " + version + " is too old for CUDA 13",
+            "install NVIDIA's driver " + VLLM_DRIVER_MIN + " or later"));
+  }
+
+  /** Whether the PCI bus or a CDI file shows an NVIDIA GPU. Neither needs a working driver. */
+  public static boolean machineHasGpu() {
+    try {
+      return busHasGpu(Path.of("/sys/bus/pci/devices"))
+          || Cdi.standard().names().stream().anyMatch(name -> name.startsWith("nvidia.com/gpu="));
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /**
+   * Class 3 is a display controller. One that is bound to vfio-pci belongs to a virtual machine.
+   */
+  static boolean busHasGpu(Path bus) throws IOException {
+    if (!Files.isDirectory(bus)) {
+      return false;
+    }
+    try (Stream<Path> devices = Files.list(bus)) {
+      for (Path device : devices.toList()) {
+        String facts = Files.readString(device.resolve("uevent"));
+        if (facts.contains("PCI_ID=" + NVIDIA_VENDOR)
+            && facts.contains("PCI_CLASS=30")
+            && !facts.contains("DRIVER=vfio-pci")) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 }

@@ -2,7 +2,6 @@ package network.assay.agent.app.check;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.URI;
 import java.net.URL;
 import java.nio.ByteBuffer;
@@ -14,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.agent.app.host.LocalServer;
 import network.assay.contracts.service.preflight.Finding;
 
 /** Finds in the kernel's socket tables where a model server listens. It opens no connection. */
@@ -31,9 +31,7 @@ public final class ListenCheck {
     try {
       URL url = URI.create(serverUrl).toURL();
       InetAddress host = InetAddress.getByName(url.getHost());
-      if (!host.isLoopbackAddress()
-          && !host.isAnyLocalAddress()
-          && NetworkInterface.getByInetAddress(host) == null) {
+      if (!LocalServer.isThisMachine(host)) {
         return Finding.look(
             check,
             "it runs on another machine",

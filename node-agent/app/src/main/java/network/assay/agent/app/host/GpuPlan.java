@@ -1,12 +1,9 @@
 package network.assay.agent.app.host;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.oracle.inference.workload.ChatServing;
+import network.assay.oracle.models.llama.Devices;
 
 /** Divides the machine's GPUs between containers and the agent's own engines. */
 public final class GpuPlan {
@@ -56,41 +53,23 @@ public final class GpuPlan {
    * A llama.cpp engine that names no GPUs gets those that are not for containers, if there are any.
    */
   public ChatServing assign(ChatServing chat) {
-    List<String> rest =
-        uuids.stream().filter(uuid -> !isForContainers(uuid)).map(this::number).toList();
-    if (chat.vllm().isPresent() || !chat.gpus().isEmpty() || rest.size() == uuids.size()) {
+    List<String> rest = uuids.stream().filter(uuid -> !isForContainers(uuid)).toList();
+    if (chat.vllm().isPresent()
+        || !chat.gpus().isEmpty()
+        || !Devices.areUuids(rest)
+        || rest.size() == uuids.size()) {
       return chat;
     }
     return new ChatServing(
         chat.vllm(), chat.llamaHome(), rest, chat.contextTokens(), chat.quant(), chat.tier());
   }
 
-  /**
-   * Why containers never get a GPU, by its UUID. A model keeps its GPUs while it downloads or
-   * restarts too.
-   *
-   * @param mayBeChat takes a model's name; other models run on the CPU
-   */
-  public Map<String, String> reserved(
-      List<InferenceConfig.Model> models, Predicate<String> mayBeChat) {
-    Map<String, String> reasons = new HashMap<>();
-    for (String uuid : uuids) {
-      if (!isForContainers(uuid)) {
-        reasons.put(uuid, "it is not in containers.gpus");
-        continue;
-      }
-      models.stream()
-          .filter(model -> uses(assign(model.chat()), uuid) && mayBeChat.test(model.name()))
-          .findFirst()
-          .ifPresent(model -> reasons.put(uuid, "the model " + model.name() + " uses it"));
-    }
-    return reasons;
+  /** Whether the provider has set {@code containers.gpus}. */
+  boolean isExplicit() {
+    return forContainers.isPresent();
   }
 
-  /** llama.cpp names a GPU by its number, with or without a prefix such as CUDA. */
-  private boolean uses(ChatServing chat, String uuid) {
-    return chat.vllm().isEmpty()
-        && (chat.gpus().isEmpty()
-            || chat.gpus().stream().anyMatch(name -> name.matches("[A-Za-z]*" + number(uuid))));
+  List<String> uuids() {
+    return uuids;
   }
 }

@@ -21,23 +21,41 @@ public final class GpuUse {
   /** Long enough for a model server to restart. */
   static final long HOLD_ROUNDS_MAX = Duration.ofMinutes(5).dividedBy(TestedHost.ROUND);
 
+  /** The agent's models, which are asked once a round. */
+  @FunctionalInterface
+  public interface Models {
+    /**
+     * Why they need a GPU, by its UUID.
+     *
+     * @param useIsVisible whether the driver reports every GPU's memory, and shows one in use
+     */
+    Map<String, String> needs(boolean useIsVisible);
+  }
+
   private final Gpu gpu;
+  private final Models models;
   private final Map<String, String> reserved;
   private final OptionalInt matrixCard;
   private final Supplier<Set<String>> lent;
   private final Map<String, Long> holdRounds = new ConcurrentHashMap<>();
   private volatile Set<String> lentBefore = Set.of();
+  private volatile Map<String, String> ofModels = Map.of();
 
   /**
    * Reads nothing yet.
    *
-   * @param reserved see {@link GpuPlan#reserved}
+   * @param reserved why containers never get a GPU, by its UUID
    * @param matrixCard the number of the GPU that runs the agent's matrix engine
    * @param lent the UUIDs of the GPUs that jobs have now
    */
   public GpuUse(
-      Gpu gpu, Map<String, String> reserved, OptionalInt matrixCard, Supplier<Set<String>> lent) {
+      Gpu gpu,
+      Map<String, String> reserved,
+      Models models,
+      OptionalInt matrixCard,
+      Supplier<Set<String>> lent) {
     this.gpu = gpu;
+    this.models = models;
     this.reserved = Map.copyOf(reserved);
     this.matrixCard = matrixCard;
     this.lent = lent;
@@ -61,6 +79,21 @@ public final class GpuUse {
       holdRounds.put(card.uuid(), Math.clamp(rounds, 0, HOLD_ROUNDS_MAX));
     }
     lentBefore = lentNow;
+    boolean allKnown =
+        readings.stream().allMatch(each -> each.memUsedKiB() != TelemetrySample.UNKNOWN_U64);
+    ofModels = models.needs(allKnown && holdRounds.values().stream().anyMatch(held -> held > 0));
+  }
+
+  /** A warning if the models need every GPU that containers could have. */
+  Optional<String> noneLeft(List<String> uuids) {
+    Map<String, String> needs = ofModels;
+    List<String> possible = uuids.stream().filter(uuid -> !reserved.containsKey(uuid)).toList();
+    if (possible.isEmpty() || !needs.keySet().containsAll(possible)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "No GPU is left for containers (%s: %s). List only GPUs without a model in containers.gpus, or set it to []."
+            .formatted(possible.getFirst(), needs.get(possible.getFirst())));
   }
 
   /** The driver's own memory and error correction count as used. */
@@ -77,6 +110,10 @@ public final class GpuUse {
   Optional<String> otherUse(String uuid) {
     if (reserved.containsKey(uuid)) {
       return Optional.of(reserved.get(uuid));
+    }
+    String ofModel = ofModels.get(uuid);
+    if (ofModel != null) {
+      return Optional.of(ofModel);
     }
     return holdRounds.getOrDefault(uuid, 0L) > 0
         ? Optional.of(

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.GpuPool;
+import network.assay.contracts.protocol.ContainerFeature;
 
 /** Tests each GPU in a container of its own, and knows why one is not offered. */
 public final class TestedGpus {
@@ -37,8 +38,9 @@ public final class TestedGpus {
    * Tests each free GPU that has not been tested, and returns whether it tested any.
    *
    * @param retest whether failed and suspected GPUs are tested too
+   * @param features all that a job with a GPU can ask for
    */
-  boolean round(boolean retest) throws InterruptedException {
+  boolean round(boolean retest, Set<ContainerFeature> features) throws InterruptedException {
     if (cards.isEmpty()) {
       return false;
     }
@@ -49,7 +51,7 @@ public final class TestedGpus {
             .filter(card -> awaitsTest(card.uuid()) || (retest && isInDoubt(card.uuid())))
             .toList();
     for (GpuPool.Card card : due) {
-      test(card);
+      test(card, features);
     }
     return !due.isEmpty();
   }
@@ -66,12 +68,12 @@ public final class TestedGpus {
     return suspected.contains(uuid) || failed.containsKey(uuid);
   }
 
-  private void test(GpuPool.Card card) throws InterruptedException {
+  private void test(GpuPool.Card card, Set<ContainerFeature> features) throws InterruptedException {
     suspected.remove(card.uuid());
     List<String> devices = List.of(card.device());
-    Optional<String> cause = probe.failure(Set.of(), devices);
+    Optional<String> cause = probe.failure(features, devices);
     if (cause.isPresent() && !failed.containsKey(card.uuid())) {
-      cause = probe.failure(Set.of(), devices);
+      cause = probe.failure(features, devices);
     }
     if (cause.isPresent()) {
       failed.put(card.uuid(), Failure.ofGpu(card, cause.get()));
@@ -79,6 +81,18 @@ public final class TestedGpus {
       failed.remove(card.uuid());
     }
     untested.remove(card.uuid());
+  }
+
+  List<GpuPool.Card> withoutJob() {
+    return cards.stream().filter(card -> !use.isLent(card.uuid())).toList();
+  }
+
+  boolean anyFailed() {
+    return !failed.isEmpty();
+  }
+
+  Optional<String> noneLeft() {
+    return use.noneLeft(cards.stream().map(GpuPool.Card::uuid).toList());
   }
 
   void suspect(List<GpuPool.Card> ofJob) {

@@ -30,6 +30,8 @@ public final class TestedHost implements Availability, AutoCloseable {
    */
   static final long RETEST_ROUNDS = Duration.ofMinutes(1).dividedBy(ROUND);
 
+  static final long ROUTINE_ROUNDS = Duration.ofHours(1).dividedBy(ROUND);
+
   /** Unfinished jobs have deadlines, so a hanging test must not hold up the agent's start. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
@@ -42,6 +44,7 @@ public final class TestedHost implements Availability, AutoCloseable {
   private volatile Map<Offering, Failure> failed = Map.of();
   private volatile boolean tested;
   private volatile boolean closed;
+  private long rounds;
   private long pauseRounds;
   private long nextPauseRounds = 1;
 
@@ -91,25 +94,34 @@ public final class TestedHost implements Availability, AutoCloseable {
 
   /** Reads the GPUs' use, and runs the tests that are due. */
   public void round() throws InterruptedException {
+    rounds++;
+    if (rounds % ROUTINE_ROUNDS == 0) {
+      suspect(gpus.withoutJob());
+    }
     pauseRounds--;
     boolean retest = tested && pauseRounds <= 0;
     boolean testsOfferings =
-        !tested || (retest && (suspected.getAndSet(false) || !failed.isEmpty()));
+        !tested
+            || (retest && (suspected.getAndSet(false) || !failed.isEmpty() || gpus.anyFailed()));
     if (testsOfferings) {
       failed = testOfferings();
       tested = true;
     }
-    boolean testedGpus = offersContainers() && gpus.round(retest);
+    boolean testedGpus =
+        offersContainers() && gpus.round(retest, features(sold.stream().filter(this::offers)));
     if (retest && (testsOfferings || testedGpus)) {
       pauseRounds = nextPauseRounds;
       nextPauseRounds = Math.min(2 * nextPauseRounds, RETEST_ROUNDS);
     }
   }
 
+  private static Set<ContainerFeature> features(Stream<Offering> offerings) {
+    return offerings.flatMap(each -> each.features().stream()).collect(Collectors.toSet());
+  }
+
   /** One container with all features is enough on a working host. */
   private Map<Offering, Failure> testOfferings() throws InterruptedException {
-    Set<ContainerFeature> all =
-        sold.stream().flatMap(each -> each.features().stream()).collect(Collectors.toSet());
+    Set<ContainerFeature> all = features(sold.stream());
     Map<Offering, Failure> found = new EnumMap<>(Offering.class);
     if (probe.failure(all, List.of()).isEmpty()) {
       return found;
@@ -162,9 +174,8 @@ public final class TestedHost implements Availability, AutoCloseable {
     if (!tested) {
       return List.of("Containers are not offered yet, because their self-test is still running.");
     }
-    return Stream.concat(failed.values().stream(), gpus.failures().stream())
-        .map(Failure::text)
-        .toList();
+    Stream<Failure> all = Stream.concat(failed.values().stream(), gpus.failures().stream());
+    return Stream.concat(all.map(Failure::text), gpus.noneLeft().stream()).toList();
   }
 
   @Override

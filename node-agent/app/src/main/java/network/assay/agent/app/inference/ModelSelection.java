@@ -20,8 +20,13 @@ public record ModelSelection(List<Selected> models, List<String> unlisted) {
   /** A listed model and the entry that applies to it. */
   public record Selected(ListedModel listing, InferenceConfig.Model entry) {}
 
-  public List<ListedModel> listings() {
-    return models.stream().map(Selected::listing).toList();
+  /** The entries that match a chat model. */
+  public List<InferenceConfig.Model> chatEntries() {
+    return models.stream()
+        .filter(model -> model.listing().manifest().modelKind().isChat())
+        .map(Selected::entry)
+        .distinct()
+        .toList();
   }
 
   /** A named model keeps its own entry even if {@code *} comes first. */

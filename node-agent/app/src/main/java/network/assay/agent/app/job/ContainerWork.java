@@ -134,7 +134,9 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
         StagingReports _ =
             new StagingReports(sandbox, ticket.jobId(), coordinator, ready(here, lent.ports()))) {
       ContainerOutcome outcome = run(sandbox, spec(files, lent), input -> content(files, input));
-      if (MAY_BE_HOST_FAULTS.contains(outcome.reason())) {
+      // A broken GPU looks like any other failure of the command.
+      boolean failedWithGpu = !outcome.delivered() && !lent.cards().isEmpty();
+      if (failedWithGpu || MAY_BE_HOST_FAULTS.contains(outcome.reason())) {
         here.availability().suspect(lent.cards());
       }
       return finish(sandbox, outcome, lent, log);

@@ -79,6 +79,7 @@ final class JobDriver {
     return job.chain()
         .filter(facts ->
             switch (facts.state()) {
+              case RUNNING -> job.awaitsClose(now.get());
               case REPORTED -> !facts.fraud();
               case FINAL -> !facts.claimable();
               case REFUNDED -> now.get().chainTimeS() <= facts.liableUntilS();

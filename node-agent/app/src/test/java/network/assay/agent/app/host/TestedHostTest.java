@@ -32,10 +32,11 @@ class TestedHostTest {
   private final List<String> tested = new ArrayList<>();
   private final Set<String> lent = new HashSet<>();
   private final Map<String, Long> usedGib = new HashMap<>();
+  private final Map<String, String> ofModels = new HashMap<>();
   private int passingFailures;
 
   private final GpuUse use =
-      new GpuUse(new Driver(), Map.of(), OptionalInt.of(1), () -> Set.copyOf(lent));
+      new GpuUse(new Driver(), Map.of(), _ -> ofModels, OptionalInt.of(1), () -> Set.copyOf(lent));
   private final TestedHost host =
       new TestedHost(
           this::probe,
@@ -71,6 +72,9 @@ class TestedHostTest {
     }
     List<String> needed = new ArrayList<>(List.of(ENGINE));
     needed.addAll(devices);
+    if (features.contains(ContainerFeature.RENTAL)) {
+      devices.forEach(device -> needed.add("rented " + device));
+    }
     features.forEach(feature -> needed.add(feature.text()));
     return needed.stream().filter(broken::contains).findFirst().map(part -> part + " is broken");
   }
@@ -102,6 +106,7 @@ class TestedHostTest {
     "writable-root, CONTAINERS OPEN_NETWORK GPU-a GPU-b",
     "open-network, CONTAINERS WRITABLE_ROOT GPU-a GPU-b",
     "rental, CONTAINERS WRITABLE_ROOT OPEN_NETWORK GPU-a GPU-b",
+    "rented nvidia.com/gpu=0, CONTAINERS WRITABLE_ROOT OPEN_NETWORK RENTALS GPU-b",
     "nvidia.com/gpu=0, CONTAINERS WRITABLE_ROOT OPEN_NETWORK RENTALS GPU-b"
   })
   void aFaultWithdrawsOnlyWhatNeedsThatPartUntilATestPasses(String part, String left)
@@ -163,5 +168,24 @@ class TestedHostTest {
     assertThat(host.withheld(A.uuid()).orElseThrow()).contains("uses its memory");
     rounds(1);
     assertThat(host.withheld(A.uuid())).isEmpty();
+  }
+
+  @Test
+  void aFaultIsFoundWithinAnHourWithoutAnyJob() throws Exception {
+    rounds(1);
+    broken.add(A.device());
+    rounds(TestedHost.ROUTINE_ROUNDS);
+    assertThat(offered()).endsWith("RENTALS GPU-b");
+  }
+
+  @Test
+  void theProviderIsToldWhileModelsLeaveNoGpu() throws Exception {
+    ofModels.putAll(Map.of(A.uuid(), "a model", B.uuid(), "a model"));
+    rounds(1);
+    assertThat(host.failures()).singleElement().asString().contains("No GPU is left");
+    ofModels.remove(B.uuid());
+    rounds(1);
+    assertThat(host.failures()).isEmpty();
+    assertThat(offered()).endsWith("RENTALS GPU-b");
   }
 }

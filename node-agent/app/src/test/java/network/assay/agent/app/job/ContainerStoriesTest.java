@@ -243,4 +243,19 @@ class ContainerStoriesTest {
           .containsExactly("GPU-a", "GPU-b");
     }
   }
+
+  @Test
+  void aCommandThatFailsWithAGpuAsksForASelfTest() {
+    order(1);
+    net.assignments.add(net.assignment());
+    PaperSandbox sandbox = new PaperSandbox(0);
+    sandbox.ending =
+        ran ->
+            new ContainerOutcome(
+                EndReason.EXITED, OptionalInt.of(1), "", ran.counters(), List.of(), ran.log(), 1);
+    try (Agents.Life life = agent(sandbox)) {
+      Agents.await("the refund", () -> note(life).startsWith("REFUNDED"));
+    }
+    assertThat(suspected).extracting(GpuPool.Card::uuid).containsExactly("GPU-a");
+  }
 }

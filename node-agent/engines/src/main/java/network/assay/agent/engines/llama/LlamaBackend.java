@@ -60,7 +60,7 @@ public final class LlamaBackend implements ChatBackend {
     ChatServing choices = options.chat();
     LlamaInstallation installation =
         choices.llamaHome().map(LlamaInstallation::at).orElseGet(LlamaInstallation::require);
-    List<Devices.Gpu> gpus = Devices.select(Devices.gpus(installation), choices.gpus());
+    List<Devices.Gpu> gpus = Devices.choose(installation, choices.gpus());
     String type = precision(model.manifest(), choices);
     Weights weights =
         type.equalsIgnoreCase(model.manifest().precision())

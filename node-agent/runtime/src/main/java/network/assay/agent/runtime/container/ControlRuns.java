@@ -12,7 +12,6 @@ import java.util.UUID;
 import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.HostFaultException;
-import network.assay.agent.execute.container.HostFaultException.Part;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.RunOptions;
@@ -39,6 +38,19 @@ final class ControlRuns {
     this.home = home;
     this.engine = engine;
     this.images = images;
+  }
+
+  /** What does not work. */
+  private enum Part {
+    /** Any container: the engine, its OCI runtime or the disk. */
+    ENGINE,
+    /** One device: its CDI file, its nodes or its hooks. */
+    DEVICE,
+    WRITABLE_ROOT,
+    /** slirp4netns or the firewall. */
+    OPEN_NETWORK,
+    /** The SSH server of rentals. */
+    SSH
   }
 
   /** A control container that needs only one part beyond those of the controls before it. */
@@ -69,8 +81,7 @@ final class ControlRuns {
     for (Control control : controls) {
       Optional<String> cause = failure(control.device().stream().toList(), control.features());
       if (cause.isPresent()) {
-        throw new HostFaultException(
-            control.part(), control.device(), advice(control) + " Cause: " + cause.get());
+        throw new HostFaultException(advice(control) + " Cause: " + cause.get());
       }
     }
     throw new SandboxException("The provider's host failed to start a container: " + first.get());

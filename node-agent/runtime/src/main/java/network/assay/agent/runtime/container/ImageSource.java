@@ -166,7 +166,7 @@ final class ImageSource {
     if (!StateFiles.read(sourceFile).equals(Optional.of(source))) {
       StateFiles.removeAll(layout);
       if (Files.getFileStore(staged).getUsableSpace() / 2 < manifest.downloadBytes()) {
-        throw ImageException.missing("This machine has too little free disk for the image.");
+        throw new IOException("This machine has too little free disk for the image.");
       }
       Files.createDirectories(layout.resolve("blobs/sha256"));
       StateFiles.write(sourceFile, source);

@@ -43,10 +43,23 @@ public final class SelfTest {
           .withTimeMs(120_000);
   private static final int LOG_BYTES_MAX = 500;
   private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration END_WAIT = Duration.ofSeconds(3);
 
-  /** The driver initialises a GPU when its device node is opened. */
-  private static final String OPEN_GPUS =
-      "for node in /dev/nvidiactl /dev/nvidia[0-9]*; do [ ! -e $node ] || : <>$node; done";
+  /**
+   * The driver initialises a GPU when its node is opened, and CUDA also needs nvidia-uvm. WSL (dxg)
+   * and Jetson (nvmap) have other nodes. The codes 12, 126 and 127 mean that this small image lacks
+   * nvidia-smi or a library, which says nothing about the GPU.
+   */
+  static final String TEST_NVIDIA =
+      """
+      if [ ! -e /dev/dxg ] && [ ! -e /dev/nvmap ]; then
+        for node in /dev/nvidiactl /dev/nvidia-uvm /dev/nvidia[0-9]*; do
+          [ -e "$node" ] || { echo "The container has no $node."; exit 1; }
+          : <>"$node"
+        done
+        /usr/bin/nvidia-smi -L || case $? in 12|126|127) ;; *) exit 1 ;; esac
+      fi
+      """;
 
   /** The login waits for the other tests, because the rental is ended after it. */
   private static final String LOG_IN = "until [ -e /tmp/tested ]; do sleep 0.05; done";
@@ -79,7 +92,7 @@ public final class SelfTest {
       if (Files.exists(RunFolder.of(state.resolve("runs"), RUN).path())) {
         sandbox.forget(RUN);
       }
-      ContainerSpec spec = spec(features, target.getLocalPort()).withDevices(devices);
+      ContainerSpec spec = spec(features, devices, target.getLocalPort()).withDevices(devices);
       try {
         return judge(spec, features.contains(ContainerFeature.RENTAL) ? rent(spec) : run(spec));
       } finally {
@@ -92,13 +105,13 @@ public final class SelfTest {
     }
   }
 
-  private ContainerSpec spec(Set<ContainerFeature> features, int port)
+  private ContainerSpec spec(Set<ContainerFeature> features, List<String> devices, int port)
       throws SandboxException, IOException, InterruptedException {
     if (image == null) {
       image = SelfTestImage.write(imageFolder(state).resolve("bash"));
     }
     ContainerSetup setup = ContainerSetup.NONE;
-    String script = script(features, port);
+    String script = script(features, devices, port);
     if (features.contains(ContainerFeature.RENTAL)) {
       setup = new ContainerSetup("assay", List.of(), List.of(), List.of(login.newKey()), "", 0);
     }
@@ -106,8 +119,11 @@ public final class SelfTest {
         .withOptions(new RunOptions(features, Map.of(), setup, VolumeAccess.NONE));
   }
 
-  private static String script(Set<ContainerFeature> features, int port) {
-    List<String> lines = new ArrayList<>(List.of("echo test >/tmp/test", OPEN_GPUS));
+  private static String script(Set<ContainerFeature> features, List<String> devices, int port) {
+    List<String> lines = new ArrayList<>(List.of("echo test >/tmp/test"));
+    if (devices.stream().anyMatch(device -> device.contains("nvidia.com/gpu="))) {
+      lines.add(TEST_NVIDIA);
+    }
     if (features.contains(ContainerFeature.WRITABLE_ROOT)) {
       lines.add("echo test >/etc/test");
     }
@@ -134,8 +150,7 @@ public final class SelfTest {
       while (!runner.join(POLL)) {
         Optional<Sandbox.Shell> shell = sandbox.shell(RUN);
         if (shell.isPresent()) {
-          login.run(shell.get(), LOG_IN);
-          sandbox.end(RUN);
+          logInAndEnd(shell.get(), runner, rental);
           break;
         }
       }
@@ -146,6 +161,20 @@ public final class SelfTest {
       runner.interrupt();
       runner.join();
     }
+  }
+
+  private void logInAndEnd(Sandbox.Shell shell, Thread runner, FutureTask<ContainerOutcome> rental)
+      throws ExecutionException, SandboxException, IOException, InterruptedException {
+    try {
+      login.run(shell, LOG_IN);
+    } catch (SandboxException e) {
+      // A failed script ends the rental and with it the login. Its outcome has the real cause.
+      if (runner.join(END_WAIT) && !rental.get().delivered()) {
+        return;
+      }
+      throw e;
+    }
+    sandbox.end(RUN);
   }
 
   private Optional<String> judge(ContainerSpec spec, ContainerOutcome outcome) throws IOException {

@@ -26,6 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class SelfTestImage {
   private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
   private static final String MEDIA_TYPE = "application/vnd.oci.image.";
+  private static final List<String> NVIDIA_SMI_LIBRARIES =
+      List.of("libdl.so.2", "libm.so.6", "libpthread.so.0", "librt.so.1");
 
   private final Path layout;
 
@@ -54,6 +56,12 @@ final class SelfTestImage {
           .results()
           .map(found -> found.group(1))
           .forEach(library -> files.put(library, Path.of(library)));
+    }
+    for (Path libc : files.values().stream().filter(file -> file.endsWith("libc.so.6")).toList()) {
+      NVIDIA_SMI_LIBRARIES.stream()
+          .map(libc::resolveSibling)
+          .filter(Files::exists)
+          .forEach(library -> files.put(library.toString(), library));
     }
     return files;
   }

@@ -16,7 +16,6 @@ import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.HostFaultException;
-import network.assay.agent.execute.container.HostFaultException.Part;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
@@ -85,8 +84,7 @@ class GpuHostTest {
   void aBrokenHookIsTheHostsFaultWhateverItPrints() throws Exception {
     gpu.setHook("echo 'exec: \"ldconfig\": executable file not found' >&2; exit 127");
     HostFaultException fault = fault(job("true"));
-    assertThat(fault.part()).isEqualTo(Part.DEVICE);
-    assertThat(fault.device()).contains(gpu.name);
+    assertThat(fault).hasMessageContaining("cannot start a container with " + gpu.name);
     assertThat(fault).hasMessageContainingAll("ldconfig", "nvidia-ctk cdi generate");
     assertThat(sandbox.sweep(Set.of())).isEmpty();
   }
@@ -128,7 +126,7 @@ class GpuHostTest {
   @Tag("deep")
   void aCdiFileThatDisappearsIsTheHostsFault() throws Exception {
     Files.delete(gpu.file);
-    assertThat(fault(job("true")).device()).contains(gpu.name);
+    assertThat(fault(job("true"))).hasMessageContaining("a container with " + gpu.name);
   }
 
   @Test
@@ -141,6 +139,7 @@ class GpuHostTest {
         case " $* " in *" create "*) echo permission denied >&2; exit 1 ;; esac
         exec runc "$@"
         """);
-    assertThat(fault(job("true").withDevices(List.of())).part()).isEqualTo(Part.ENGINE);
+    assertThat(fault(job("true").withDevices(List.of())))
+        .hasMessageContaining("cannot start any container");
   }
 }

@@ -25,7 +25,6 @@ import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.HostFaultException;
-import network.assay.agent.execute.container.HostFaultException.Part;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
@@ -149,20 +148,19 @@ class RentalHostTest {
     Path programs = home.state().resolve("tools/libexec");
     String last = Files.exists(programs.resolve("sshd-auth")) ? "sshd-auth" : "sshd";
     Files.writeString(programs.resolve(last), "");
-    assertFault(Part.SSH);
+    assertFault("a rental's SSH server");
   }
 
   @Test
   void noOpenNetworkStartsWithoutTheHostsAddresses() throws Exception {
     shell("nsenter --net=net ip address flush dev lo");
-    assertFault(Part.OPEN_NETWORK);
+    assertFault("an open network");
   }
 
-  private void assertFault(Part part) {
+  private void assertFault(String part) {
     assertThatThrownBy(() -> run(rental("", "true")))
-        .isInstanceOfSatisfying(
-            HostFaultException.class,
-            fault -> assertThat(fault.part()).as(fault.getMessage()).isEqualTo(part));
+        .isInstanceOf(HostFaultException.class)
+        .hasMessageContaining("cannot start " + part);
   }
 
   private static List<Mount> workspace() {

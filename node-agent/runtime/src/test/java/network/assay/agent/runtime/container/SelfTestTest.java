@@ -122,4 +122,35 @@ class SelfTestTest {
       Files.delete(cdi);
     }
   }
+
+  @Test
+  void aGpuRentalNamesAMissingNode() throws Exception {
+    SelfTest test = renting(List.of());
+    String vendor = "self-test-" + home().journalId() + ".nvidia.com";
+    Path cdi = Files.createDirectories(Path.of("/var/run/cdi")).resolve(vendor + ".yaml");
+    StateFiles.write(
+        cdi,
+        """
+        cdiVersion: "0.5.0"
+        kind: %s/gpu
+        containerEdits:
+          deviceNodes: [{path: /dev/full}]
+          mounts: [{containerPath: /dev/nvidiactl, hostPath: /dev/full, options: [bind]}]
+        devices:
+        - name: card
+          containerEdits:
+            mounts: [{containerPath: /dev/nvidia0, hostPath: /dev/full, options: [bind]}]
+        - name: uvm
+          containerEdits:
+            mounts: [{containerPath: /dev/nvidia-uvm, hostPath: /dev/full, options: [bind]}]
+        """
+            .formatted(vendor));
+    try {
+      String card = vendor + "/gpu=card";
+      assertThat(test.failure(RENTAL, List.of(card, vendor + "/gpu=uvm"))).isEmpty();
+      assertThat(test.failure(RENTAL, List.of(card)).orElseThrow()).contains("no /dev/nvidia-uvm");
+    } finally {
+      Files.delete(cdi);
+    }
+  }
 }

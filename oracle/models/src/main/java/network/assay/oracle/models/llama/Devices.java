@@ -8,9 +8,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import network.assay.oracle.inference.manifest.ModelException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,12 +33,16 @@ public final class Devices {
 
   /** Lists the GPUs, and warns if the machine has one that this installation cannot use. */
   public static List<Gpu> gpus(LlamaInstallation installation) {
+    return gpus(installation, Map.of());
+  }
+
+  private static List<Gpu> gpus(LlamaInstallation installation, Map<String, String> environment) {
     List<Gpu> gpus;
     try {
-      Process process =
-          new ProcessBuilder(installation.server().toString(), "--list-devices")
-              .redirectErrorStream(true)
-              .start();
+      ProcessBuilder builder =
+          new ProcessBuilder(installation.server().toString(), "--list-devices");
+      builder.environment().putAll(environment);
+      Process process = builder.redirectErrorStream(true).start();
       var _ =
           process
               .onExit()
@@ -59,6 +65,44 @@ public final class Devices {
         .results()
         .map(line -> new Gpu(line.group(1), line.group(2), Long.parseLong(line.group(3)) << 20))
         .toList();
+  }
+
+  /**
+   * Like {@link #select}, but also takes NVIDIA's UUIDs, which then become the GPUs' names. A build
+   * for the CPU ignores UUIDs.
+   */
+  public static List<Gpu> choose(LlamaInstallation installation, List<String> wanted) {
+    List<Gpu> present = gpus(installation, environment(wanted));
+    if (!areUuids(wanted)) {
+      return select(present, wanted);
+    }
+    List<Gpu> cuda = present.stream().filter(gpu -> gpu.name().startsWith("CUDA")).toList();
+    if (!present.isEmpty() && cuda.size() != wanted.size()) {
+      throw new ModelException(
+          "llama.cpp does not find %s through CUDA. Set the model's gpus to some of %s."
+              .formatted(wanted, present.stream().map(Gpu::name).toList()));
+    }
+    return IntStream.range(0, cuda.size())
+        .mapToObj(i -> new Gpu(wanted.get(i), cuda.get(i).description(), cuda.get(i).freeBytes()))
+        .toList();
+  }
+
+  /** Whether there are names, and all are NVIDIA's UUIDs. */
+  public static boolean areUuids(List<String> names) {
+    return !names.isEmpty() && names.stream().allMatch(name -> name.startsWith("GPU-"));
+  }
+
+  /** llama.cpp takes no UUIDs, so CUDA hides the other GPUs from it. */
+  static Map<String, String> environment(List<String> names) {
+    return areUuids(names) ? Map.of("CUDA_VISIBLE_DEVICES", String.join(",", names)) : Map.of();
+  }
+
+  /** The value of {@code --device} in that {@link #environment}. */
+  static String argument(List<String> names) {
+    if (areUuids(names)) {
+      return String.join(",", IntStream.range(0, names.size()).mapToObj(i -> "CUDA" + i).toList());
+    }
+    return names.isEmpty() ? "none" : String.join(",", names);
   }
 
   /** The GPUs with these names or positions, or all if none is named. */

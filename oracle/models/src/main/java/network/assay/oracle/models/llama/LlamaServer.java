@@ -48,7 +48,7 @@ public final class LlamaServer implements AutoCloseable {
    *
    * @param contextTokens of each slot
    * @param threads 0 leaves the choice to the server
-   * @param gpus device names; empty for the CPU
+   * @param gpus device names or NVIDIA's UUIDs; empty for the CPU
    * @param chatTemplate replaces the model's own unless it is empty
    */
   public record Options(
@@ -281,6 +281,7 @@ public final class LlamaServer implements AutoCloseable {
 
   private static Run launch(Options options, List<String> flags, String apiKey) {
     Map<String, String> environment = new HashMap<>(Map.of("LLAMA_API_KEY", apiKey));
+    environment.putAll(Devices.environment(options.gpus()));
     environment.putAll(threadLimits(options.threads()));
     Path program = options.installation().server();
     try {
@@ -310,7 +311,7 @@ public final class LlamaServer implements AutoCloseable {
     add(command, "--parallel", options.slots());
     add(command, "--ctx-size", options.slots() * options.contextTokens());
     add(command, "--threads", options.threads() > 0 ? options.threads() : null);
-    add(command, "--device", options.gpus().isEmpty() ? "none" : String.join(",", options.gpus()));
+    add(command, "--device", Devices.argument(options.gpus()));
     add(command, "--gpu-layers", options.gpus().isEmpty() ? null : "all");
     if (!options.chatTemplate().isEmpty()) {
       Path template = Files.writeString(folder.resolve("template.jinja"), options.chatTemplate());

@@ -3,12 +3,15 @@ package network.assay.oracle.models.llama;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MemoryTest {
   @Test
@@ -40,5 +43,23 @@ class MemoryTest {
           .isEqualTo(name);
     }
     assertThat(unloaded).containsExactly("b", "a");
+  }
+
+  @Test
+  void onlyCudaChoosesByUuidAndABuildForTheCpuStillRuns(@TempDir Path folder) throws Exception {
+    Path server = Files.writeString(folder.resolve("llama-server"), "#!/bin/sh\n");
+    assertThat(server.toFile().setExecutable(true)).isTrue();
+    LlamaInstallation build = new LlamaInstallation(server, server, server);
+    List<String> wanted = List.of("GPU-b");
+    assertThat(Devices.choose(build, wanted)).isEmpty();
+
+    String listing = "#!/bin/sh\necho \" CUDA0: sees $CUDA_VISIBLE_DEVICES (2 MiB, 1 MiB free)\"";
+    Files.writeString(server, listing);
+    assertThat(Devices.choose(build, wanted))
+        .containsExactly(new Devices.Gpu("GPU-b", "sees GPU-b", 1 << 20));
+    assertThat(Devices.argument(wanted)).isEqualTo("CUDA0");
+
+    Files.writeString(server, listing.replace("CUDA0", "Vulkan0"));
+    assertThatThrownBy(() -> Devices.choose(build, wanted)).hasMessageContaining("[Vulkan0]");
   }
 }
