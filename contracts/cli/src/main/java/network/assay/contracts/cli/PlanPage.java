@@ -224,6 +224,7 @@ final class PlanPage {
     for (RpcNeeds.Role role : RpcNeeds.Role.values()) {
       out.println(needs.summary(role));
     }
+    needs.warning().ifPresent(warning -> out.println("Warning: " + warning));
     out.printf(
         Locale.ROOT,
         "What is missing needs about %,d gas, or %s ETH at the current fee%s; nothing was sent. --yes does it%n",

@@ -3,6 +3,7 @@ package network.assay.agent.app;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import network.assay.agent.app.check.ChainChecks;
 import network.assay.agent.app.check.DriverChecks;
 import network.assay.agent.app.check.EngineChecks;
 import network.assay.agent.app.check.MachineReport;
+import network.assay.agent.app.check.OfferChecks;
 import network.assay.agent.app.check.Secrets;
 import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.app.inference.ModelSelection;
@@ -42,6 +44,8 @@ import picocli.CommandLine.Spec;
       "2:The arguments are invalid."
     })
 final class CheckCommand implements Callable<Integer> {
+  private static final Duration DRIVER_TIMEOUT = Duration.ofSeconds(45);
+
   private final Supplier<Gpu> driver;
   private final BooleanSupplier hasGpu;
   private final List<Finding> found = new ArrayList<>();
@@ -88,11 +92,12 @@ final class CheckCommand implements Callable<Integer> {
       throw new ConfigProblem(
           "Cannot write a report in " + folder + ". Give --report another place.");
     }
-    Gpu gpu = driver.get();
     Optional<AgentSettings> settings = load("settings", this::readSettings);
-    add(DriverChecks.run(gpu, hasGpu.getAsBoolean()));
+    say("Checking the GPU driver.");
+    DriverChecks.Result opened = DriverChecks.open(driver, hasGpu.getAsBoolean(), DRIVER_TIMEOUT);
+    add(opened.findings());
     if (settings.isPresent()) {
-      check(settings.get(), gpu);
+      check(settings.get(), opened.gpu());
     }
     return finish(target);
   }
@@ -123,11 +128,14 @@ final class CheckCommand implements Callable<Integer> {
 
   private void check(AgentSettings settings, Gpu gpu) throws InterruptedException {
     add(DriverChecks.forVllm(gpu.driverVersion(), LocalServer.of(settings.configuredModels())));
+    add(OfferChecks.deviceClass(settings.deviceClass(), gpu.cards().size()));
     add(List.of(HostChecks.disk(settings.dataFolder())));
     Optional<ModelSelection> models =
         load("keys, offer and address book", () -> LoadedAgent.of(settings))
             .flatMap(this::checkChain);
     if (settings.containers().isPresent()) {
+      long gpus = gpu.uuids().stream().filter(settings.gpuPlan(gpu)::isForContainers).count();
+      add(OfferChecks.sharing(settings.offer().concurrentMax(), gpus));
       say("Running test containers.");
       add(new ContainerChecks(settings, gpu, models).run());
     }

@@ -37,7 +37,10 @@ record ContainerChecks(AgentSettings settings, Gpu gpu, Optional<ModelSelection>
       }
     } catch (ConfigProblem | IllegalArgumentException e) {
       return List.of(
-          Finding.stop("sandbox", String.valueOf(e.getMessage()), "see docs/provide/sandbox.md"));
+          Finding.stop(
+              "sandbox",
+              String.valueOf(e.getMessage()),
+              "see docs/provide/sandbox.md and docs/provide/rentals.md"));
     } catch (IOException e) {
       return List.of(
           Finding.stop(

@@ -98,7 +98,7 @@ final class ControlCommands {
       int status = toggle("/inference", AgentController.INFERENCE_HEADER, member);
       if (status == 404) {
         throw new IOException(
-            "This agent does not sell inference. Set \"inference\" in agent.json and restart it.");
+            "This agent does not sell inference. Set \"inference\" in agent.json, then drain and restart it.");
       }
       requireDone(status);
     }

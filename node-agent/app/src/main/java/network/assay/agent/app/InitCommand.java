@@ -87,6 +87,7 @@ final class InitCommand implements Callable<Integer> {
     if (network == null && Files.exists(file)) {
       throw new ConfigProblem(file + " already exists. Choose a folder without an agent.json.");
     }
+    containers.validate(network != null);
     Optional<CheckedNetwork> checked = Optional.ofNullable(network).map(this::check);
     Optional<InitialSale.Sale> sale = selling.check(checked);
     checked.ifPresent(this::printRpcNeeds);
@@ -104,6 +105,7 @@ final class InitCommand implements Callable<Integer> {
     } else {
       NewFiles.create(file, template(hosting).getBytes(UTF_8));
     }
+    containers.advice().forEach(spec.commandLine().getErr()::println);
     print(file, device, provider, stake, checked.map(CheckedNetwork::description));
     return 0;
   }

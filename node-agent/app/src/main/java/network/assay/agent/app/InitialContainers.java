@@ -52,6 +52,34 @@ final class InitialContainers {
           "The GPUs for containers and rentals, such as 2,3, or their UUIDs, or none. Models get the others. Default: all that no model uses.")
   private List<String> gpus = new ArrayList<>();
 
+  /** Refuses wrong options before the network is contacted. */
+  void validate(boolean hasNetwork) {
+    List<String> missing = new ArrayList<>();
+    if (!openNetwork) {
+      missing.add("--open-network");
+    }
+    if (!hasNetwork) {
+      missing.add("--network");
+    }
+    if (pricePerSecond().isPresent() && !missing.isEmpty()) {
+      throw new ConfigProblem("--rent needs " + String.join(" and ", missing) + ".");
+    }
+    if (!gpus.isEmpty()) {
+      var _ = chosenGpus();
+    }
+  }
+
+  /** The template's defaults that a provider of GPUs should review. */
+  List<String> advice() {
+    if (!containers && !openNetwork) {
+      return List.of();
+    }
+    return List.of(
+        "deviceClass is a CPU class, and the first start makes it permanent. To sell GPUs, set it now.",
+        "The offer is for one job at a time (offer.concurrentMax), at one price for any number of GPUs.",
+        "See docs/provide/rentals.md.");
+  }
+
   /**
    * The template's values.
    *
@@ -59,8 +87,8 @@ final class InitialContainers {
    * @param windowMaxS the longest job that the market takes
    */
   Map<String, String> values(Path folder, Optional<URI> coordinator, LongSupplier windowMaxS) {
-    if (hourPrice.isPresent() && (!openNetwork || coordinator.isEmpty())) {
-      throw new ConfigProblem("--rent needs --open-network and --network.");
+    if (hourPrice.isPresent() && coordinator.isEmpty()) {
+      throw new ConfigProblem("--rent needs a network that names its coordinator's URL.");
     }
     long durationS =
         hourPrice.isPresent() ? Math.min(RENTAL_MAX_S, windowMaxS.getAsLong()) : HOUR_S;

@@ -145,12 +145,13 @@ public final class TrialCommand implements Callable<Integer> {
       ListedModel model = chatModel(contracts);
       var committee = TrialCommittee.ask(contracts, oracles, model.id());
       var session = new TrialSession(contracts, config.deviceKey(), payer(config), model.id());
+      TrialCost cost = session.quote();
       if (dryRun) {
-        TrialCost cost = session.quote();
         print(json ? cost.toJson() : cost.describe());
         return 0;
       }
       EngineOptions options = engine.options(spec.commandLine(), configured(config, model));
+      say(cost.describe());
       var trial = new Trial(model, committee, session, this::say);
       List<TrialAnswer> answers = answer(trial, model, options);
       TrialReport report =

@@ -66,7 +66,9 @@ class AgentCommandTest {
     assertThat(assay("agent", "init", "--folder", home.toString(), "--rent", "0.40")).isEqualTo(1);
     assertThat(assay("agent", "init", "--folder", home.toString(), "--containers")).isZero();
 
-    assertThat(err.toString()).contains("--rent needs --open-network and --network");
+    assertThat(err.toString())
+        .contains(
+            "--rent needs --open-network and --network", "deviceClass", "offer.concurrentMax");
     AgentSettings settings = AgentSettings.read(home.resolve("agent.json"), Map.of());
     assertThat(settings.containers().orElseThrow().optIns().features())
         .containsExactly(ContainerFeature.WRITABLE_ROOT);
@@ -260,5 +262,18 @@ class AgentCommandTest {
   void eachCommandSaysItsVersion() {
     assertThat(assay("agent", "up", "--version")).isZero();
     assertThat(out.toString()).startsWith("assay 0.");
+  }
+
+  @Test
+  void initNamesAMissingOptionBeforeItReadsTheNetwork() {
+    assertThat(
+            assay(
+                "agent",
+                "init",
+                "--folder=" + folder,
+                "--rent=0.40",
+                "--network=" + folder.resolve("absent.json")))
+        .isEqualTo(1);
+    assertThat(err.toString()).contains("--rent needs --open-network.");
   }
 }

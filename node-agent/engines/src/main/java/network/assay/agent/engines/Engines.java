@@ -66,7 +66,7 @@ public final class Engines {
       try {
         if (listed != null && !FileHashes.matches(file.getValue(), listed)) {
           return Optional.of(
-              "The file %s is damaged. Delete it, and restart the agent to fetch it again."
+              "The file %s is damaged. Delete it, then drain and restart the agent to fetch it again."
                   .formatted(file.getValue()));
         }
       } catch (IOException e) {

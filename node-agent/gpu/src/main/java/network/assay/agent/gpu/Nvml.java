@@ -46,6 +46,10 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
   private static final int CAPABILITY_MAX = 999;
 
   private record Card(MemorySegment handle, String uuid, String name) {
+    boolean isLost() {
+      return handle.address() == 0;
+    }
+
     Bytes32 uuidHash() {
       return Keccak.hashUtf8(uuid);
     }
@@ -110,9 +114,13 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
       int devices = (int) Math.min(Integer.toUnsignedLong(count.get(JAVA_INT, 0)), CARDS_MAX);
       for (int index = 0; index < devices; index++) {
         MemorySegment handle = arena.allocate(ADDRESS);
-        if (nvml.deviceHandle(index, handle) == NvmlReturn.SUCCESS) {
+        int code = nvml.deviceHandle(index, handle);
+        if (ok(code)) {
           MemorySegment device = handle.get(ADDRESS, 0);
           cards.add(card(nvml, device, arena));
+        } else if (code != NvmlReturn.NO_PERMISSION) {
+          // A lost GPU keeps its place, so that the later ones keep their numbers.
+          cards.add(new Card(MemorySegment.NULL, "", "unreachable GPU"));
         }
       }
     }
@@ -165,6 +173,9 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
 
   /** nvmlMemory_t begins with the total. */
   private Gpu.Card described(Card card, MemorySegment out) {
+    if (card.isLost()) {
+      return new Gpu.Card(card.uuid(), card.name(), UNKNOWN_U64);
+    }
     boolean told = ok(nvml.memoryInfo(card.handle(), out));
     long bytes = told ? out.get(JAVA_LONG, 0) : UNKNOWN_U64;
     return new Gpu.Card(card.uuid(), card.name(), bytes, capability(card, out));
@@ -207,12 +218,18 @@ public final class Nvml implements Gpu, DeviceReports, AutoCloseable {
     }
     List<Report> all = new ArrayList<>();
     for (Card card : cards) {
+      if (card.isLost()) {
+        throw new PortException("GPU " + all.size() + " does not respond.");
+      }
       all.add(NvmlReports.ask(nvml, card.handle(), card.uuid(), nonce));
     }
     return List.copyOf(all);
   }
 
   private TelemetrySample.Gpu reading(Card card, Arena arena) {
+    if (card.isLost()) {
+      return Readings.unknown(card.uuidHash());
+    }
     MemorySegment out = arena.allocate(24, 8);
     MemorySegment device = card.handle();
     long util =

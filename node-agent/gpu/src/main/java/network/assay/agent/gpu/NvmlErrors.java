@@ -22,7 +22,8 @@ import network.assay.agent.execute.GpuErrors;
 
 /**
  * Reads ECC counters, row remapping and Xid events from NVML. Every function is optional, because
- * older drivers and consumer GPUs lack some. The caller synchronises.
+ * older drivers and consumer GPUs lack some. A lost GPU may have a null handle. The caller
+ * synchronises.
  */
 final class NvmlErrors implements AutoCloseable {
   private static final int ERROR_TYPE_UNCORRECTED = 1;
@@ -55,6 +56,9 @@ final class NvmlErrors implements AutoCloseable {
   }
 
   private GpuErrors read(MemorySegment device, List<Long> xids, Arena arena) {
+    if (device.address() == 0) {
+      return new GpuErrors(OptionalLong.empty(), List.of(), false, true);
+    }
     MemorySegment count = arena.allocate(JAVA_LONG);
     int ecc =
         call("nvmlDeviceGetTotalEccErrors", device, ERROR_TYPE_UNCORRECTED, VOLATILE_ECC, count);
@@ -90,7 +94,9 @@ final class NvmlErrors implements AutoCloseable {
     }
     MemorySegment set = out.get(ADDRESS, 0);
     for (MemorySegment device : devices) {
-      int _ = call("nvmlDeviceRegisterEvents", device, EVENT_TYPE_XID, set);
+      if (device.address() != 0) {
+        int _ = call("nvmlDeviceRegisterEvents", device, EVENT_TYPE_XID, set);
+      }
     }
     return Optional.of(set);
   }

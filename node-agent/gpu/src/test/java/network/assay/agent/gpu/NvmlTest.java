@@ -176,4 +176,10 @@ class NvmlTest {
     assertThat(gpu.read()).hasSize(1);
     assertThatThrownBy(() -> reports(gpu, NONCE)).hasMessageContaining("older than this query");
   }
+
+  @Test
+  void aVersionMismatchAsksForAReboot() {
+    driver.initCode = 18;
+    assertThat(Nvml.open(driver).describe()).contains("differ in version", "reboot");
+  }
 }

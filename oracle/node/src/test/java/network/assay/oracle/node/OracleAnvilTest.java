@@ -574,7 +574,7 @@ class OracleAnvilTest {
     Files.writeString(
         file, good.replaceFirst("\"rpcUrls\":\\[[^]]*]", "\"rpcUrls\":[\"http://127.0.0.1:1\"]"));
     assertThat(run("oracle", "check", "--config", file.toString()))
-        .contains("STOP  chain: no endpoint responds")
+        .contains("STOP  chain: no endpoint is usable")
         .endsWith("exit 1");
   }
 

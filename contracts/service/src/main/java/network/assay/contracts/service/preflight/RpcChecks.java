@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import network.assay.contracts.client.chains.internal.RpcNeeds;
 import network.assay.contracts.client.rpc.BlockHeader;
 import network.assay.contracts.client.rpc.RpcConfig;
@@ -23,6 +25,8 @@ public final class RpcChecks {
   private static final long DEPTH = 3;
 
   private static final long LAG_MAX = 5;
+
+  private static final Pattern REFUSAL = Pattern.compile("HTTP status \\d+|(?<=with )error -?\\d+");
 
   private final String setting;
 
@@ -43,7 +47,9 @@ public final class RpcChecks {
       if (open.isEmpty()) {
         found.add(
             Finding.stop(
-                "chain", "no endpoint responds", "start a node, or name another in " + setting));
+                "chain",
+                "no endpoint is usable",
+                "fix an endpoint above, or name another in " + setting));
       } else if (urls.size() == 1) {
         found.add(
             Finding.look(
@@ -84,8 +90,22 @@ public final class RpcChecks {
           "does not serve chain " + chainId,
           "remove it from " + setting + ", or use the address book of its chain");
     } catch (RpcException e) {
-      return Finding.look(RPC + name, "does not respond", "fix it, or remove it from " + setting);
+      return failure(RPC + name, String.valueOf(e.getMessage()));
     }
+  }
+
+  /** Shows only the code of a refusal, because its text may quote the API key. */
+  private Finding failure(String check, String cause) {
+    Matcher refusal = REFUSAL.matcher(cause);
+    return refusal.find()
+        ? Finding.look(
+            check,
+            "answers with " + refusal.group(),
+            "check its URL and API key in " + setting + ", and your plan's limits")
+        : Finding.look(
+            check,
+            "does not respond (" + cause.replace("no RPC endpoint answers: ", "") + ")",
+            "fix it, or remove it from " + setting);
   }
 
   private Finding agreement(List<Endpoint> open) {

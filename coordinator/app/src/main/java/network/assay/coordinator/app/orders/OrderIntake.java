@@ -126,7 +126,7 @@ public final class OrderIntake {
     chain.requireGas();
     BigInteger payable = askChain(s, orderHash);
     OrderRules.admit(AdmissionRules.check(spec, s.input()));
-    OrderRules.runWindow(spec, s.order().runWindowS());
+    OrderRules.runWindow(spec, s.order().runWindowS(), "the order's run window");
     if (s.order().lane() == PaymentMethods.EIP3009) {
       chain.signatures().deploy(s.order().consumer(), s.payment().signed());
     }

@@ -102,13 +102,13 @@ public final class OrderRules {
   }
 
   /** A container must be able to end within the run window. */
-  static void runWindow(JobSpec spec, long runWindowS) {
+  static void runWindow(JobSpec spec, long runWindowS, String limitName) {
     long timeS = spec.container().map(job -> job.limits().timeS()).orElse(0L);
     if (timeS > runWindowS) {
       throw malformed(
           "RUN_WINDOW_TOO_SHORT",
-          "The container may run for %d s, but the order's run window is %d s."
-              .formatted(timeS, runWindowS));
+          "The container may run for %d s, but %s is %d s. Ask for less time."
+              .formatted(timeS, limitName, runWindowS));
     }
   }
 

@@ -234,7 +234,7 @@ public final class QuoteService {
 
   private void admit(JobSpec spec) {
     OrderRules.admit(AdmissionRules.check(spec));
-    OrderRules.runWindow(spec, runS(spec));
+    OrderRules.runWindow(spec, runS(spec), "this network's limit");
   }
 
   /**

@@ -3,14 +3,21 @@ package network.assay.agent.app.check;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.agent.app.fault.FaultDetector;
 import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.GpuErrors;
+import network.assay.agent.gpu.NoGpu;
 import network.assay.agent.runtime.container.Cdi;
 import network.assay.contracts.service.preflight.Finding;
 
@@ -24,6 +31,33 @@ public final class DriverChecks {
 
   private DriverChecks() {}
 
+  /** A driver's GPUs, and the results of their checks. */
+  public record Result(Gpu gpu, List<Finding> findings) {}
+
+  /** Opens and checks the driver on a daemon thread, because a hung call cannot be interrupted. */
+  public static Result open(Supplier<Gpu> driver, boolean hasGpu, Duration timeout)
+      throws InterruptedException {
+    FutureTask<Result> task =
+        new FutureTask<>(() -> {
+          Gpu gpu = driver.get();
+          return new Result(gpu, run(gpu, hasGpu));
+        });
+    Thread.ofPlatform().daemon().name("driver-check").start(task);
+    try {
+      return task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException _) {
+      return failed("it did not respond within " + timeout.toSeconds() + " s");
+    } catch (ExecutionException e) {
+      return failed(String.valueOf(e.getCause()));
+    }
+  }
+
+  private static Result failed(String cause) {
+    return new Result(
+        new NoGpu(cause),
+        List.of(Finding.stop("driver", cause, "reboot, and check that nvidia-smi answers")));
+  }
+
   /**
    * Checks the driver and each GPU.
    *
@@ -36,7 +70,7 @@ public final class DriverChecks {
               "driver",
               "the PCI bus or a CDI file shows an NVIDIA GPU, but the driver lists none: "
                   + gpu.describe(),
-              "install the driver, reboot and check nvidia-smi, or delete the CDI file of a removed GPU"));
+              "install the driver if it is missing, reboot and check nvidia-smi, or delete the CDI file of a removed GPU"));
     }
     if (gpu.cards().isEmpty()) {
       return List.of(

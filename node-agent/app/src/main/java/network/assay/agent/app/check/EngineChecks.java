@@ -57,8 +57,14 @@ public record EngineChecks(InferenceConfig config, GpuPlan gpus, Consumer<String
             : Finding.good(check, "it starts on " + engine.hardware());
       }
     } catch (RuntimeException | LinkageError e) {
-      return Finding.stop(check, String.valueOf(e.getMessage()), "see docs/provide/engines.md");
+      return Finding.stop(
+          check, withoutHtml(String.valueOf(e.getMessage())), "see docs/provide/engines.md");
     }
+  }
+
+  static String withoutHtml(String message) {
+    return message.replaceFirst(
+        "(?is)<(!doctype html|html).*", "with a web page; check the server's URL");
   }
 
   private static Finding judge(String check, Qualification result) {

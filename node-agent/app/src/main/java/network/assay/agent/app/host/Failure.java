@@ -1,10 +1,17 @@
 package network.assay.agent.app.host;
 
+import java.util.regex.Pattern;
 import network.assay.agent.execute.container.GpuPool;
 
 /** A failed self-test, in one line. */
 public record Failure(String subject, String cause, String remedy) {
+  /** After a failed start, runc logs many warnings about its own cleanup. */
+  private static final Pattern CLEANUP_WARNING =
+      Pattern.compile(
+          "time=\"[^\"]*\" level=warning msg=\"Failed to remove cgroup[^\"]*\"( error=\"[^\"]*\")?");
+
   public Failure {
+    cause = CLEANUP_WARNING.matcher(cause).replaceAll("");
     cause = cause.strip().replaceAll("[ \\p{Cntrl}]+", " ").replaceFirst("\\.$", "");
   }
 

@@ -31,7 +31,7 @@ public final class GpuPlan {
             new Failure(
                 "GPU " + name,
                 "the driver lists no such GPU",
-                "give containers.gpus the numbers or UUIDs that nvidia-smi -L prints, and restart the agent"))
+                "give containers.gpus the numbers or UUIDs that nvidia-smi -L prints, then drain and restart the agent"))
         .toList();
   }
 
@@ -53,7 +53,8 @@ public final class GpuPlan {
    * A llama.cpp engine that names no GPUs gets those that are not for containers, if there are any.
    */
   public ChatServing assign(ChatServing chat) {
-    List<String> rest = uuids.stream().filter(uuid -> !isForContainers(uuid)).toList();
+    List<String> rest =
+        uuids.stream().filter(uuid -> !uuid.isEmpty() && !isForContainers(uuid)).toList();
     if (chat.vllm().isPresent()
         || !chat.gpus().isEmpty()
         || !Devices.areUuids(rest)

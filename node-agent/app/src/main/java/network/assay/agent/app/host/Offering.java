@@ -18,7 +18,7 @@ public enum Offering {
       "check slirp4netns, nftables, /dev/net/tun and containers.openNetwork, and use Linux 5.16 or later"),
   RENTALS(
       "rentals with SSH",
-      "install the distribution's openssh-server, openssh-client and libnss-wrapper, and restart the agent");
+      "install the distribution's openssh-server, openssh-client and libnss-wrapper, then drain and restart the agent");
 
   private final String subject;
   private final String remedy;

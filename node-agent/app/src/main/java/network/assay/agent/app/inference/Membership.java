@@ -131,7 +131,7 @@ final class Membership {
     BigInteger free = context.market().freeStake();
     if (free.compareTo(bond) < 0) {
       throw new PortException(
-          "The market's bond is %s, but only %s of the provider's stake is free. Raise \"stake\" in agent.json by at least %s base units and restart the agent."
+          "The market's bond is %s, but only %s of the provider's stake is free. Raise \"stake\" in agent.json by at least %s base units, then drain and restart the agent."
               .formatted(Units.dollars(bond), Units.dollars(free), bond.subtract(free)));
     }
     context.market().join();

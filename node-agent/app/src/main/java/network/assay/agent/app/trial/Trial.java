@@ -105,6 +105,7 @@ public final class Trial {
                 committee.listings().stream()
                     .map(listing -> new RequestedAudit(committee, listing, answer)))
             .toList();
+    // Fees may have changed while the answers were generated.
     TrialCost cost = session.quote();
     progress.accept(cost.describe());
     upload(audits, cost, Files.createDirectories(folder));

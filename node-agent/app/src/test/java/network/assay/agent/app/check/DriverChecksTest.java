@@ -2,8 +2,12 @@ package network.assay.agent.app.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.foreign.Arena;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import network.assay.agent.gpu.FakeNvml;
 import network.assay.agent.gpu.NoGpu;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,5 +24,27 @@ class DriverChecksTest {
     Files.writeString(facts, "DRIVER=vfio-pci\n" + card);
     assertThat(DriverChecks.run(dead, DriverChecks.busHasGpu(bus)).getFirst().text())
         .startsWith("LOOK");
+  }
+
+  @Test
+  void aLostGpuStopsTheCheckAndKeepsItsNumber() {
+    try (Arena arena = Arena.ofShared()) {
+      FakeNvml driver = new FakeNvml(arena);
+      driver.cards = 2;
+      driver.firstHandleCode = 15;
+      var gpu = driver.open();
+      assertThat(gpu.uuids()).containsExactly("", "GPU-0000-1");
+      assertThat(gpu.read()).hasSize(2);
+      assertThat(DriverChecks.run(gpu, true))
+          .anyMatch(each -> each.text().startsWith("STOP  GPU 0"));
+    }
+  }
+
+  @Test
+  void aHungDriverStopsTheCheck() throws Exception {
+    CompletableFuture<NoGpu> hung = new CompletableFuture<>();
+    var result = DriverChecks.open(hung::join, false, Duration.ZERO);
+    hung.complete(new NoGpu("late"));
+    assertThat(result.findings().getFirst().text()).contains("STOP", "did not respond");
   }
 }

@@ -67,7 +67,7 @@ public record OptIns(boolean writableRoot, Optional<Network> network, Optional<U
     return features;
   }
 
-  /** The first program that these features need and that is not installed, with its package. */
+  /** The programs that these features need and that are not installed, with their packages. */
   Optional<String> missing() {
     return missing(network.isPresent(), store.isPresent());
   }
@@ -79,12 +79,13 @@ public record OptIns(boolean writableRoot, Optional<Network> network, Optional<U
     }
     if (rentals) {
       packages.putAll(Map.of("sshd", "openssh-server", "rsync", "rsync", "restic", "restic"));
+      packages.put("scp", "openssh-client");
     }
     return packages.entrySet().stream()
         .filter(program -> Commands.find(program.getKey()).isEmpty())
         .map(program ->
             "%s is missing: install the package %s".formatted(program.getKey(), program.getValue()))
-        .findFirst()
+        .reduce((first, second) -> first + "; " + second)
         .or(() -> rentals ? RentalTools.unfit() : Optional.empty());
   }
 }

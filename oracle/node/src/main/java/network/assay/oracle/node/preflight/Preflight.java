@@ -64,7 +64,17 @@ public final class Preflight {
         onChain(deployment.get(), key.get(), tls.get(), everything);
       }
     }
+    if (everything) {
+      config.inference().ifPresent(section -> found.add(models(section.models())));
+    }
     return List.copyOf(found);
+  }
+
+  private static Finding models(List<String> names) {
+    return Finding.look(
+        "models",
+        "configured, but not tested: " + String.join(", ", names),
+        "compare them with assay models ls, and watch the log of assay oracle up");
   }
 
   private <T> Optional<T> file(String check, Supplier<T> opened) {

@@ -107,6 +107,16 @@ public final class JobProgress implements Consumer<JobStatus> {
     return attempt.lastNote().contains(" ") ? " (" + note(attempt.lastNote()) + ")" : "";
   }
 
+  /** A rental's note. Its match names the price of a second, which is shown for an hour. */
+  public static String rentalNote(String lastNote) {
+    Matcher price = PRICE.matcher(lastNote);
+    if (!lastNote.startsWith("MATCHED ") || !price.find()) {
+      return lastNote;
+    }
+    BigInteger hour = new BigInteger(price.group(1)).multiply(BigInteger.valueOf(3_600));
+    return note(price.replaceFirst("")) + " for " + Amounts.dollars(hour) + " an hour";
+  }
+
   /** A note is a phase in capitals, and perhaps a text. */
   private static String note(String lastNote) {
     String[] parts = lastNote.strip().split(" ", 2);

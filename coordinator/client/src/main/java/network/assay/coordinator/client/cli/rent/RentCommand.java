@@ -24,6 +24,7 @@ import network.assay.coordinator.client.SealWish;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Dollars;
 import network.assay.coordinator.client.cli.options.Traffic;
+import network.assay.coordinator.client.cli.order.JobProgress;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cli.request.ContainerRequest;
 import network.assay.coordinator.client.cli.request.HardwareOptions;
@@ -144,7 +145,8 @@ public final class RentCommand implements Callable<Integer> {
       say(
           "Ordered %s as %s. Its computation is not verified, and its provider can read its data."
               .formatted(rental.name(), rental.orderHash()));
-      RentalClient.Status status = client.awaitStart(rental, now -> say(now.note()));
+      RentalClient.Status status =
+          client.awaitStart(rental, now -> say(JobProgress.rentalNote(now.note())));
       RentalCommands.print(spec, options, client, status);
       return status.state() == RentalState.RUNNING ? 0 : 1;
     }

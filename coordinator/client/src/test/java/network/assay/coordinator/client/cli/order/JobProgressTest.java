@@ -58,4 +58,10 @@ class JobProgressTest {
 
     assertThat(out.toString()).contains("refunded (the image was not found)");
   }
+
+  @Test
+  void aRentalsPriceIsShownForAnHour() {
+    assertThat(JobProgress.rentalNote("MATCHED matched with 0x5d at 100"))
+        .isEqualTo("matched with 0x5d for $0.36 an hour");
+  }
 }
