@@ -186,7 +186,7 @@ final class AuditRound {
     boolean awaitsPasses = requested && !confirmed && has(results, AuditResult.PASSED);
     boolean open = tracked.complained() || disputed || awaitsPasses;
     boolean awaitsRerun = selection == Selection.SELECTED && !has(results, AuditResult.PASSED);
-    boolean holdOver = open || awaitsRerun ? areAuditsOver(window) : window.isHoldOver(nowS);
+    boolean holdOver = (open || awaitsRerun) ? areAuditsOver(window) : window.isHoldOver(nowS);
     if (!holdOver && open) {
       return new Outcome(new Audit(AuditState.PENDING, results), Optional.of(nowS));
     }
