@@ -80,20 +80,22 @@ public final class RentalSpeed {
     stop(first);
     List<Long> promptMs = new ArrayList<>();
     for (int start = 0; start < STARTS; start++) {
-      long beganNs = System.nanoTime();
-      List<String> ssh = rent();
-      long _ = timeMs(ssh, "true", null);
-      promptMs.add((System.nanoTime() - beganNs) / 1_000_000);
-      stop(ssh);
+      Started rental = start();
+      promptMs.add(rental.promptMs());
+      stop(rental.ssh());
     }
     return new Measured(promptMs.stream().sorted().toList(), relayed, direct());
   }
 
-  /** Rents a machine, and returns the time until a command has run on it. The rental runs on. */
-  public long startMs() throws IOException, InterruptedException {
+  /** A running rental, and the time until a command had run on it. */
+  public record Started(List<String> ssh, long promptMs) {}
+
+  /** The caller must stop the rental, because its mounts outlive its agent. */
+  public Started start() throws IOException, InterruptedException {
     long beganNs = System.nanoTime();
-    long _ = timeMs(rent(), "true", null);
-    return (System.nanoTime() - beganNs) / 1_000_000;
+    List<String> ssh = rent();
+    long _ = timeMs(ssh, "true", null);
+    return new Started(ssh, (System.nanoTime() - beganNs) / 1_000_000);
   }
 
   /** Removes the containers and mounts of a provider that has stopped. */
@@ -108,7 +110,7 @@ public final class RentalSpeed {
         "ssh", "-F", rented.path("sshConfig").asString(), rented.path("name").asString());
   }
 
-  private void stop(List<String> ssh) throws IOException, InterruptedException {
+  public void stop(List<String> ssh) throws IOException, InterruptedException {
     JsonNode _ = assay("rent", "stop", ssh.getLast());
   }
 

@@ -148,8 +148,10 @@ final class IdleAgentBench {
   private void measureRental(MeteredEndpoint endpoint, RentalSpeed rentals)
       throws IOException, InterruptedException {
     awaitIdle(endpoint);
-    addStart("rental", rentals.startMs());
+    RentalSpeed.Started rental = rentals.start();
+    addStart("rental", rental.promptMs());
     figures.put("renting_agent_calls_per_day", callsPerDay(endpoint, Duration.ofSeconds(10)));
+    rentals.stop(rental.ssh());
   }
 
   private void addStart(String work, long timeMs) {
