@@ -7,6 +7,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class ModelLoadsTest {
@@ -19,6 +21,31 @@ class ModelLoadsTest {
     String output = loads.track("oracle 0", "granite", this::awaitAnOfferAfterAnHour);
 
     assertThat(output).contains("Still loading and testing granite in oracle 0.");
+  }
+
+  @Test
+  void theLimitCountsFromTheEndOfTheLastLoad() {
+    var started = new CompletableFuture<Boolean>();
+    var finish = new CompletableFuture<Boolean>();
+    var load =
+        CompletableFuture.supplyAsync(() ->
+            loads.track("oracle 0", "granite", () -> started.complete(true) && finish.join()));
+    started.join();
+    BooleanSupplier neverOffered =
+        () -> {
+          now = now.plus(Duration.ofMinutes(4));
+          if (now.isAfter(Instant.EPOCH.plus(Duration.ofMinutes(8)))) {
+            finish.complete(true);
+            load.join();
+          }
+          return false;
+        };
+
+    assertThatThrownBy(
+            () -> loads.await("the offer", new Progress(new PrintWriter(printed)), neverOffered))
+        .isInstanceOf(DevnetException.class);
+    // The load was last seen at minute 8, so the poll at minute 12 is within the limit.
+    assertThat(now).isEqualTo(Instant.EPOCH.plus(Duration.ofMinutes(16)));
   }
 
   @Test
