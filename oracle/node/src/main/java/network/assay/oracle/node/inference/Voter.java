@@ -189,10 +189,13 @@ final class Voter {
     if (failure.isEmpty()) {
       return declined("The response did not fail this oracle's re-run.");
     }
-    return switch (warnings.judge(
-        claim, verdict, sampling.samples(seed, claim.request(), claim.response()))) {
+    boolean sampled = sampling.samples(seed, claim.request(), claim.response());
+    return switch (warnings.judge(claim, verdict, sampled)) {
       case PENALTY -> signed(failure.get());
-      case REFUND -> signed(failures(window, claim).refundOnly());
+      case REFUND ->
+          sampled || warnings.takeRefund(claim)
+              ? signed(failures(window, claim).refundOnly())
+              : declined("This oracle has signed the day's small refunds for this provider.");
       case WAIT -> willRerun(NO_WARNING);
     };
   }

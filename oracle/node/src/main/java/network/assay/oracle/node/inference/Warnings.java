@@ -1,5 +1,6 @@
 package network.assay.oracle.node.inference;
 
+import java.math.BigInteger;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.protocol.inference.internal.PrecisionWarning;
+import network.assay.contracts.protocol.inference.internal.WarningRules;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.oracle.node.store.OpeningStore.Verdict;
 import network.assay.oracle.node.store.WarningStore;
@@ -32,6 +34,7 @@ final class Warnings {
   private final InstantSource clock;
   private final Map<Seller, Strikes> strikes = new HashMap<>();
   private final Map<Seller, SignedWarning> held = new ConcurrentHashMap<>();
+  private final Map<Seller, RefundRation> refunds = new HashMap<>();
   private final AtomicBoolean changed = new AtomicBoolean();
 
   Warnings(AuditContext context, Openings openings, InstantSource clock) {
@@ -118,6 +121,23 @@ final class Warnings {
               context.store().inTransaction(tx -> WarningStore.putStrike(tx, seller, strike));
               changed.set(true);
             });
+  }
+
+  /** Whether this oracle may sign the refund of a less precise answer that was not sampled. */
+  boolean takeRefund(Claim claim) {
+    BigInteger penaltyMin = context.market().params().feesOrDefaults().penaltyMin();
+    // Larger refunds are all sent, so a cheat keeps nothing of such answers.
+    return claim.response().total().compareTo(penaltyMin) >= 0
+        || takeRefund(sellerOf(claim), claim);
+  }
+
+  private synchronized boolean takeRefund(Seller seller, Claim claim) {
+    long nowS = context.view().nowS();
+    refunds.values().removeIf(ration -> ration.isUnused(nowS));
+    return refunds
+        .computeIfAbsent(
+            seller, _ -> new RefundRation(new WarningRules(context.market().params().bond())))
+        .take(claim.id(), claim.response().amount(), nowS);
   }
 
   private Strikes strikesOf(Seller seller) {

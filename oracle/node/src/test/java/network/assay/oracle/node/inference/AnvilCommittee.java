@@ -293,6 +293,16 @@ final class AnvilCommittee {
     return OracleAuditsGrpc.newBlockingStub(ingresses.get(oracle));
   }
 
+  /** An oracle's peer port, as the fourth member sees it. */
+  OracleAuditsGrpc.OracleAuditsBlockingStub fromTheFourth(int oracle) {
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", peerPorts.get(oracle))
+            .sslContext(Tls.clientTo(tls.get(oracle).pin(), tls.get(3)))
+            .build();
+    opened.push(channel::shutdownNow);
+    return OracleAuditsGrpc.newBlockingStub(channel);
+  }
+
   AuditSampling sampling(Bytes32 window) {
     return calls.sampling(window, calls.window(window));
   }

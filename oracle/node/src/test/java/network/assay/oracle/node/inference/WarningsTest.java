@@ -3,7 +3,9 @@ package network.assay.oracle.node.inference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.math.BigInteger;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import network.assay.contracts.client.assay.InferenceParams;
@@ -11,10 +13,14 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.Windows;
 import network.assay.contracts.protocol.inference.internal.WarningRules;
+import network.assay.contracts.wire.Accusation;
+import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.contracts.wire.FailureQuery;
 import network.assay.oracle.inference.chat.Transcript;
 import network.assay.oracle.inference.workload.Sampler;
+import network.assay.oracle.node.evidence.Wire;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +178,64 @@ class WarningsTest {
 
     assertThat(sampled).isNotEmpty();
     awaitEveryVote(sampled);
+  }
+
+  /** A cheat's own oracle collects refunds, which would shield those answers from a penalty. */
+  @Test
+  void anOracleSignsOnlyARationOfSmallRefundsForRequestedAudits() throws Exception {
+    TestDevice device = committee.openSession(60, 10_000_000);
+    device.params = params;
+    List<Opening> served =
+        Stream.generate(
+                () -> device.serve(FakeAuditor.EIGHT_BITS, InferenceRequest.AUDIT, new byte[1]))
+            .limit(400)
+            .toList();
+    var voter = committee.fromTheFourth(0);
+
+    List<AccusationAnswer> answers =
+        requestedAudits(served).stream()
+            .map(accusation ->
+                AuditCommittee.await("a final answer")
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> voter.accuse(accusation), answer -> !answer.hasPending()))
+            .toList();
+
+    BigInteger price = served.getFirst().claim().response().amount();
+    assertThat(answers.stream().filter(AccusationAnswer::hasFailure))
+        .hasSize(new WarningRules(params.bond()).threshold().divide(price).intValueExact());
+    assertThat(answers.getLast().getDeclined()).contains("small refunds");
+  }
+
+  /** Commits a window, and accuses what one seed audits without drawing it. */
+  private List<Accusation> requestedAudits(List<Opening> served) throws Exception {
+    Accusation.Builder shared = Accusation.newBuilder();
+    Bytes32 window =
+        committee.commit(
+            AuditCommittee.CERTIFIERS,
+            served,
+            terms -> {
+              shared.setWindow(ByteString.copyFrom(terms.words()));
+              return terms;
+            });
+    Bytes32 seed =
+        AuditCommittee.await("the seed")
+            .ignoreExceptions()
+            .until(() -> committee.seed(1, window), _ -> true);
+    AuditSampling sampling = committee.sampling(window);
+    var tree = Windows.tree(served.stream().map(each -> each.claim().response()).toList());
+    return served.stream()
+        .filter(each -> sampling.audits(seed, each.claim().request(), each.claim().response()))
+        .filter(each -> !sampling.samples(seed, each.claim().request(), each.claim().response()))
+        .map(each ->
+            shared
+                .clone()
+                .setSeed(Wire.bytes(seed))
+                .setIndex(served.indexOf(each))
+                .addAllPath(Messages.bytes(tree.path(served.indexOf(each))))
+                .setEntry(each.claim().entry())
+                .setOpening(each.message())
+                .build())
+        .toList();
   }
 
   /** Commits and opens a window, and returns the requests that were drawn at random. */

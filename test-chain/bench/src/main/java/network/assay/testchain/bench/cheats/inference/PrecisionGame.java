@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
 import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.internal.WarningRules;
+import network.assay.oracle.node.inference.RefundRation;
 import network.assay.oracle.node.inference.Strikes;
 import network.assay.testchain.bench.cheats.chain.Keys;
 import network.assay.testchain.bench.cheats.profit.Limit;
@@ -73,8 +74,17 @@ final class PrecisionGame {
             seed,
             random ->
                 new Sales(dear, committee.quorum(), random).untilPenalty() / committee.quorum()),
+        gain(
+            "commits late, and has its sampled answers refunded as requested audits for two days",
+            seed,
+            random -> new Sales(belowPenaltyMin(), 1, random).forestalling()),
         play("sells on after the warning", seed, random -> new Sales(cheap, 1, random).sellingOn()),
         replay(seed));
+  }
+
+  /** The highest price whose refund the oracles may leave unsent. */
+  private BigInteger belowPenaltyMin() {
+    return params.feesOrDefaults().penaltyMin().subtract(BigInteger.ONE);
   }
 
   private double freshAddresses(SplittableRandom random) {
@@ -177,6 +187,17 @@ final class PrecisionGame {
       return profit();
     }
 
+    /** Its own oracle collects the refunds before any honest oracle has shown its sample. */
+    double forestalling() {
+      RefundRation ration = new RefundRation(new WarningRules(params.bond()));
+      for (long nowS : List.of(0L, RefundRation.PERIOD_S)) {
+        while (ration.take(Keys.seed(random), price, nowS)) {
+          sellToNextRefund();
+        }
+      }
+      return untilPenalty();
+    }
+
     double sellingOn() {
       var _ = untilWarned();
       issuedAtS = WarningRules.GRACE_S + 1;
@@ -186,9 +207,13 @@ final class PrecisionGame {
       return profit();
     }
 
-    private void sellToNextSample() {
+    private void sellToNextRefund() {
       sold += 1 + (long) (Math.log(1 - random.nextDouble()) / Math.log(1 - coverage));
       refunds++;
+    }
+
+    private void sellToNextSample() {
+      sellToNextRefund();
       Strikes.Failed answer =
           new Strikes.Failed(Keys.seed(random), ++prompts, price, issuedAtS, true);
       if (oracles.stream().noneMatch(oracle -> excuses(oracle, answer))) {
