@@ -281,7 +281,7 @@ class AgentConfiguration {
   }
 
   private static MatrixEngine matrixEngine(AgentSettings settings) {
-    var choice = settings.challenges().orElse(new AgentSettings.ChallengeSettings("auto", 0));
+    var choice = settings.matrixEngine();
     return Engines.open(choice.engine(), choice.card());
   }
 

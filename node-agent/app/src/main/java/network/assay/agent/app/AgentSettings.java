@@ -164,6 +164,15 @@ public record AgentSettings(
     return endpoints;
   }
 
+  ChallengeSettings matrixEngine() {
+    return challenges.orElse(new ChallengeSettings("auto", 0));
+  }
+
+  boolean sellsMatricesOn(int gpu) {
+    boolean onCpu = matrixEngine().engine().matches("(?i)java|onnx");
+    return offer.exactWork() && !onCpu && matrixEngine().card() == gpu;
+  }
+
   GpuPlan gpuPlan(Gpu gpu) {
     return new GpuPlan(gpu.uuids(), containers.flatMap(AgentContainers.Choice::gpus));
   }

@@ -51,7 +51,7 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
             inCluster ? GpuPool.none() : opened.cards(),
             new GpuUse(
                 gpu,
-                inCluster ? Map.of() : reserved(settings.gpuPlan(gpu), gpu, opened),
+                inCluster ? Map.of() : reserved(settings, gpu, opened),
                 new ModelGpus(
                     settings.gpuPlan(gpu),
                     settings.configuredModels(),
@@ -65,13 +65,16 @@ record ContainerHost(Containers containers, TestedHost tests) implements AutoClo
   }
 
   /** Why containers never get a GPU, by its UUID. */
-  private static Map<String, String> reserved(GpuPlan plan, Gpu gpu, Containers opened) {
+  private static Map<String, String> reserved(AgentSettings settings, Gpu gpu, Containers opened) {
+    GpuPlan plan = settings.gpuPlan(gpu);
     Map<String, String> reasons = new HashMap<>();
     for (String uuid : gpu.uuids()) {
       Optional<GpuPool.Card> named =
           opened.cards().cards().stream().filter(card -> card.uuid().equals(uuid)).findFirst();
       if (!plan.isForContainers(uuid)) {
         reasons.put(uuid, "it is not in containers.gpus");
+      } else if (settings.sellsMatricesOn(gpu.uuids().indexOf(uuid))) {
+        reasons.put(uuid, "it runs matrix jobs (offer.exactWork)");
       } else if (named.isEmpty()) {
         reasons.put(uuid, "it had no CDI name when the agent started (nvidia-ctk cdi generate)");
       } else {

@@ -171,6 +171,25 @@ class AgentCommandTest {
   }
 
   @Test
+  void matrixJobsTakeOnlyTheGpuOfTheirEngine() throws Exception {
+    Path file = initialised();
+    Function<String, AgentSettings> selling =
+        engine ->
+            AgentSettings.read(
+                file,
+                Map.of(
+                    "ASSAY_AGENT_OFFER__EXACT_WORK",
+                    "true",
+                    "ASSAY_AGENT_CHALLENGES",
+                    "{\"engine\": \"%s\", \"card\": 1}".formatted(engine)));
+
+    assertThat(selling.apply("auto").sellsMatricesOn(1)).isTrue();
+    assertThat(selling.apply("auto").sellsMatricesOn(0)).isFalse();
+    assertThat(selling.apply("java").sellsMatricesOn(1)).isFalse();
+    assertThat(AgentSettings.read(file, Map.of()).sellsMatricesOn(0)).isFalse();
+  }
+
+  @Test
   void anUnknownModelStopsTheStart() throws Exception {
     Path file = initialised();
     Files.writeString(file, Files.readString(file).replace("all-MiniLM-L6-v2", "a-larger-model"));

@@ -31,7 +31,9 @@ final class LogTail implements AutoCloseable {
   private static final byte[] CUT = "…".getBytes(StandardCharsets.UTF_8);
   private static final int PARTS_PER_LOOK = 2;
   private static final long REDRAW_NS = 5_000_000_000L;
-  private static final long LAST_LOOK_MS = 5_000;
+
+  /** The log's size is bounded, so only a sandbox that hangs can take this long. */
+  private static final Duration LAST_READ_MAX = Duration.ofMinutes(2);
 
   private final Sandbox sandbox;
   private final RunId run;
@@ -162,7 +164,9 @@ final class LogTail implements AutoCloseable {
     over = true;
     follower.interrupt();
     try {
-      boolean _ = follower.join(Duration.ofMillis(LAST_LOOK_MS));
+      if (!follower.join(LAST_READ_MAX)) {
+        LOG.warn("The live log of {} is incomplete, because the sandbox does not answer.", run);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

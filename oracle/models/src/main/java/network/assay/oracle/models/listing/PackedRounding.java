@@ -25,9 +25,10 @@ enum PackedRounding implements WeightEdit {
   private static final Pattern MATRIX = Pattern.compile("\\.(qweight|weight_packed|weight)$");
   private static final int FP4_SIGN = 8;
 
-  /** Methods whose matrices are neither floating-point tensors nor codes of these four kinds. */
-  private static final Pattern UNSUPPORTED =
-      Pattern.compile("(?i)bitsandbytes|hqq|aqlm|vptq|higgs|spqr|bitnet|exl[23]");
+  /** Methods whose matrices are floating-point tensors, or codes of these four kinds. */
+  private static final Pattern SUPPORTED =
+      Pattern.compile(
+          "(?i)awq|gptq|auto.round|fp8|mxfp4|modelopt|compressed.tensors|quark|experts_int8");
 
   /** Of E2M1's magnitudes, 0, 0.5, 1.5, 3 and 6 remain. */
   private static final List<Integer> FP4_MAGNITUDES = List.of(0, 1, 3, 3, 3, 5, 5, 7);
@@ -36,7 +37,7 @@ enum PackedRounding implements WeightEdit {
   static Optional<PackedRounding> of(JsonNode quantization) {
     String method = quantization.path("quant_method").asString("");
     String format = quantization.path("format").asString("");
-    if (UNSUPPORTED.matcher(method).matches()) {
+    if (!method.isEmpty() && !SUPPORTED.matcher(method).find()) {
       throw new ModelException(
           "This checkpoint cannot be listed: calibration cannot round the weights of %s. Choose the model in BF16, FP8, AWQ or GPTQ."
               .formatted(method));

@@ -112,7 +112,7 @@ class CheckpointShapesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"bitsandbytes", "hqq"})
+  @ValueSource(strings = {"bitsandbytes", "hqq", "a_future_method"})
   void methodsThatCannotBeRoundedAreRefused(String method) {
     publishQuantization("\"quant_method\": \"" + method + "\"");
     assertRefusedWithoutWeights("cannot round the weights of " + method);

@@ -14,15 +14,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelKind;
-import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.models.checkpoint.ServeCommand;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.oracle.models.hub.MockHub;
 import network.assay.oracle.models.listing.Calibration;
 import network.assay.oracle.models.listing.CheckpointListing;
-import network.assay.oracle.models.listing.EngineSetup;
 import network.assay.oracle.models.listing.ListingOptions;
-import network.assay.oracle.models.listing.PublishedFiles;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,7 +106,7 @@ class TinyCheckpointsTest {
   }
 
   @Test
-  void tablesOfExpertsRunWithFewerExperts() throws IOException {
+  void tablesOfExpertsAreToldFromFewerExperts() throws IOException {
     assumeCpuHas("amx_bf16");
     Path patches = Path.of("src/test/resources/listing/interpreted/sitecustomize.py");
     Files.copy(patches, folder.resolve(patches.getFileName()));
@@ -118,17 +115,10 @@ class TinyCheckpointsTest {
             folder.resolve("vllm"),
             "#!/bin/sh\nPYTHONPATH='%s' exec '%s' \"$@\"\n".formatted(folder, VLLM));
     program.toFile().setExecutable(true);
-    ListingOptions options = ListingOptions.defaults().running(program);
-    Hub hub = new Hub(mock.environment(folder.resolve("hub")));
-    Map<String, Path> files =
-        PublishedFiles.of(hub, checkpoints.resolve("expert_tables").toString(), _ -> {})
-            .download(hub, _ -> {});
 
-    try (VllmProcess server = EngineSetup.FEWER_EXPERTS.start(options, files, folder, 4_096)) {
-      TokenEngine engine = new TokenEngine(ChatServing.Vllm.at(server.url()), "");
-      assertThat(engine.prefill(EnginePrompt.of(new int[] {1, 2}), new int[] {3, 4}, 20, false))
-          .hasSize(2);
-    }
+    assertThat(controlsOf(calibrate("expert_tables", ListingOptions.defaults().running(program))))
+        .hasSize(2)
+        .anyMatch(control -> control.contains("experts"));
   }
 
   @Test
