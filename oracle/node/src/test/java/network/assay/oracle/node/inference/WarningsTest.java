@@ -197,6 +197,7 @@ class WarningsTest {
             .map(accusation ->
                 AuditCommittee.await("a final answer")
                     .pollInterval(Duration.ofMillis(10))
+                    .ignoreExceptions()
                     .until(() -> voter.accuse(accusation), answer -> !answer.hasPending()))
             .toList();
 
