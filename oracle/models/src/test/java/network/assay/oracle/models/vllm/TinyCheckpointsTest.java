@@ -115,8 +115,11 @@ class TinyCheckpointsTest {
             folder.resolve("vllm"),
             "#!/bin/sh\nPYTHONPATH='%s' exec '%s' \"$@\"\n".formatted(folder, VLLM));
     program.toFile().setExecutable(true);
+    // On one CPU, all honest set-ups give equal logits, which calibration refuses. Another epsilon
+    // stands in for the rounding of other hardware.
+    ListingOptions options = options(List.of(), List.of("--hf-overrides.rms_norm_eps 0.0001"));
 
-    assertThat(controlsOf(calibrate("expert_tables", ListingOptions.defaults().running(program))))
+    assertThat(controlsOf(calibrate("expert_tables", options.running(program))))
         .hasSize(2)
         .anyMatch(control -> control.contains("experts"));
   }
