@@ -22,6 +22,7 @@ if [[ $1 != build ]]; then
   [[ -x /bin/busybox ]] || packages+=(busybox-static)
   # Outgoing traffic, and rentals with their volumes.
   has slirp4netns || packages+=(slirp4netns)
+  has tmux || packages+=(tmux)
   [[ -x /usr/sbin/nft ]] || packages+=(nftables)
   has ip || packages+=(iproute2)
   [[ -x /usr/sbin/sshd ]] || packages+=(openssh-server)

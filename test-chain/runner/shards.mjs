@@ -32,6 +32,10 @@ export const SHARDS = {
     about: "GPU containers and rentals, here and in a Debian 13 chroot",
     classes: /\.container\.(Debian13|GpuHost|RentalHost)Test/,
   },
+  rentals: {
+    about: "a renter's mishaps, and rentals with the testnet's windows",
+    classes: /\.(RentalCases|TestnetRentals)Test/,
+  },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };

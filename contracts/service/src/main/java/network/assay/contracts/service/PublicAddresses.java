@@ -34,6 +34,13 @@ public final class PublicAddresses {
     boolean documentation =
         (first == 198 && second == 51 && b[2] == 100)
             || (first == 203 && second == 0 && b[2] == 113);
-    return first != 0 && first < 224 && !shared && !benchmarks && !assignments && !documentation;
+    boolean azureHost = address.getHostAddress().equals("168.63.129.16");
+    return !azureHost
+        && first != 0
+        && first < 224
+        && !shared
+        && !benchmarks
+        && !assignments
+        && !documentation;
   }
 }

@@ -28,6 +28,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param bytesMax of everything; default 20 GiB
  * @param consumerBytesMax of one consumer's inputs and results; default 10 GiB
  * @param objectBytesMax of one file, sealed; default 4 GiB, at most 5 GiB
+ * @param volumeBytesPerDollar how far a dollar of rent lets its volume grow; default 1 TiB
  */
 public record ObjectsConfig(
     Optional<Path> folder,
@@ -38,7 +39,8 @@ public record ObjectsConfig(
     Optional<Path> s3SecretFile,
     @DefaultValue("21474836480") long bytesMax,
     @DefaultValue("10737418240") long consumerBytesMax,
-    @DefaultValue("4294967296") long objectBytesMax) {
+    @DefaultValue("4294967296") long objectBytesMax,
+    @DefaultValue("1099511627776") long volumeBytesPerDollar) {
   /** More than this, S3 takes no object in one request. */
   private static final long OBJECT_BYTES_MAX = 5L << 30;
 
@@ -50,7 +52,9 @@ public record ObjectsConfig(
 
   /** Opens the store; throws {@link ConfigProblem} where it does not answer. */
   StoredObjects open(Database database, Path dataFolder) {
-    var limits = new StoredObjects.Limits(bytesMax, consumerBytesMax, objectBytesMax, UNORDERED);
+    var limits =
+        new StoredObjects.Limits(
+            bytesMax, consumerBytesMax, objectBytesMax, UNORDERED, volumeBytesPerDollar);
     try {
       ObjectStore store =
           s3Endpoint.isPresent()

@@ -3,8 +3,11 @@ package network.assay.coordinator.app;
 import network.assay.coordinator.app.rentals.AgentRentalService;
 import network.assay.coordinator.app.rentals.RentalBilling;
 import network.assay.coordinator.app.rentals.RentalController;
+import network.assay.coordinator.app.rentals.RentalCover;
 import network.assay.coordinator.app.rentals.Tunnels;
 import network.assay.coordinator.app.rentals.VolumeController;
+import network.assay.coordinator.app.rentals.VolumeOwnerController;
+import network.assay.coordinator.app.rentals.VolumeSpace;
 import network.assay.coordinator.app.rentals.Volumes;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -14,6 +17,9 @@ import org.springframework.context.annotation.Import;
 @Import({
   RentalBilling.class,
   Tunnels.class,
+  RentalCover.class,
+  VolumeSpace.class,
+  VolumeOwnerController.class,
   Volumes.class,
   AgentRentalService.class,
   RentalController.class,

@@ -287,6 +287,15 @@ public enum Filter {
     String want(Tally tally) {
       return tally.listed();
     }
+
+    @Override
+    String sentence(Refusal refusal) {
+      boolean onlyPorts =
+          refusal.got().contains("network.serve") && !refusal.want().contains("network.serve");
+      return onlyPorts
+          ? "no provider that fits serves ports (network.serve); remove the public ports, or use assay rent and ssh -L"
+          : super.sentence(refusal);
+    }
   },
   LIMITS {
     @Override

@@ -265,7 +265,9 @@ class AgentConfiguration {
       GrpcOracles oracles,
       GrpcCoordinator coordinator,
       DeviceSigner signer,
-      AssayContracts contracts) {
+      AssayContracts contracts,
+      SqliteJournal journal,
+      Gpu gpu) {
     if (settings.challenges().isEmpty()) {
       return null;
     }
@@ -277,7 +279,12 @@ class AgentConfiguration {
         signer,
         currentCommittee(contracts),
         settings.oracleEndpoints().keySet(),
-        said -> coordinator.confirmed(said.profile(), said.results()));
+        said -> coordinator.confirmed(said.profile(), said.results()),
+        () ->
+            gpu.uuids().stream()
+                .skip(settings.matrixEngine().card())
+                .limit(1)
+                .anyMatch(new ResourceAllocator(journal)::isRented));
   }
 
   private static MatrixEngine matrixEngine(AgentSettings settings) {

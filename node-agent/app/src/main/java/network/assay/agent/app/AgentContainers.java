@@ -102,9 +102,12 @@ final class AgentContainers {
       @DefaultValue("false") boolean mail,
       @DefaultValue List<String> blocked,
       @DefaultValue List<String> dns,
-      Optional<Path> namespace) {
+      Optional<Path> namespace,
+      Optional<Long> sentBytesPerHour,
+      Optional<Integer> connectionsMax) {
     OptIns.Network rules() {
-      return new OptIns.Network(bytesPerS, mail, blocked, dns, namespace);
+      return new OptIns.Network(
+          bytesPerS, mail, blocked, dns, namespace, sentBytesPerHour, connectionsMax);
     }
   }
 
@@ -112,8 +115,15 @@ final class AgentContainers {
    * Rentals.
    *
    * @param store the coordinator's URL, where volumes are kept
+   * @param reserveS the stake for this many seconds of rent is kept for wallets that have paid
    */
-  record Rent(URI store) {}
+  record Rent(URI store, Optional<Long> reserveS) {
+    Rent {
+      if (reserveS.orElse(0L) < 0) {
+        throw new IllegalArgumentException("'containers.rent.reserveS' must not be negative.");
+      }
+    }
+  }
 
   /** Limits on outgoing connections; see {@link EgressPolicy}. */
   record Egress(

@@ -1,6 +1,7 @@
 package network.assay.agent.app;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import network.assay.agent.app.inference.InferenceStatus;
@@ -11,6 +12,9 @@ interface AgentControl {
 
   /** Takes no more jobs, or takes jobs again; running ones are finished in any case. */
   void drain(boolean on);
+
+  /** Drains the agent, and ends its rentals at this time. */
+  void endRentalsAt(Instant end);
 
   List<OfferLine> offers();
 

@@ -3,6 +3,7 @@ package network.assay.agent.app;
 import io.swagger.v3.oas.annotations.Hidden;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestHeader;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -91,8 +93,12 @@ class AgentController {
   @PostMapping("/drain")
   @Operation(summary = "Stop (on) or resume (off) accepting jobs")
   @ApiResponse(responseCode = "204", description = "Done")
-  ResponseEntity<Void> drain(@RequestHeader(name = DRAIN_HEADER, defaultValue = "") String value) {
-    return toggle(value, agent::drain);
+  ResponseEntity<Void> drain(
+      @RequestHeader(name = DRAIN_HEADER, defaultValue = "") String value,
+      @RequestParam(name = "endRentalsInS", defaultValue = "-1") int endRentalsInS) {
+    return value.equals("on") && endRentalsInS >= 0
+        ? toggle(value, _ -> agent.endRentalsAt(Instant.now().plusSeconds(endRentalsInS)))
+        : toggle(value, agent::drain);
   }
 
   @PostMapping("/inference")

@@ -2,6 +2,7 @@ package network.assay.agent.app;
 
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,7 @@ import network.assay.agent.app.job.JobBook;
 import network.assay.agent.app.job.OfferPublisher;
 import network.assay.agent.app.job.OfferTerms;
 import network.assay.agent.app.job.SessionHeadroom;
-import network.assay.agent.execute.AcceptancePolicy;
+import network.assay.agent.app.job.StakeReserve;
 import network.assay.agent.execute.Chain;
 import network.assay.agent.execute.DeviceProfile;
 import network.assay.agent.execute.DeviceSigner;
@@ -101,7 +102,10 @@ final class AgentService implements AgentControl, AutoCloseable {
       throws PortException, InterruptedException {
     DrainSwitch drain = new DrainSwitch(config.settings().dataFolder());
     BooleanSupplier withdrawn = () -> drain.isOn() || faults.isActive();
-    Ports ports = drained(attestedOnlyIfAccepted(wrap.apply(plain)), drain, faults);
+    Ports wrapped = attestedOnlyIfAccepted(wrap.apply(plain));
+    Optional<StakeReserve> reserve = reserve(config, wrapped);
+    Ports ports =
+        wrapped.withAcceptance(new AgentPolicy(wrapped.acceptance(), drain, faults, reserve));
     onboarding.stake(config.settings().stake(), config.settings().dataFolder());
     onboarding.register(
         config.offer().deviceClass(),
@@ -123,7 +127,8 @@ final class AgentService implements AgentControl, AutoCloseable {
         .bySecond()
         .map(terms ->
             publisher(config, terms, ports, signer, () -> containerCapabilities(ports), withdrawn))
-        .map(publisher -> publisher.withHeadroom(headroom(config, ports, loop)))
+        .map(
+            publisher -> publisher.withHeadroom(headroom(config, ports, loop)).withReserve(reserve))
         .ifPresent(offers::add);
     loop.start(offers.toArray(OfferPublisher[]::new));
     if (ports.containers().isPresent()) {
@@ -146,13 +151,22 @@ final class AgentService implements AgentControl, AutoCloseable {
   }
 
   private static OfferPublisher.Headroom headroom(LoadedAgent config, Ports ports, AgentLoop loop) {
-    if (config.offer().pricePerRequest().isEmpty()) {
-      return () -> 0;
-    }
-    return new SessionHeadroom(
-        ports.chain(),
-        config.deviceKey().address(),
-        () -> loop.book().lines().stream().filter(job -> !job.hasEnded()).count());
+    return new SessionHeadroom(ports.chain(), config.deviceKey().address(), loop.book()::occupying);
+  }
+
+  private static Optional<StakeReserve> reserve(LoadedAgent config, Ports ports) {
+    Optional<Long> reserveS =
+        config
+            .settings()
+            .containers()
+            .flatMap(AgentContainers.Choice::rent)
+            .flatMap(AgentContainers.Rent::reserveS);
+    return config
+        .offer()
+        .bySecond()
+        .flatMap(terms ->
+            reserveS.map(
+                seconds -> new StakeReserve(ports.chain(), ports.journal(), terms, seconds)));
   }
 
   private static OfferPublisher publisher(
@@ -216,17 +230,6 @@ final class AgentService implements AgentControl, AutoCloseable {
     String[] words = here.sandbox().describe().split("[ ,]+", -1);
     String name = words.length > 1 ? words[0] + "/" + words[1] : words[0];
     return name.length() <= ENGINE_CHARS_MAX ? name : name.substring(0, ENGINE_CHARS_MAX);
-  }
-
-  /** An offer that is out may still bring jobs: these are declined, and soon tried elsewhere. */
-  private static Ports drained(Ports ports, DrainSwitch drain, GpuFaults faults) {
-    AcceptancePolicy policy = ports.acceptance();
-    return ports.withAcceptance(ticket -> {
-      if (faults.isActive()) {
-        return Optional.of("this device has a GPU fault");
-      }
-      return drain.isOn() ? Optional.of("this agent is being drained") : policy.decline(ticket);
-    });
   }
 
   /** An earlier offer with the grade stays valid until it expires. */
@@ -400,6 +403,12 @@ final class AgentService implements AgentControl, AutoCloseable {
   public void drain(boolean on) {
     drain.set(on);
     LOG.info(on ? "draining: no more jobs are taken" : "jobs are taken again");
+  }
+
+  @Override
+  public void endRentalsAt(Instant end) {
+    drain.endRentalsAt(end);
+    LOG.info("Rentals end at {}.", end);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import network.assay.contracts.service.Amounts;
@@ -85,8 +86,8 @@ final class ControlCommands {
       return new String(answer(request(path).build()).body().toArray(), UTF_8);
     }
 
-    private void drain(boolean on) throws IOException {
-      requireDone(toggle("/drain", AgentController.DRAIN_HEADER, on));
+    private void drain(boolean on, String query) throws IOException {
+      requireDone(toggle("/drain" + query, AgentController.DRAIN_HEADER, on));
     }
 
     private void clearFaults() throws IOException {
@@ -146,12 +147,19 @@ final class ControlCommands {
     @Option(names = "--undo", description = "Accept jobs again.")
     boolean undo;
 
+    @Option(
+        names = "--end-rentals-in",
+        paramLabel = "TIME",
+        description =
+            "Tell the renters, and end their rentals after this time, such as 30m. Their volumes are saved.")
+    Optional<String> endRentalsIn = Optional.empty();
+
     @Option(names = "--json", description = "Print the agent's status as JSON.")
     boolean json;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      agent.drain(!undo);
+      agent.drain(!undo, endRentalsIn.map(this::query).orElse(""));
       if (!undo && !offersAreWithdrawn()) {
         spec.commandLine()
             .getErr()
@@ -161,6 +169,14 @@ final class ControlCommands {
       PrintWriter out = spec.commandLine().getOut();
       out.println(json ? body : sentence(JsonMapper.shared().readTree(body)));
       return 0;
+    }
+
+    private String query(String time) {
+      if (undo || !time.matches("[0-9]{1,5}[smh]")) {
+        throw new ConfigProblem(
+            "--end-rentals-in takes a time such as 90s, 30m or 2h, and no --undo.");
+      }
+      return "?endRentalsInS=" + Duration.parse("PT" + time).toSeconds();
     }
 
     private boolean offersAreWithdrawn() throws IOException, InterruptedException {

@@ -4,6 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+import network.assay.agent.execute.Drain;
+import network.assay.agent.runtime.files.StateFiles;
 
 /**
  * Whether this agent takes no more jobs. A file in its folder, so that a restart does not take some
@@ -31,5 +35,31 @@ final class DrainSwitch {
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot change " + file + ".", e);
     }
+  }
+
+  /** Turns it on, with an end for the running rentals. */
+  void endRentalsAt(Instant end) {
+    set(true);
+    try {
+      StateFiles.write(file, Long.toString(end.getEpochSecond()));
+    } catch (IOException e) {
+      throw new UncheckedIOException("Cannot change " + file + ".", e);
+    }
+  }
+
+  Optional<Drain> read() {
+    try {
+      return StateFiles.read(file).map(DrainSwitch::parse);
+    } catch (IOException e) {
+      return Optional.of(new Drain(Optional.empty()));
+    }
+  }
+
+  private static Drain parse(String text) {
+    return new Drain(
+        Optional.of(text)
+            .filter(each -> each.matches("[0-9]{1,12}"))
+            .map(Long::valueOf)
+            .map(Instant::ofEpochSecond));
   }
 }

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
 final class InitialContainers {
   private static final long HOUR_S = 3_600;
   private static final long RENTAL_MAX_S = 7 * 24 * HOUR_S;
+  private static final long RESERVE_S = 8 * HOUR_S;
   private static final long GIB = 1L << 30;
 
   @Option(
@@ -101,9 +102,23 @@ final class InitialContainers {
       section.put("gpus", chosenGpus());
     }
     if (openNetwork) {
-      section.put("openNetwork", new TreeMap<>(Map.of("bytesPerS", 125_000_000, "mail", false)));
+      section.put(
+          "openNetwork",
+          new TreeMap<>(
+              Map.of(
+                  "bytesPerS",
+                  125_000_000,
+                  "mail",
+                  false,
+                  "sentBytesPerHour",
+                  10 * GIB,
+                  "connectionsMax",
+                  1_024)));
     }
-    hourPrice.ifPresent(_ -> section.put("rent", Map.of("store", coordinator.orElseThrow())));
+    hourPrice.ifPresent(_ ->
+        section.put(
+            "rent",
+            new TreeMap<>(Map.of("store", coordinator.orElseThrow(), "reserveS", RESERVE_S))));
     return Map.of(
         "containers",
         containers || openNetwork ? "\n  \"containers\": " + Json.write(section) + "," : "",
@@ -137,9 +152,13 @@ final class InitialContainers {
     return price;
   }
 
-  /** The market locks twice a rental's escrow from the stake, so this covers a whole day. */
+  /**
+   * The market locks twice a rental's escrow from the stake, so this covers a day and the reserve.
+   */
   BigInteger stake() {
-    return pricePerSecond().orElse(BigInteger.ZERO).multiply(BigInteger.valueOf(2 * 24 * HOUR_S));
+    return pricePerSecond()
+        .orElse(BigInteger.ZERO)
+        .multiply(BigInteger.valueOf(2 * (24 * HOUR_S + RESERVE_S)));
   }
 
   /** All cores, three quarters of the memory, and half of the free disk. */

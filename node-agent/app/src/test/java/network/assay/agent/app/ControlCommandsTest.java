@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import network.assay.agent.app.inference.InferenceStatus;
@@ -43,6 +44,11 @@ class ControlCommandsTest {
     @Override
     public void drain(boolean on) {
       drain.set(on);
+    }
+
+    @Override
+    public void endRentalsAt(Instant end) {
+      drain.endRentalsAt(end);
     }
 
     @Override

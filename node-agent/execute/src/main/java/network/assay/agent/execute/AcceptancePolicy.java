@@ -12,6 +12,11 @@ public interface AcceptancePolicy {
    */
   Optional<String> decline(Ticket ticket);
 
+  /** Present while the provider drains the machine. */
+  default Optional<Drain> drain() {
+    return Optional.empty();
+  }
+
   /** Takes whatever was offered and is paid. */
   static AcceptancePolicy takeAll() {
     return ticket -> Optional.empty();

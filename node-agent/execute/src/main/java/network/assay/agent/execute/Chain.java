@@ -56,6 +56,11 @@ public interface Chain {
     return volumeOf(device);
   }
 
+  /** The escrow that the provider's free stake can still secure. */
+  default BigInteger escrowCovered() throws PortException {
+    throw new PortException("This chain reports no stake.");
+  }
+
   /** The device's open jobs in the RateMarket, sessions included. */
   default long meteredJobs(Address device) throws PortException {
     return 0;

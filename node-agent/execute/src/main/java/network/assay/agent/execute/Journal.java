@@ -31,7 +31,11 @@ public interface Journal extends SignOnce {
     /** The index of a program's units. */
     UNITS,
     /** The consumer's highest voucher: its words and signature. Only this artifact is replaced. */
-    VOUCHER
+    VOUCHER,
+    /**
+     * Why a rental's machine ended. Its GPUs are free, although its volume may not be saved yet.
+     */
+    RENTAL_END
   }
 
   /** A job as it was last noted. */

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -17,14 +18,21 @@ import network.assay.testchain.devnet.JavaCommand;
  * One role in an operating-system process of its own, started from its configuration file as an
  * operator would.
  */
-final class Role implements AutoCloseable {
+public final class Role implements AutoCloseable {
   private final String main;
   private final String word;
   private final Path config;
+  private final Map<String, String> environment;
   private long saidBefore;
   private Process process;
 
   Role(String main, String word, Path config) throws IOException {
+    this(main, word, config, Map.of());
+  }
+
+  public Role(String main, String word, Path config, Map<String, String> environment)
+      throws IOException {
+    this.environment = environment;
     this.main = main;
     this.word = word;
     this.config = config;
@@ -37,7 +45,9 @@ final class Role implements AutoCloseable {
     saidBefore = Files.exists(out) ? Files.size(out) : 0;
     command.add("-Dassay.log=" + config.resolveSibling("process.log"));
     command.addAll(List.of(main, word, "up", "--config", config.toString()));
-    return new ProcessBuilder(command)
+    ProcessBuilder builder = new ProcessBuilder(command);
+    builder.environment().putAll(environment);
+    return builder
         .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
         .redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(out.toFile()))
@@ -77,7 +87,7 @@ final class Role implements AutoCloseable {
   }
 
   /** kill -9: no shutdown hook runs, nothing is flushed. */
-  void kill() {
+  public void kill() {
     process.destroyForcibly();
     if (!ended(10)) {
       throw new IllegalStateException(word + " survived SIGKILL");
@@ -93,7 +103,7 @@ final class Role implements AutoCloseable {
     }
   }
 
-  void restart() throws IOException {
+  public void restart() throws IOException {
     process = spawn();
   }
 

@@ -1,5 +1,6 @@
 package network.assay.contracts.client.assay;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,5 +180,13 @@ public final class AssayContracts {
 
   public AssayEvents events() {
     return events;
+  }
+
+  /** The escrow of further jobs that a provider's free stake can secure. */
+  public BigInteger escrowCovered(Address provider) {
+    return money()
+        .freeStake(provider)
+        .multiply(BigInteger.valueOf(10_000))
+        .divide(BigInteger.valueOf(Math.max(1, market().params().lockBps())));
   }
 }

@@ -28,7 +28,24 @@ public final class RentalTerms {
   /** The most vouchers, and the most tranches, in one request. */
   public static final int BATCH_MAX = 1_000;
 
+  /** A client signs for this long before it has logged in and seen the machine. */
+  public static final int UNSEEN_S = 300;
+
+  /** How long a rental's programs have after SIGTERM. */
+  public static final int GRACE_S = 30;
+
+  /** What a device reports after a snapshot that worked. */
+  public static final String SAVED = "The volume is saved.";
+
+  /** What a device reports when a rental's escrow has run out. */
+  public static final String TIME_OVER = "Its paid time is over.";
+
   private RentalTerms() {}
+
+  /** What a device reports when a rental's command has ended by itself. */
+  public static String exited(int code) {
+    return "Its command exited with " + code + ".";
+  }
 
   /** What a specification says of a token. */
   public static String hash(String token) {

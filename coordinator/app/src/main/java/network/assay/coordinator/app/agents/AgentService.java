@@ -7,6 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,6 +37,7 @@ import network.assay.contracts.wire.JobUsage;
 import network.assay.contracts.wire.LogLine;
 import network.assay.contracts.wire.OfferMessage;
 import network.assay.contracts.wire.OfferReply;
+import network.assay.contracts.wire.RentalStage;
 import network.assay.contracts.wire.ResultChunk;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.VoucherQuery;
@@ -57,6 +59,7 @@ import network.assay.coordinator.app.store.Jobs.Attempt;
 import network.assay.coordinator.app.store.NodeClaims;
 import network.assay.coordinator.app.store.Notes;
 import network.assay.coordinator.app.store.Notes.Note;
+import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.StoreException;
 import network.assay.coordinator.app.store.Usage;
 import org.slf4j.Logger;
@@ -289,6 +292,9 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
         reply,
         () -> {
           Attempt attempt = door.own(progress.getJobId(), greet(progress.getHello()));
+          if (progress.getPhase().equals("VACATED")) {
+            return vacate(attempt);
+          }
           if (!PHASES.contains(progress.getPhase())
               || progress.getMessage().length() > MESSAGE_CHARS_MAX) {
             throw new ProtocolException(
@@ -303,12 +309,23 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
                   progress.getPhase(),
                   printable(progress.getMessage()));
           database.run(tx -> Notes.add(tx, attempt.jobId(), note));
+          if (progress.getPhase().equals("FAILED")) {
+            database.run(
+                tx -> Rentals.report(tx, attempt.jobId(), RentalStage.RENTAL_STAGE_DONE, ""));
+          }
           if (progress.getPhase().equals("DECLINED") && attempt.device() != null) {
             asked.declined(attempt.jobId(), attempt.device(), note.text());
           }
           notifier.publish("job", Set.of(JobIds.text(attempt.jobId())));
           return Accepted.getDefaultInstance();
         });
+  }
+
+  private Accepted vacate(Attempt attempt) {
+    if (database.transaction(tx -> Jobs.vacate(tx, attempt.jobId()))) {
+      desk.refresh(Objects.requireNonNull(attempt.device()));
+    }
+    return Accepted.getDefaultInstance();
   }
 
   @Override
@@ -382,7 +399,7 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
   }
 
   /** PostgreSQL takes no NUL, and no terminal should take what an agent sends as commands. */
-  private static String printable(String text) {
+  public static String printable(String text) {
     return text.codePoints()
         .map(c -> Character.isISOControl(c) ? ' ' : c)
         .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)

@@ -18,10 +18,12 @@ import network.assay.coordinator.app.store.Call;
 /** The market of metered jobs through the typed contracts. */
 final class ContractsMeteredMarket implements MeteredMarket {
 
+  private final AssayContracts contracts;
   private final RateCalls market;
   private final LongSupplier nowS;
 
   ContractsMeteredMarket(AssayContracts contracts, LongSupplier nowS) {
+    this.contracts = contracts;
     this.market = contracts.metered();
     this.nowS = nowS;
   }
@@ -59,5 +61,10 @@ final class ContractsMeteredMarket implements MeteredMarket {
   @Override
   public Call topUp(TopUp topUp, JobCard card, Payment payment) {
     return call(market.topUp("-", topUp, card, PaymentMethods.EIP3009, payment));
+  }
+
+  @Override
+  public BigInteger escrowCovered(Address provider) {
+    return ask(() -> contracts.escrowCovered(provider));
   }
 }

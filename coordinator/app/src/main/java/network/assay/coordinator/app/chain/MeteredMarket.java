@@ -1,7 +1,9 @@
 package network.assay.coordinator.app.chain;
 
+import java.math.BigInteger;
 import network.assay.contracts.client.assay.MarketCalls.Payment;
 import network.assay.contracts.client.assay.RateFacts;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.coordinator.app.store.Call;
@@ -26,4 +28,7 @@ public interface MeteredMarket extends DeviceUse {
 
   /** Ends a running job or session after a short notice. Its consumer must send it. */
   Call stop(long jobId);
+
+  /** The escrow that the provider's free stake can still secure. */
+  BigInteger escrowCovered(Address provider);
 }

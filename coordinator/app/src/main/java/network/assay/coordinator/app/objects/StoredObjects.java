@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -45,9 +46,18 @@ public final class StoredObjects implements AutoCloseable {
    * @param consumerBytesMax of one consumer's inputs and results
    * @param objectBytesMax of one object
    * @param keepUnordered how long what was sent waits for an order
+   * @param volumeBytesPerDollar how far a dollar of rent lets its volume grow
    */
   public record Limits(
-      long bytesMax, long consumerBytesMax, long objectBytesMax, Duration keepUnordered) {}
+      long bytesMax,
+      long consumerBytesMax,
+      long objectBytesMax,
+      Duration keepUnordered,
+      long volumeBytesPerDollar) {}
+
+  public Limits limits() {
+    return limits;
+  }
 
   /**
    * @param folder for what is still coming
@@ -190,11 +200,18 @@ public final class StoredObjects implements AutoCloseable {
     return Files.createTempFile(folder, "upload-", "");
   }
 
-  /** Stores a whole file whose content root the caller has computed, and takes the file over. */
-  public void keep(Claim claim, Path file, Duration keep) throws IOException {
-    reserve(claim);
-    // It expires even if storing it fails.
-    database.run(tx -> Holdings.put(tx, claim, keep));
+  /**
+   * Stores a whole file whose content root the caller has computed, and takes the file over.
+   *
+   * @param admission refuses it if there is no room, while no other object is admitted
+   */
+  public void keep(Claim claim, Path file, Consumer<Transaction> admission) throws IOException {
+    database.run(tx -> {
+      Holdings.lock(tx);
+      admission.accept(tx);
+      // It expires even if storing it fails.
+      Holdings.put(tx, claim, limits.keepUnordered());
+    });
     store.put(claim.root(), file);
     database.run(tx -> Holdings.markWhole(tx, claim.root()));
   }

@@ -116,7 +116,7 @@ public final class DeviceConfirmations {
       database.run(tx -> {
         if (stands) {
           ConfirmedDevices.seen(tx, one, last);
-        } else {
+        } else if (!ConfirmedDevices.excuse(tx, one, last, last * one.slotS() * 1_000)) {
           ConfirmedDevices.drop(tx, one);
         }
       });

@@ -87,7 +87,7 @@ final class DeviceFacts {
   }
 
   /**
-   * The device's jobs in both markets. Sessions are jobs of the RateMarket, but use no capacity.
+   * The device's jobs in both markets. Sessions and ended jobs of the RateMarket use no capacity.
    * That contract counts them against a per-second offer's limit, which the agent raises for them.
    */
   private int activeJobs(Offer offer) {
@@ -95,7 +95,11 @@ final class DeviceFacts {
     int metered = chain.metered().map(market -> market.activeJobs(device)).orElse(0);
     if (metered > 0 && offer.unit() == Offer.FIXED) {
       metered =
-          Math.max(0, metered - database.transaction(tx -> SessionRows.countLive(tx, device)));
+          Math.max(
+              0,
+              metered
+                  - database.transaction(
+                      tx -> SessionRows.countLive(tx, device) + Jobs.vacated(tx, device)));
     }
     return chain.activeJobs(device) + metered;
   }

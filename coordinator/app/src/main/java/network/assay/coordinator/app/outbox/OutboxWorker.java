@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.JobState;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.Sender;
@@ -162,7 +163,7 @@ public final class OutboxWorker implements AutoCloseable {
           if (!Outbox.failed(tx, claimed, failed.txHash(), failed.detail(), nowMs)) {
             return false; // another coordinator took it over and draws the consequences
           }
-          String text = entry.kind() + " refused: " + failed.detail();
+          String text = entry.kind() + " refused: " + detail(entry, failed);
           String clipped = text.length() <= 512 ? text : text.substring(0, 512);
           Notes.add(tx, entry.jobId(), new Note(nowMs, "coordinator", "REFUSED", clipped));
           return true;
@@ -186,7 +187,16 @@ public final class OutboxWorker implements AutoCloseable {
       LOG.info("{} placed again: {}", entry.key(), placed);
       return;
     }
-    database.run(tx -> Jobs.giveUp(tx, entry.jobId(), failed.detail()));
+    database.run(tx -> Jobs.giveUp(tx, entry.jobId(), detail(entry, failed)));
+  }
+
+  /** A metered order is tried without its device's Accept once the wait for that is over. */
+  private static String detail(Entry entry, Failed failed) {
+    boolean unaccepted =
+        entry.kind() == Kind.OPEN
+            && JobIds.isMetered(entry.jobId())
+            && failed.reason().equals("WrongSigner");
+    return unaccepted ? "the device did not answer in time" : failed.detail();
   }
 
   /** Gives back what is claimed, so that another coordinator takes it at once. */

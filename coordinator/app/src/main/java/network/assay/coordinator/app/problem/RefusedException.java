@@ -93,4 +93,9 @@ public final class RefusedException extends RuntimeException {
   public List<Refusal> refusals() {
     return refusals;
   }
+
+  /** 421: another replica of the coordinator must serve the request. */
+  public static RefusedException misdirected(String reason, String detail) {
+    return new RefusedException(421, reason, detail, List.of());
+  }
 }

@@ -13,11 +13,16 @@ import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.wire.AgentRentalsGrpc;
 import network.assay.contracts.wire.RentalOrders;
+import network.assay.contracts.wire.RentalStage;
 import network.assay.contracts.wire.RentalState;
 import network.assay.contracts.wire.TunnelData;
 import network.assay.coordinator.app.agents.AgentAuthenticator;
 import network.assay.coordinator.app.agents.AgentService;
+import network.assay.coordinator.app.chain.Chain;
+import network.assay.coordinator.app.offers.OfferService;
+import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Rentals;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +30,15 @@ import org.jspecify.annotations.Nullable;
 public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplBase {
   private static final Duration WAIT = Duration.ofSeconds(5);
 
+  private static final int NOTE_CHARS_MAX = 1_000;
+
+  /** The machine is unpaid while a rental waits for its volume. */
+  private static final long VOLUME_WAIT_S = 120;
+
   private final Database database;
+  private final Chain chain;
+  private final OfferService offers;
+  private final RentalCover cover;
   private final AgentAuthenticator agents;
   private final RentalBilling billing;
   private final Tunnels tunnels;
@@ -34,12 +47,18 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
 
   public AgentRentalService(
       Database database,
+      Chain chain,
+      OfferService offers,
+      RentalCover cover,
       RentalBilling billing,
       Tunnels tunnels,
       Volumes volumes,
       Eip712Domain marketDomain,
       LongSupplier clockMs) {
     this.database = database;
+    this.chain = chain;
+    this.offers = offers;
+    this.cover = cover;
     this.agents = new AgentAuthenticator(database, marketDomain, clockMs);
     this.billing = billing;
     this.tunnels = tunnels;
@@ -66,18 +85,74 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
             state.getHello().getWords().toByteArray(),
             state.getHello().getSignature().toByteArray());
     long jobId = agents.own(state.getJobId(), device).jobId();
-    Rental rental = volumes.attach(database.transaction(tx -> Rental.load(tx, jobId)));
-    database.run(tx -> Rentals.contact(tx, jobId, clockMs.getAsLong()));
-    Optional<String> end = billing.reasonToEnd(rental);
-    RentalOrders.Builder orders = RentalOrders.newBuilder().setEnd(end.orElse(""));
+    Rental rental = take(jobId, device, state);
+    RentalOrders.Builder orders =
+        RentalOrders.newBuilder().setEnd(billing.meter(rental).reasonToEnd().orElse(""));
+    if (orders.getEnd().isEmpty() && !rental.row().isGone()) {
+      rental = volumes.attach(rental, clockMs.getAsLong());
+      if (rental.volume().isPresent() && rental.row().volume().isEmpty()) {
+        return waitForVolume(rental);
+      }
+    }
     if (state.getHostKey().isEmpty()) {
-      orders.setVolumeToken(rental.row().volumeToken());
+      orders
+          .setVolumeToken(rental.row().volumeToken())
+          .setVolumePrunable(true)
+          .setVolumeLost(!rental.mayWrite());
       rental.row().volume().flatMap(volumes::newestSnapshot).ifPresent(orders::setVolumeSnapshot);
-    } else if (end.isEmpty()) {
-      billing.seen(rental, hostKey(state));
-      orders.addAllTunnels(tunnels.await(jobId, WAIT));
+    } else if (orders.getEnd().isEmpty()) {
+      attend(rental, hostKey(state), orders);
     }
     return orders.build();
+  }
+
+  /** Stores a report, and frees the GPUs of a machine that is gone. */
+  private Rental take(long jobId, Address device, RentalState state) {
+    String note =
+        AgentService.printable(
+            state.getNote().substring(0, Math.min(NOTE_CHARS_MAX, state.getNote().length())));
+    RentalStage stage =
+        state.getStage() == RentalStage.UNRECOGNIZED
+            ? RentalStage.RENTAL_STAGE_ACTIVE
+            : state.getStage();
+    Rental rental =
+        database.transaction(tx -> {
+          Rentals.Row _ = Rentals.open(tx, jobId);
+          Rentals.contact(tx, jobId, clockMs.getAsLong());
+          Rentals.report(tx, jobId, stage, note);
+          return Rental.load(tx, jobId);
+        });
+    if (rental.row().isGone() && database.transaction(tx -> Jobs.vacate(tx, jobId))) {
+      offers.refresh(device);
+    }
+    return rental;
+  }
+
+  /** Every agent repeats a refused report. */
+  private RentalOrders waitForVolume(Rental rental) {
+    String reason = "An earlier rental is still saving its volume.";
+    if (chain.nowS() - rental.startedAtS() <= VOLUME_WAIT_S) {
+      throw RefusedException.conflict("VOLUME_IN_USE", reason);
+    }
+    database.run(tx -> Rentals.stop(tx, rental.jobId()));
+    return RentalOrders.newBuilder().setEnd(reason).build();
+  }
+
+  /** Each minute has a tunnel of its own, so that billing never rests on reports alone. */
+  private void attend(Rental rental, Rentals.HostKey hostKey, RentalOrders.Builder orders)
+      throws InterruptedException {
+    long minute = billing.meter(rental).minute();
+    billing.seen(rental, hostKey);
+    if (rental.row().unanswered()
+        || rental.row().hostKey().isEmpty()
+        || billing.meter(rental).minute() > minute) {
+      tunnels.probe(rental.jobId());
+    }
+    cover
+        .of(rental, RentalCover.FOR_DEVICES_MS)
+        .map(RentalCover.Cover::warning)
+        .ifPresent(orders::setWarning);
+    orders.addAllTunnels(tunnels.await(rental.jobId(), WAIT));
   }
 
   /** The consumer checks the signature. */

@@ -12,6 +12,7 @@ import network.assay.contracts.protocol.JobSpec;
 import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.contracts.wire.RentalStage;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.ChainEvents;
 import network.assay.coordinator.app.store.Jobs;
@@ -92,5 +93,18 @@ record Rental(
   /** The hash is public, so the id also depends on the consumer who signed the order. */
   static Bytes32 volumeId(Address consumer, String tokenHash) {
     return Keccak.hashUtf8(consumer.hex() + "/" + tokenHash);
+  }
+
+  /** Whether its device may still write to its volume. */
+  boolean mayWrite() {
+    return isOpen()
+        && !row.superseded()
+        && !row.discarded()
+        && row.stage() != RentalStage.RENTAL_STAGE_DONE;
+  }
+
+  /** Whether the volume's next rental must wait for this one's last snapshot. */
+  boolean holdsVolume(long nowMs) {
+    return row.volume().isPresent() && mayWrite() && (row.isAttended(nowMs) || row.isGone());
   }
 }

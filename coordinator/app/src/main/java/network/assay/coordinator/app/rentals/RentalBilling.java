@@ -8,6 +8,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.Secp256k1;
+import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.payment.Voucher;
 import network.assay.coordinator.app.chain.Chain;
@@ -29,72 +30,101 @@ import org.slf4j.LoggerFactory;
 public final class RentalBilling {
   private static final Logger LOG = LoggerFactory.getLogger(RentalBilling.class);
 
-  /** The time in which the consumer's first vouchers must arrive. */
-  private static final long UNPAID_MAX_MS = 30_000;
-
-  private static final long MINUTE_MS = RentalTerms.VOUCHER_S * 1_000L;
-
   private final Database database;
   private final Chain chain;
   private final TopUpService topUps;
+  private final VolumeSpace space;
   private final LongSupplier clockMs;
 
-  public RentalBilling(Database database, Chain chain, OrderIntake intake, LongSupplier clockMs) {
+  public RentalBilling(
+      Database database, Chain chain, OrderIntake intake, VolumeSpace space, LongSupplier clockMs) {
+    this.space = space;
     this.database = database;
     this.chain = chain;
     this.topUps = new TopUpService(database, chain, clockMs, intake::wake);
     this.clockMs = clockMs;
   }
 
-  /** Why the device must end the rental; empty while it goes on. */
-  Optional<String> reasonToEnd(Rental rental) {
-    if (rental.row().stopped()) {
-      return Optional.of("Its consumer stopped it.");
+  RentalMeter meter(Rental rental) {
+    return database.transaction(tx -> meter(tx, rental));
+  }
+
+  private static RentalMeter meter(Transaction tx, Rental rental) {
+    Rentals.Row row = Rentals.find(tx, rental.jobId()).orElseThrow();
+    long releasedS =
+        JobVouchers.amount(tx, rental.jobId())
+            .divide(rental.price())
+            .min(BigInteger.valueOf(RentalTerms.TIME_MAX_S))
+            .longValue();
+    return new RentalMeter(stop(rental, row), row.reachableMs(), releasedS, row.unanswered());
+  }
+
+  private static RentalMeter.Stop stop(Rental rental, Rentals.Row row) {
+    if (row.stopped()) {
+      return RentalMeter.Stop.REQUESTED;
     }
-    if (rental.row().superseded()) {
-      return Optional.of("Another rental has taken its volume.");
+    if (row.superseded()) {
+      return RentalMeter.Stop.VOLUME_TAKEN;
     }
-    BigInteger released = database.transaction(tx -> JobVouchers.amount(tx, rental.jobId()));
-    BigInteger due =
-        rental
-            .price()
-            .multiply(BigInteger.valueOf((rental.row().reachableMs() - UNPAID_MAX_MS) / 1_000));
-    return due.compareTo(released) > 0
-        ? Optional.of("The time that its consumer signed for is used up.")
-        : Optional.empty();
+    return rental.stopping() || !rental.isOpen()
+        ? RentalMeter.Stop.ON_CHAIN
+        : RentalMeter.Stop.NONE;
   }
 
   /** Takes a report of the running machine. */
   void seen(Rental rental, Rentals.HostKey hostKey) {
-    if (!rental.isOpen() || rental.stopping() || reasonToEnd(rental).isPresent()) {
+    if (rental.row().isGone() || !meter(rental).bills()) {
       return;
     }
     long jobId = rental.jobId();
     database.run(tx -> {
       Rentals.seen(tx, jobId, hostKey, clockMs.getAsLong());
-      release(tx, rental, Rentals.open(tx, jobId).reachableMs() / MINUTE_MS + 1);
+      release(tx, rental);
     });
     database
         .transaction(tx -> Rentals.dueTranche(tx, jobId, rental.funded(), chain.nowS()))
         .ifPresent(tranche -> fund(rental, tranche));
   }
 
+  /** Whether a running rental has paid. Its first voucher may have come since its last report. */
+  boolean hasPaid(Rental rental) {
+    return database.transaction(tx -> {
+      Rentals.lock(tx, rental.jobId());
+      release(tx, rental);
+      return meter(tx, rental).releasedS() > 0;
+    });
+  }
+
   /** A voucher that the market would not pay counts as missing. */
-  private void release(Transaction tx, Rental rental, long minute) {
+  private void release(Transaction tx, Rental rental) {
     long jobId = rental.jobId();
+    long minute = meter(tx, rental).minute();
     BigInteger amount = rental.price().multiply(BigInteger.valueOf(minute * RentalTerms.VOUCHER_S));
-    if (amount.compareTo(JobVouchers.amount(tx, jobId)) <= 0) {
+    BigInteger before = JobVouchers.amount(tx, jobId);
+    if (amount.compareTo(before) <= 0) {
       return;
     }
     Voucher voucher = new Voucher(jobId, rental.provider(), amount);
     Bytes32 digest = voucher.digest(chain.deployment().markets().ofJob(jobId));
     Optional<Address> consumer = Optional.of(rental.job().order().consumer());
-    Rentals.voucher(tx, jobId, minute)
-        .filter(signature -> Secp256k1.recover(digest, signature).equals(consumer))
-        .ifPresent(signature -> JobVouchers.put(tx, voucher, signature));
+    Optional<Signature> signature =
+        Rentals.voucher(tx, jobId, minute)
+            .filter(each -> Secp256k1.recover(digest, each).equals(consumer));
+    if (signature.isPresent()) {
+      JobVouchers.put(tx, voucher, signature.get());
+      BigInteger paid = amount.min(rental.funded()).subtract(before);
+      rental
+          .row()
+          .volume()
+          .filter(_ -> paid.signum() > 0)
+          .ifPresent(volume -> space.credit(tx, volume, paid));
+    }
   }
 
-  /** A refused tranche is tried again with each report, for example until the wallet is filled. */
+  /**
+   * A refused tranche is tried again with each report, for example until the wallet is filled.
+   * {@link RentalCover} tells the renter.
+   */
   private void fund(Rental rental, Rentals.Tranche tranche) {
     Payment payment =
         new Payment(tranche.validAfterS(), tranche.validBeforeS(), tranche.signature());

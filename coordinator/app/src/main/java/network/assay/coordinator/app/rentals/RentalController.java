@@ -10,9 +10,9 @@ import java.io.IOException;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.Offer;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TopUp;
 import network.assay.contracts.protocol.internal.RentalTerms;
@@ -21,7 +21,6 @@ import network.assay.coordinator.app.api.JobQueryService;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
-import network.assay.coordinator.app.store.Offers;
 import network.assay.coordinator.app.store.Rentals;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -38,10 +37,19 @@ public class RentalController {
   private final Database database;
   private final JobQueryService queries;
   private final Tunnels tunnels;
+  private final RentalBilling billing;
+  private final RentalCover cover;
   private final LongSupplier clockMs;
 
   public RentalController(
-      Database database, JobQueryService queries, Tunnels tunnels, LongSupplier clockMs) {
+      Database database,
+      JobQueryService queries,
+      Tunnels tunnels,
+      RentalBilling billing,
+      RentalCover cover,
+      LongSupplier clockMs) {
+    this.billing = billing;
+    this.cover = cover;
     this.database = database;
     this.queries = queries;
     this.tunnels = tunnels;
@@ -62,7 +70,16 @@ public class RentalController {
           boolean attended,
       @Schema(description = "The longest time that its device offers") long timeMaxS,
       @Nullable String hostKey,
-      @Nullable Signature hostKeySignature) {}
+      @Nullable Signature hostKeySignature,
+      @Schema(description = "Whether its device has reported that the machine is gone")
+          boolean gone,
+      @Schema(description = "Whether the next rental of its volume must wait for its last snapshot")
+          boolean holdsVolume,
+      @Schema(description = "Its device's warning, or why the machine is gone") String note,
+      @Schema(description = "The end of the time that wallet, stake and offer cover; 0 if unknown")
+          long coveredUntilS,
+      @Schema(description = "Why that is less than the signed time; empty if it is not")
+          String shortfall) {}
 
   public record RentalVoucher(int minute, Signature signature) {}
 
@@ -76,19 +93,18 @@ public class RentalController {
   public record RentalPayments(
       String token, List<RentalVoucher> vouchers, List<RentalTranche> tranches) {}
 
-  public record RentalStop(String token) {}
+  public record RentalStop(
+      String token, @Schema(description = "Give up the last snapshot") @Nullable Boolean discard) {}
 
   @Operation(summary = "The state of a rental, and its SSH host key")
   @GetMapping("/v1/rentals/{id}")
   RentalView rental(@PathVariable("id") String id) {
     Rental rental = load(id);
     Rentals.Row row = rental.row();
-    long timeMaxS =
-        database
-            .transaction(
-                tx -> Offers.of(tx, Objects.requireNonNull(rental.attempt().device()), Offer.RATE))
-            .map(standing -> standing.offer().durationMaxS())
-            .orElse(0L);
+    Optional<RentalCover.Cover> covered =
+        cover.of(
+            rental,
+            row.isGone() || !rental.isOpen() ? Long.MAX_VALUE : RentalCover.FOR_CONSUMERS_MS);
     return new RentalView(
         rental.provider(),
         rental.price(),
@@ -96,11 +112,16 @@ public class RentalController {
         rental.startedAtS(),
         row.reachableMs() / 1_000,
         isReachable(rental),
-        row.stopped(),
+        row.stopped() || rental.stopping(),
         row.isAttended(clockMs.getAsLong()),
-        timeMaxS,
+        cover.timeMaxS(rental),
         row.hostKey().map(Rentals.HostKey::key).orElse(null),
-        row.hostKey().map(Rentals.HostKey::signature).orElse(null));
+        row.hostKey().map(Rentals.HostKey::signature).orElse(null),
+        row.isGone(),
+        rental.holdsVolume(clockMs.getAsLong()),
+        row.note(),
+        covered.map(RentalCover.Cover::untilS).orElse(0L),
+        covered.map(RentalCover.Cover::cause).orElse(""));
   }
 
   @Operation(summary = "Deposits vouchers and top-ups, which are released as the rental runs")
@@ -109,7 +130,7 @@ public class RentalController {
       @PathVariable("id") String id, @JsonBody(bytesMax = BODY_BYTES_MAX) RentalPayments body) {
     Rental rental = load(id);
     rental.authorize(body.token());
-    if (!rental.isOpen() || rental.stopping() || rental.row().stopped()) {
+    if (!rental.isOpen() || rental.stopping() || rental.row().stopped() || rental.row().isGone()) {
       throw RefusedException.conflict("NOT_RUNNING", "The rental has ended.");
     }
     List<Rentals.MinuteVoucher> vouchers =
@@ -154,7 +175,12 @@ public class RentalController {
       @PathVariable("id") String id, @JsonBody(bytesMax = 1_024) RentalStop body) {
     Rental rental = load(id);
     rental.authorize(body.token());
-    database.run(tx -> Rentals.stop(tx, rental.jobId()));
+    database.run(tx -> {
+      Rentals.stop(tx, rental.jobId());
+      if (Objects.requireNonNullElse(body.discard(), false)) {
+        Rentals.discard(tx, rental.jobId());
+      }
+    });
     return rental(id);
   }
 
@@ -174,9 +200,10 @@ public class RentalController {
     if (!WebSockets.isRequested(request)) {
       throw RefusedException.malformed("NOT_A_WEBSOCKET", "This route is a WebSocket.");
     }
-    Tunnel tunnel = tunnels.reserve(rental.jobId());
-    tunnel.start();
-    WebSockets.upgrade(request, response, tunnel);
+    if (!billing.hasPaid(rental)) {
+      throw RefusedException.conflict("NOT_RUNNING", "The rental's first voucher is missing.");
+    }
+    WebSockets.upgrade(request, response, tunnels.open(rental.jobId()));
   }
 
   private boolean isReachable(Rental rental) {

@@ -14,8 +14,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.wire.TunnelData;
+import network.assay.coordinator.app.store.StoreException;
 import org.apache.tomcat.websocket.Constants;
 import org.apache.tomcat.websocket.WsSession;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +32,16 @@ public final class Tunnel extends Endpoint {
   private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
   static final int CHUNK_BYTES = 256 * 1024;
   private static final int CHUNKS_AHEAD = 4;
-  private static final long JOIN_TIMEOUT_S = 15;
+  public static final long JOIN_TIMEOUT_S = 15;
   private static final long STALL_MAX_MS = 600_000;
   private static final ByteString END = ByteString.copyFromUtf8("end");
 
   private final long jobId;
+  private final boolean isProbe;
+  private final Consumer<Boolean> onAnswer;
   private final Runnable onClose;
-  private final CountDownLatch bothSides = new CountDownLatch(2);
+  private final CountDownLatch deviceJoined = new CountDownLatch(1);
+  private final CountDownLatch consumerJoined = new CountDownLatch(1);
 
   /** It holds at most {@link #CHUNKS_AHEAD}, since no more are requested. */
   private final BlockingQueue<ByteString> toConsumer = new LinkedBlockingQueue<>();
@@ -46,13 +51,25 @@ public final class Tunnel extends Endpoint {
   private boolean suspended;
   private boolean closed;
 
-  Tunnel(long jobId, Runnable onClose) {
+  /**
+   * Waits for nobody yet.
+   *
+   * @param isProbe whether it has no consumer, and closes once the device has opened it
+   * @param onAnswer is told whether the device opened it in time
+   */
+  Tunnel(long jobId, boolean isProbe, Consumer<Boolean> onAnswer, Runnable onClose) {
+    this.isProbe = isProbe;
+    this.onAnswer = onAnswer;
     this.jobId = jobId;
     this.onClose = onClose;
   }
 
   long jobId() {
     return jobId;
+  }
+
+  boolean isProbe() {
+    return isProbe;
   }
 
   /** Starts the thread that owns the tunnel, and closes it in every case. */
@@ -69,7 +86,7 @@ public final class Tunnel extends Endpoint {
     session.addMessageHandler(ByteBuffer.class, handler);
     consumer = (WsSession) session;
     throttle();
-    bothSides.countDown();
+    consumerJoined.countDown();
   }
 
   /** Returns false if the tunnel has a device already. */
@@ -80,7 +97,7 @@ public final class Tunnel extends Endpoint {
     device = stream;
     stream.request(CHUNKS_AHEAD);
     throttle();
-    bothSides.countDown();
+    deviceJoined.countDown();
     return true;
   }
 
@@ -127,12 +144,14 @@ public final class Tunnel extends Endpoint {
   private void run() {
     String reason = "";
     try {
-      if (bothSides.await(JOIN_TIMEOUT_S, TimeUnit.SECONDS)) {
+      boolean answered = deviceJoined.await(JOIN_TIMEOUT_S, TimeUnit.SECONDS);
+      onAnswer.accept(answered);
+      if (!answered) {
+        reason = "The machine did not answer. Billing is paused until it does.";
+      } else if (!isProbe && consumerJoined.await(JOIN_TIMEOUT_S, TimeUnit.SECONDS)) {
         relay();
-      } else {
-        reason = "The machine did not answer.";
       }
-    } catch (IOException | IllegalStateException e) {
+    } catch (IOException | IllegalStateException | StoreException e) {
       LOG.debug("A tunnel of rental {} broke: {}", JobIds.text(jobId), e.getMessage());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Rentals;
 
 /** The SSH connections that this coordinator relays. */
 public final class Tunnels {
@@ -21,26 +24,60 @@ public final class Tunnels {
 
   static final int ALL_MAX = 256;
 
+  private static final int RENTALS_MAX = 100_000;
+
+  /** An agent's next report follows within this time. */
+  private static final Duration BETWEEN_REPORTS = Duration.ofSeconds(5);
+
   private final SecureRandom random = new SecureRandom();
   private final Map<String, Tunnel> byId = new HashMap<>();
   private final Set<String> unannounced = new HashSet<>();
+  private final Map<Long, Long> watchedUntilNs = BoundedMap.lru(RENTALS_MAX);
+  private final Database database;
 
-  /** Reserves a tunnel. The caller must close it. */
-  synchronized Tunnel reserve(long jobId) {
-    long own = byId.values().stream().filter(tunnel -> tunnel.jobId() == jobId).count();
-    if (own >= OF_RENTAL_MAX || byId.size() >= ALL_MAX) {
+  public Tunnels(Database database) {
+    this.database = database;
+  }
+
+  /** Opens a tunnel for a consumer. Only the replica to which the device reports can. */
+  synchronized Tunnel open(long jobId) {
+    long nowNs = System.nanoTime();
+    if (watchedUntilNs.getOrDefault(jobId, nowNs) - nowNs <= 0) {
+      throw RefusedException.misdirected(
+          "OTHER_REPLICA", "The machine is not connected to this replica. Connect again.");
+    }
+    List<Tunnel> open = byId.values().stream().filter(tunnel -> !tunnel.isProbe()).toList();
+    long own = open.stream().filter(tunnel -> tunnel.jobId() == jobId).count();
+    if (own >= OF_RENTAL_MAX || open.size() >= ALL_MAX) {
       throw RefusedException.unavailable(
           "TOO_MANY_CONNECTIONS",
           "A rental has at most %d SSH connections, and the relay at most %d. Use ControlMaster."
               .formatted(OF_RENTAL_MAX, ALL_MAX));
     }
+    return start(jobId, false);
+  }
+
+  /** Tests whether the device opens tunnels. It cannot tell this one from a consumer's. */
+  synchronized void probe(long jobId) {
+    if (byId.values().stream().noneMatch(tunnel -> tunnel.jobId() == jobId && tunnel.isProbe())) {
+      Tunnel _ = start(jobId, true);
+    }
+  }
+
+  private Tunnel start(long jobId, boolean isProbe) {
     byte[] bytes = new byte[Bytes32.SIZE];
     random.nextBytes(bytes);
     String id = HexFormat.of().formatHex(bytes);
-    Tunnel tunnel = new Tunnel(jobId, () -> remove(id));
+    Tunnel tunnel =
+        new Tunnel(
+            jobId,
+            isProbe,
+            answered -> database.run(tx -> Rentals.setUnanswered(tx, jobId, !answered)),
+            () -> remove(id));
     byId.put(id, tunnel);
     unannounced.add(id);
     notifyAll();
+    tunnel.start();
     return tunnel;
   }
 
@@ -52,6 +89,7 @@ public final class Tunnels {
   /** Waits for new connections of a rental, and returns their ids, each only once. */
   synchronized List<String> await(long jobId, Duration timeout) throws InterruptedException {
     long endNs = System.nanoTime() + timeout.toNanos();
+    watchedUntilNs.put(jobId, endNs + BETWEEN_REPORTS.toNanos());
     while (true) {
       List<String> ids =
           unannounced.stream()

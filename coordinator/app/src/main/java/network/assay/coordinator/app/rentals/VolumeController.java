@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /**
  * restic's REST backend, version 2. The password of the basic authentication selects the volume. A
- * rental's device can read and add files; only the volume's owner can delete them.
+ * rental's device can read and add files; {@link VolumeHistory} says what it can delete.
  */
 @RestController
 public class VolumeController {
@@ -46,8 +46,6 @@ public class VolumeController {
     this.database = database;
     this.volumes = volumes;
   }
-
-  private record Access(Bytes32 volume, Address consumer, boolean isOwner) {}
 
   private record Listed(String name, long size) {}
 
@@ -69,7 +67,8 @@ public class VolumeController {
     serve(path, request, response);
   }
 
-  @Operation(summary = "Deletes a file of a volume. A device can delete only locks.")
+  @Operation(
+      summary = "Deletes a file of a volume. A device deletes only its own uploads for good.")
   @ApiResponse(responseCode = "200", description = "The file is gone")
   @DeleteMapping("/v1/volume/{*path}")
   void deleteFromVolume(
@@ -78,9 +77,27 @@ public class VolumeController {
     serve(path, request, response);
   }
 
+  @Operation(summary = "Sets a snapshot aside that a starting rental cannot restore")
+  @ApiResponse(
+      responseCode = "200",
+      description = "The id of the snapshot to try next; empty if none is left")
+  @PostMapping("/v1/volume/damaged/{snapshot}")
+  void skipSnapshot(
+      @PathVariable("snapshot") String snapshot,
+      HttpServletRequest request,
+      HttpServletResponse response)
+      throws IOException {
+    Volumes.Writer access = authenticate(request);
+    if (access.isOwner()) {
+      throw missing();
+    }
+    response.setContentType("text/plain");
+    response.getWriter().write(volumes.skip(access, snapshot).orElse(""));
+  }
+
   private void serve(String path, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    Access access = authenticate(request);
+    Volumes.Writer access = authenticate(request);
     Matcher route = ROUTE.matcher(path);
     if (!route.matches()) {
       throw missing();
@@ -105,7 +122,10 @@ public class VolumeController {
   }
 
   private void file(
-      Volumes.Name name, Access access, HttpServletRequest request, HttpServletResponse response)
+      Volumes.Name name,
+      Volumes.Writer access,
+      HttpServletRequest request,
+      HttpServletResponse response)
       throws IOException {
     switch (request.getMethod()) {
       case "POST" -> {
@@ -115,14 +135,9 @@ public class VolumeController {
               "OBJECT_TOO_LARGE",
               "A volume's file needs a Content-Length of 1 to " + Volumes.FILE_BYTES_MAX + ".");
         }
-        volumes.add(name, access.consumer(), request.getInputStream());
+        volumes.add(access, name, bytes, request.getInputStream());
       }
-      case "DELETE" -> {
-        if (!access.isOwner() && !name.kind().equals("locks")) {
-          throw RefusedException.forbidden("APPEND_ONLY", "Only the volume's owner can delete.");
-        }
-        volumes.delete(name);
-      }
+      case "DELETE" -> volumes.delete(access, name);
       default -> send(volumes.find(name).orElseThrow(VolumeController::missing), request, response);
     }
   }
@@ -153,14 +168,14 @@ public class VolumeController {
     }
   }
 
-  private Access authenticate(HttpServletRequest request) {
+  private Volumes.Writer authenticate(HttpServletRequest request) {
     String header = Objects.toString(request.getHeader("Authorization"), "");
     String decoded =
         header.matches("Basic ([A-Za-z0-9+/]{4}){1,64}([A-Za-z0-9+/]{2}[A-Za-z0-9+/=]=)?")
             ? new String(Base64.getDecoder().decode(header.substring(6)), StandardCharsets.UTF_8)
             : "";
     Matcher credentials = CREDENTIALS.matcher(decoded);
-    Optional<Access> access = Optional.empty();
+    Optional<Volumes.Writer> access = Optional.empty();
     if (credentials.matches()) {
       access =
           credentials.group(1).equals("rental")
@@ -171,23 +186,28 @@ public class VolumeController {
         () -> RefusedException.unauthorized("WRONG_TOKEN", "These credentials open no volume."));
   }
 
-  /** A device's access ends when its job closes, or when another rental takes the volume. */
-  private Optional<Access> ofRental(String token) {
+  /**
+   * A device's access ends with its last snapshot, when its job closes, or when another rental
+   * takes the volume.
+   */
+  private Optional<Volumes.Writer> ofRental(String token) {
     return database.transaction(tx ->
         Rentals.withVolumeToken(tx, token)
             .map(row -> Rental.load(tx, row.jobId()))
-            .filter(rental -> rental.isOpen() && !rental.row().superseded())
+            .filter(Rental::mayWrite)
             .map(rental ->
-                new Access(
-                    rental.row().volume().orElseThrow(), rental.job().order().consumer(), false)));
+                new Volumes.Writer(
+                    rental.row().volume().orElseThrow(),
+                    rental.job().order().consumer(),
+                    rental.row().volumeOrder())));
   }
 
-  /** Only a rental creates a volume, so nobody gets storage without paying for one. */
-  private Optional<Access> ofOwner(Address consumer, String token) {
+  /** Only a rental creates a volume. */
+  private Optional<Volumes.Writer> ofOwner(Address consumer, String token) {
     Bytes32 volume = Rental.volumeId(consumer, RentalTerms.hash(token));
     return volumes
         .find(new Volumes.Name(volume, "config", "config"))
-        .map(_ -> new Access(volume, consumer, true));
+        .map(_ -> new Volumes.Writer(volume, consumer, 0));
   }
 
   private static RefusedException missing() {

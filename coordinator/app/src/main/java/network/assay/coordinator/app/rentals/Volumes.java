@@ -2,9 +2,9 @@ package network.assay.coordinator.app.rentals;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -13,35 +13,50 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.content.ContentHasher;
 import network.assay.coordinator.app.objects.Claim;
 import network.assay.coordinator.app.objects.StoredObjects;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Jobs;
 import network.assay.coordinator.app.store.Rentals;
 import network.assay.coordinator.app.store.Transaction;
 
 /** The restic repositories of volumes. Their files are encrypted, and count as the consumer's. */
 public final class Volumes {
-  /** A volume is deleted this long after its last use. */
-  private static final Duration KEEP = Duration.ofDays(30);
-
   /** restic's largest pack, with room for its last blob. */
   static final long FILE_BYTES_MAX = 160L << 20;
 
-  private static final int UPLOADS_MAX = 16;
+  /** Locks take no quota, so that a full volume can be read and pruned. */
+  private static final int LOCKS_MAX = 32;
+
+  /** An upload may take a minute, and a second more for each this many bytes that have come. */
+  private static final long UPLOAD_BYTES_PER_S_MIN = 16 << 10;
 
   private final Database database;
   private final StoredObjects objects;
+  private final VolumeSpace space;
   private final SecureRandom random = new SecureRandom();
-  private final Semaphore uploads = new Semaphore(UPLOADS_MAX);
+  private final UploadSlots uploads = new UploadSlots();
 
-  public Volumes(Database database, StoredObjects objects) {
+  public Volumes(Database database, StoredObjects objects, VolumeSpace space) {
     this.database = database;
     this.objects = objects;
+    this.space = space;
+  }
+
+  /**
+   * Who uses a volume.
+   *
+   * @param order the rental's place among those of the volume; 0 for the volume's owner
+   */
+  record Writer(Bytes32 volume, Address consumer, long order) {
+    boolean isOwner() {
+      return order == 0;
+    }
   }
 
   /** A file's place in a repository. */
@@ -51,37 +66,46 @@ public final class Volumes {
     }
   }
 
-  record StoredEntry(String name, Bytes32 root, long bytes) {}
+  record StoredEntry(String name, Bytes32 root, long bytes, long writer) {}
 
-  /** Gives a rental its volume, at its device's first report. */
-  Rental attach(Rental rental) {
+  /** Gives a rental its volume, unless an earlier one can still save it. That one is stopped. */
+  Rental attach(Rental rental, long nowMs) {
     Optional<Bytes32> volume = rental.volume();
-    if (volume.isEmpty() || rental.row().volume().isPresent() || !rental.isOpen()) {
+    if (volume.isEmpty() || rental.row().volume().isPresent()) {
       return rental;
     }
     byte[] token = new byte[Bytes32.SIZE];
     random.nextBytes(token);
     return database.transaction(tx -> {
+      Optional<Rentals.Row> earlier =
+          Rentals.lastOf(tx, volume.get())
+              .filter(row -> row.jobId() != rental.jobId() && holds(tx, row, nowMs));
+      if (earlier.isPresent()) {
+        Rentals.stop(tx, earlier.get().jobId());
+        return rental;
+      }
       Rentals.takeVolume(tx, rental.jobId(), volume.get(), HexFormat.of().formatHex(token));
-      renew(tx, volume.get());
+      VolumeSpace.create(tx, volume.get());
       // A lock of an earlier device would stop this one's snapshots.
-      tx.sql(
-              "DELETE FROM holdings WHERE holder IN"
-                  + " (SELECT holder FROM volume_files WHERE volume=? AND kind='locks')",
-              volume.get())
-          .update();
+      VolumeHistory.release(tx, volume.get(), "kind='locks' AND writer<>?", 0);
       return Rental.load(tx, rental.jobId());
     });
   }
 
-  /** All files of a repository expire together. */
-  private static void renew(Transaction tx, Bytes32 volume) {
-    tx.sql(
-            "UPDATE holdings h SET until_at=now() + ? * interval '1 second' FROM volume_files f"
-                + " WHERE f.volume=? AND h.holder=f.holder AND h.root=f.root",
-            KEEP.toSeconds(),
-            volume)
-        .update();
+  private static boolean holds(Transaction tx, Rentals.Row row, long nowMs) {
+    return Jobs.attempt(tx, row.jobId())
+            .filter(attempt -> attempt.state() == JobState.RUNNING)
+            .isPresent()
+        && Rental.load(tx, row.jobId()).holdsVolume(nowMs);
+  }
+
+  /** Sets a damaged snapshot aside if it is the newest, and returns the one that is newest then. */
+  Optional<String> skip(Writer writer, String damaged) {
+    List<StoredEntry> snapshots = list(writer.volume(), "snapshots");
+    if (!snapshots.isEmpty() && snapshots.getLast().name().equals(damaged)) {
+      database.run(tx -> VolumeHistory.setAside(tx, writer, snapshots));
+    }
+    return newestSnapshot(writer.volume());
   }
 
   Optional<String> newestSnapshot(Bytes32 volume) {
@@ -101,9 +125,13 @@ public final class Volumes {
 
   private List<StoredEntry> select(String condition, Object... arguments) {
     return database.transaction(tx ->
-        tx.sql("SELECT name, root, bytes FROM volume_files WHERE " + condition, arguments)
+        tx.sql(
+                "SELECT name, root, bytes, writer FROM volume_files WHERE hidden_by IS NULL AND "
+                    + condition,
+                arguments)
             .query((row, _) ->
-                new StoredEntry(row.getString(1), Bytes32.of(row.getBytes(2)), row.getLong(3)))
+                new StoredEntry(
+                    row.getString(1), Bytes32.of(row.getBytes(2)), row.getLong(3), row.getLong(4)))
             .list());
   }
 
@@ -112,23 +140,43 @@ public final class Volumes {
   }
 
   /** Adds a file. One that exists is never replaced. */
-  void add(Name name, Address consumer, InputStream body) throws IOException {
-    if (!uploads.tryAcquire()) {
-      throw RefusedException.unavailable("TOO_BUSY", "The store has too many uploads. Retry.");
-    }
-    Path file = objects.newUpload();
+  void add(Writer writer, Name name, long bytes, InputStream body) throws IOException {
+    uploads.take(writer.consumer());
     try {
-      Claim claim = receive(name, consumer, body, file);
-      Optional<StoredEntry> known = find(name);
-      if (known.isEmpty()) {
-        objects.keep(claim, file, KEEP);
-        database.run(tx -> insert(tx, name, claim));
-      } else if (!known.get().root().equals(claim.root())) {
-        throw RefusedException.forbidden("APPEND_ONLY", "A volume's files cannot be replaced.");
+      Path file = objects.newUpload();
+      try {
+        store(writer, name, receive(name, writer.consumer(), body, file), file, bytes);
+      } finally {
+        Files.deleteIfExists(file);
       }
     } finally {
-      uploads.release();
-      Files.deleteIfExists(file);
+      uploads.release(writer.consumer());
+    }
+  }
+
+  private void store(Writer writer, Name name, Claim claim, Path file, long bytes)
+      throws IOException {
+    Optional<StoredEntry> known = find(name);
+    // restic gives up on a repository with a damaged key.
+    boolean isFurtherKey =
+        !writer.isOwner() && name.kind().equals("keys") && !list(name.volume(), "config").isEmpty();
+    if (known.map(entry -> !entry.root().equals(claim.root())).orElse(isFurtherKey)) {
+      throw RefusedException.forbidden(
+          "APPEND_ONLY", "A volume's files and keys cannot be replaced.");
+    }
+    if (known.isEmpty()) {
+      objects.keep(claim, file, tx -> admit(tx, writer, name, claim.bytes()));
+      database.run(tx -> insert(tx, writer, name, claim, bytes));
+    }
+  }
+
+  private void admit(Transaction tx, Writer writer, Name name, long bytes) {
+    long locks =
+        tx.sql("SELECT count(*) FROM volume_files WHERE volume=? AND kind='locks'", name.volume())
+            .query(Long.class)
+            .single();
+    if (!name.kind().equals("locks") || locks >= LOCKS_MAX || bytes > VolumeSpace.FILE_BYTES_MIN) {
+      space.require(tx, writer, name.kind(), bytes);
     }
   }
 
@@ -136,15 +184,33 @@ public final class Volumes {
   private static Claim receive(Name name, Address consumer, InputStream body, Path file)
       throws IOException {
     MessageDigest sha256 = sha256();
-    long bytes =
-        Files.copy(new DigestInputStream(body, sha256), file, StandardCopyOption.REPLACE_EXISTING);
+    long bytes = copyInTime(new DigestInputStream(body, sha256), file);
     if (!name.kind().equals("config")
         && !HexFormat.of().formatHex(sha256.digest()).equals(name.name())) {
       throw RefusedException.malformed("OBJECT_ROOT_MISMATCH", "The upload has another SHA-256.");
     }
     ContentHasher hasher = new ContentHasher();
     long _ = Files.copy(file, hasher);
-    return new Claim(name.holder(), hasher.root(), consumer, bytes);
+    return new Claim(
+        name.holder(), hasher.root(), consumer, Math.max(VolumeSpace.FILE_BYTES_MIN, bytes));
+  }
+
+  private static long copyInTime(InputStream body, Path file) throws IOException {
+    long startNs = System.nanoTime();
+    long bytes = 0;
+    byte[] buffer = new byte[64 << 10];
+    try (OutputStream out = Files.newOutputStream(file)) {
+      for (int read = body.read(buffer); read >= 0; read = body.read(buffer)) {
+        out.write(buffer, 0, read);
+        bytes += read;
+        if (Duration.ofNanos(System.nanoTime() - startNs).toSeconds()
+            > 60 + bytes / UPLOAD_BYTES_PER_S_MIN) {
+          throw RefusedException.unavailable(
+              "TOO_BUSY", "An upload needs at least " + UPLOAD_BYTES_PER_S_MIN + " bytes/s.");
+        }
+      }
+    }
+    return bytes;
   }
 
   private static MessageDigest sha256() {
@@ -155,23 +221,23 @@ public final class Volumes {
     }
   }
 
-  private static void insert(Transaction tx, Name name, Claim claim) {
+  private static void insert(Transaction tx, Writer writer, Name name, Claim claim, long bytes) {
     tx.sql(
-            "INSERT INTO volume_files(volume, kind, name, holder, root, bytes)"
-                + " VALUES (?,?,?,?,?,?) ON CONFLICT DO NOTHING",
+            "INSERT INTO volume_files(volume, kind, name, holder, root, bytes, writer)"
+                + " VALUES (?,?,?,?,?,?,?) ON CONFLICT DO NOTHING",
             name.volume(),
             name.kind(),
             name.name(),
             claim.holder(),
             claim.root(),
-            claim.bytes())
+            bytes,
+            writer.order())
         .update();
-    if (name.kind().equals("snapshots")) {
-      renew(tx, name.volume());
-    }
+    VolumeSpace.alignExpiry(tx, name.volume());
   }
 
-  void delete(Name name) {
-    database.run(tx -> StoredObjects.release(tx, name.holder()));
+  void delete(Writer writer, Name name) {
+    find(name)
+        .ifPresent(entry -> database.run(tx -> VolumeHistory.delete(tx, writer, name, entry)));
   }
 }

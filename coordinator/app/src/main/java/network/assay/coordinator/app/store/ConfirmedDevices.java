@@ -24,7 +24,7 @@ public final class ConfirmedDevices {
             "INSERT INTO confirmed_devices AS old (device, device_class, slot_s, slot, seen_slot)"
                 + " VALUES (?,?,?,?,?) ON CONFLICT (device) DO UPDATE SET"
                 + " device_class=excluded.device_class, slot_s=excluded.slot_s, slot=excluded.slot,"
-                + " seen_slot=excluded.seen_slot"
+                + " seen_slot=excluded.seen_slot, excused_by=NULL"
                 + " WHERE old.slot*old.slot_s < excluded.slot*excluded.slot_s",
             confirmed.device(),
             confirmed.deviceClass(),
@@ -34,10 +34,13 @@ public final class ConfirmedDevices {
         .update();
   }
 
-  /** Whether the device is confirmed as one of this class. */
+  /**
+   * Whether the device is confirmed as one of this class. An excused one is only after its rental.
+   */
   public static boolean has(Transaction tx, Address device, Bytes32 deviceClass) {
     return tx.sql(
-            "SELECT 1 FROM confirmed_devices WHERE device=? AND device_class=?",
+            "SELECT 1 FROM confirmed_devices c WHERE device=? AND device_class=? AND NOT EXISTS"
+                + " (SELECT 1 FROM attempts WHERE job_id=c.excused_by AND NOT vacated AND NOT settled)",
             device,
             deviceClass)
         .query((row, _) -> row.getInt(1))
@@ -76,6 +79,29 @@ public final class ConfirmedDevices {
             confirmed.device(),
             confirmed.slot())
         .update();
+  }
+
+  /**
+   * Keeps a confirmation whose device has missed a challenge during a rental. One rental can do
+   * that for each passed challenge, or a provider could keep any key confirmed by renting from
+   * itself.
+   *
+   * @return false if the device had no such rental
+   */
+  public static boolean excuse(
+      Transaction tx, Confirmed confirmed, long upToSlot, long rentedSinceMs) {
+    return tx.sql(
+                "UPDATE confirmed_devices c SET slot=?, seen_slot=?, excused_by=r.job_id"
+                    + " FROM attempts a JOIN rentals r USING (job_id)"
+                    + " WHERE c.device=? AND c.slot=? AND a.device=c.device AND r.seen_ms>=?"
+                    + " AND r.job_id=coalesce(c.excused_by, r.job_id)",
+                upToSlot,
+                upToSlot,
+                confirmed.device(),
+                confirmed.slot(),
+                rentedSinceMs)
+            .update()
+        > 0;
   }
 
   /** Effects: this confirmation is gone; a later one stays. */

@@ -351,7 +351,7 @@ public final class Jobs {
   public static int cardsTaken(Transaction tx, Address device) {
     return tx.sql(
             "SELECT coalesce(sum(cards), 0)::int FROM attempts JOIN jobs USING (order_hash)"
-                + " WHERE device=? AND NOT settled AND chain_state IN (?,?,?,?,?,?)",
+                + " WHERE device=? AND NOT settled AND NOT vacated AND chain_state IN (?,?,?,?,?,?)",
             device,
             StateCodes.of(JobState.NONE),
             StateCodes.of(JobState.FUNDED),
@@ -360,6 +360,23 @@ public final class Jobs {
             StateCodes.of(JobState.CHECKPOINTED),
             StateCodes.of(JobState.COMMITTED))
         .query((row, _) -> row.getInt(1))
+        .single();
+  }
+
+  /** Notes that a metered job has left its machine, and returns whether that is new. */
+  public static boolean vacate(Transaction tx, long jobId) {
+    return JobIds.isMetered(jobId)
+        && tx.sql("UPDATE attempts SET vacated=true WHERE job_id=? AND NOT vacated", jobId).update()
+            > 0;
+  }
+
+  /** The device's jobs that have left its machine, and that the market still counts. */
+  public static int vacated(Transaction tx, Address device) {
+    return tx.sql(
+            "SELECT count(*) FROM attempts WHERE device=? AND NOT settled AND vacated AND chain_state=?",
+            device,
+            StateCodes.of(JobState.RUNNING))
+        .query(Integer.class)
         .single();
   }
 

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.wire.RentalStage;
 
 /** The state of rented machines, and the payments that their consumers have signed in advance. */
 public final class Rentals {
@@ -18,7 +19,8 @@ public final class Rentals {
   private static final String SELECT =
       "SELECT job_id, volume, volume_token, host_key, host_key_signature, reachable_ms, seen_ms,"
           + " stopped, volume_order < (SELECT max(volume_order) FROM rentals n"
-          + " WHERE n.volume=r.volume), contact_ms FROM rentals r WHERE ";
+          + " WHERE n.volume=r.volume), contact_ms, stage, note, unanswered, discarded,"
+          + " volume_order FROM rentals r WHERE ";
 
   private Rentals() {}
 
@@ -29,6 +31,10 @@ public final class Rentals {
    * One rental.
    *
    * @param superseded whether a later rental has its volume
+   * @param note its device's warning, or why it ended
+   * @param unanswered whether its device did not open the last tunnel
+   * @param discarded whether its consumer has given up the last snapshot
+   * @param volumeOrder its place among the volume's rentals
    */
   public record Row(
       long jobId,
@@ -39,14 +45,23 @@ public final class Rentals {
       long seenMs,
       boolean stopped,
       boolean superseded,
-      long contactMs) {
+      long contactMs,
+      RentalStage stage,
+      String note,
+      boolean unanswered,
+      boolean discarded,
+      long volumeOrder) {
+    public boolean isGone() {
+      return stage == RentalStage.RENTAL_STAGE_SAVING || stage == RentalStage.RENTAL_STAGE_DONE;
+    }
+
     /** Whether its device still works on it, if only on its last snapshot. */
     public boolean isAttended(long nowMs) {
       return nowMs - contactMs <= SILENCE_MAX_MS;
     }
 
     public boolean isReachable(long nowMs) {
-      return nowMs - seenMs <= SILENCE_MAX_MS;
+      return nowMs - seenMs <= SILENCE_MAX_MS && !unanswered && !isGone();
     }
   }
 
@@ -75,6 +90,13 @@ public final class Rentals {
     return tx.sql(SELECT + "volume_token=?", token).query((row, _) -> row(row)).optional();
   }
 
+  /** The rental that took this volume last. */
+  public static Optional<Row> lastOf(Transaction tx, Bytes32 volume) {
+    return tx.sql(SELECT + "volume=? ORDER BY volume_order DESC LIMIT 1", volume)
+        .query((row, _) -> row(row))
+        .optional();
+  }
+
   private static Row row(ResultSet row) throws SQLException {
     String hostKey = row.getString(4);
     return new Row(
@@ -88,7 +110,12 @@ public final class Rentals {
         row.getLong(7),
         row.getBoolean(8),
         row.getBoolean(9),
-        row.getLong(10));
+        row.getLong(10),
+        RentalStage.forNumber(row.getInt(11)),
+        row.getString(12),
+        row.getBoolean(13),
+        row.getBoolean(14),
+        row.getLong(15));
   }
 
   /** Gives the volume to this rental, once. Earlier rentals lose it. */
@@ -119,8 +146,50 @@ public final class Rentals {
         .update();
   }
 
+  public static void lock(Transaction tx, long jobId) {
+    var _ =
+        tx.sql("SELECT 1 FROM rentals WHERE job_id=? FOR UPDATE", jobId)
+            .query(Integer.class)
+            .list();
+  }
+
   public static void contact(Transaction tx, long jobId, long nowMs) {
     tx.sql("UPDATE rentals SET contact_ms=? WHERE job_id=?", nowMs, jobId).update();
+  }
+
+  /** A late report cannot take a rental back to an earlier stage. */
+  public static void report(Transaction tx, long jobId, RentalStage stage, String note) {
+    tx.sql(
+            "UPDATE rentals SET stage=?, note=? WHERE job_id=? AND stage<=? AND stage<?",
+            stage.getNumber(),
+            note,
+            jobId,
+            stage.getNumber(),
+            RentalStage.RENTAL_STAGE_DONE_VALUE)
+        .update();
+  }
+
+  public static void setUnanswered(Transaction tx, long jobId, boolean unanswered) {
+    tx.sql(
+            "UPDATE rentals SET unanswered=? WHERE job_id=? AND unanswered<>?",
+            unanswered,
+            jobId,
+            unanswered)
+        .update();
+  }
+
+  public static void discard(Transaction tx, long jobId) {
+    tx.sql("UPDATE rentals SET discarded=true WHERE job_id=?", jobId).update();
+  }
+
+  /** The amounts of the top-ups that have not been paid in yet, in their order. */
+  public static List<BigInteger> laterTranches(Transaction tx, long jobId, BigInteger funded) {
+    return tx.sql(
+            "SELECT amount FROM rental_tranches WHERE job_id=? AND funded>=? ORDER BY funded",
+            jobId,
+            new BigDecimal(funded))
+        .query((row, _) -> row.getBigDecimal(1).toBigIntegerExact())
+        .list();
   }
 
   public static void stop(Transaction tx, long jobId) {

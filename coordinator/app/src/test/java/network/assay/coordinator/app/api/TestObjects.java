@@ -16,6 +16,6 @@ public final class TestObjects {
         database,
         new DiskStore(folder.resolve("objects")),
         folder.resolve("incoming"),
-        new StoredObjects.Limits(2 * bytesMax, bytesMax, bytesMax, Duration.ofHours(1)));
+        new StoredObjects.Limits(2 * bytesMax, bytesMax, bytesMax, Duration.ofHours(1), 1L << 40));
   }
 }

@@ -67,4 +67,9 @@ public final class FakeMetered implements MeteredMarket {
     String text = "topUp/" + JobIds.text(topUp.jobId()) + "/" + topUp.amount();
     return new Call(AT, text.getBytes(StandardCharsets.UTF_8));
   }
+
+  @Override
+  public BigInteger escrowCovered(Address provider) {
+    return BigInteger.ZERO;
+  }
 }

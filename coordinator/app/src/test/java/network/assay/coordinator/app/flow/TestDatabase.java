@@ -27,7 +27,7 @@ public final class TestDatabase {
           """
           jobs inputs attempts chain_events notes offers joined_offers outbox results receipts
           follower_block leases served tx_sender tx_intent tx_attempt webhooks deliveries job_logs
-          records quotes queue objects holdings deletions confirmed_devices network_jobs network_undo
+          records quotes queue objects volumes holdings deletions confirmed_devices network_jobs network_undo
           network_devices network_through network_seen complaints payments sessions inference_sessions
           inference_receipts inference_ratios network_orders network_reports network_feed_values
           network_device_hours rentals rental_vouchers rental_tranches volume_files

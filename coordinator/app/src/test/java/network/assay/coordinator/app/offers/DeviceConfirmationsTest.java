@@ -12,11 +12,16 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ChallengeResult;
 import network.assay.contracts.protocol.ClassProfile;
 import network.assay.contracts.protocol.Grade;
+import network.assay.contracts.protocol.JobState;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.challenge.ChallengeDraws;
 import network.assay.coordinator.app.flow.FakeChain;
 import network.assay.coordinator.app.flow.TestDatabase;
 import network.assay.coordinator.app.flow.TestParties;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Jobs;
+import network.assay.coordinator.app.store.Rentals;
+import network.assay.coordinator.app.store.StateCodes;
 import network.assay.coordinator.match.HardwareAsk;
 import network.assay.coordinator.match.Placement;
 import network.assay.coordinator.match.Placement.Match;
@@ -38,6 +43,7 @@ class DeviceConfirmationsTest {
   private static final ClassProfile PROFILE = profile(TestParties.DEVICE_CLASS);
 
   private final FakeChain chain = new FakeChain();
+  private final Database database = TestDatabase.empty();
   private OfferService desk;
   private DeviceConfirmations confirmations;
 
@@ -47,7 +53,6 @@ class DeviceConfirmationsTest {
 
   @BeforeEach
   void start() {
-    var database = TestDatabase.empty();
     desk = new OfferService(database, chain, () -> 7L);
     confirmations =
         new DeviceConfirmations(database, chain, devices -> devices.forEach(desk::refresh));
@@ -169,5 +174,44 @@ class DeviceConfirmationsTest {
   private void refused(String reason, ClassProfile profile, List<SignedResult> results) {
     assertThatThrownBy(() -> confirmations.take(DEVICE, profile, results))
         .hasMessageStartingWith(reason);
+  }
+
+  @Test
+  void oneRentalKeepsAConfirmationHoweverLongItRuns() {
+    confirm();
+    rentOverManyDraws(-1);
+    assertThat(isConfirmed()).isTrue();
+
+    rentOverManyDraws(-2);
+    assertThat(isConfirmed()).isFalse();
+  }
+
+  private void rentOverManyDraws(long jobId) {
+    Bytes32 order = Keccak.hashUtf8("order " + jobId);
+    database.run(tx -> {
+      tx.sql(
+              "INSERT INTO jobs(order_hash, consumer, order_words, spec, valid_after, valid_before, payment_signature, attempt, created_at_ms) VALUES (?,?,'','',0,0,'',1,0)",
+              order,
+              DEVICE)
+          .update();
+      tx.sql(
+              "INSERT INTO attempts(job_id, order_hash, attempt, device, chain_state) VALUES (?,?,1,?,?)",
+              jobId,
+              order,
+              DEVICE,
+              StateCodes.of(JobState.RUNNING))
+          .update();
+      Rentals.open(tx, jobId);
+    });
+    for (int slots = 0; slots < 40; slots++) {
+      chain.nowS += SLOT_S;
+      database.run(tx ->
+          tx.sql("UPDATE rentals SET seen_ms=? WHERE job_id=?", chain.nowS * 1_000, jobId)
+              .update());
+      confirmations.step();
+    }
+    assertThat(isConfirmed()).as("its other GPUs meanwhile").isFalse();
+    database.run(tx -> Jobs.vacate(tx, jobId));
+    desk.refresh(DEVICE);
   }
 }

@@ -66,6 +66,7 @@ public final class ContractsChain implements Chain {
   private final Map<Address, Long> indices = new ConcurrentHashMap<>();
 
   private final Map<Address, Supplier<Long>> meteredJobs = new ConcurrentHashMap<>();
+  private final Supplier<BigInteger> escrowCovered;
   private final AtomicReference<BlockPace> pace = new AtomicReference<>(BlockPace.UNKNOWN);
   private final AtomicBoolean paceWasRead = new AtomicBoolean();
 
@@ -74,6 +75,8 @@ public final class ContractsChain implements Chain {
     this.rpc = rpc;
     this.contracts = contracts;
     this.provider = provider;
+    this.escrowCovered =
+        rpc.watch(List.of(contracts.deployment().stake()), () -> contracts.escrowCovered(provider));
     this.waitingPauseS = WaitingPause.of(contracts);
     this.transactions = new ChainTransactions(sender, PATIENCE);
     this.metered =
@@ -200,6 +203,11 @@ public final class ContractsChain implements Chain {
   @Override
   public long meteredJobs(Address device) throws PortException {
     return metered.isEmpty() ? 0 : read(meteredJobs.computeIfAbsent(device, this::watchMetered));
+  }
+
+  @Override
+  public BigInteger escrowCovered() throws PortException {
+    return read(escrowCovered);
   }
 
   private Supplier<Long> watchMetered(Address device) {

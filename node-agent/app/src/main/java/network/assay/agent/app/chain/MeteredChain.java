@@ -16,6 +16,7 @@ import network.assay.contracts.client.assay.RateCalls;
 import network.assay.contracts.client.assay.RateFacts;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.JobCard;
 import network.assay.contracts.protocol.JobIds;
@@ -92,6 +93,9 @@ final class MeteredChain {
 
   /** When the money is used up, or the time that the specification allows. */
   private static long endsAtS(Ticket ticket, RateFacts job) {
+    if (ticket.spec().has(ContainerFeature.RENTAL)) {
+      return job.runUntil(); // It can be extended.
+    }
     long allowedS =
         ticket
             .spec()

@@ -9,6 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.agent.app.link.GrpcChallenges;
@@ -44,6 +45,7 @@ public final class ChallengeLoop implements AutoCloseable {
   private final ChallengeAnswer answer;
   private final DeviceSigner signer;
   private final Listener coordinator;
+  private final BooleanSupplier isRented;
   private final BlockingQueue<ReceivedChallenge> heard = new LinkedBlockingQueue<>(1_000);
   private final Supplier<Committee> committee;
   private final Map<Address, Thread> listeners = new ConcurrentHashMap<>();
@@ -58,6 +60,7 @@ public final class ChallengeLoop implements AutoCloseable {
    *
    * @param committee the current one, read from the chain; may throw where the chain is silent
    * @param coordinator is told of each confirmation
+   * @param isRented whether a rental has the GPU, which then answers no challenge
    */
   public ChallengeLoop(
       GrpcChallenges link,
@@ -65,7 +68,9 @@ public final class ChallengeLoop implements AutoCloseable {
       DeviceSigner signer,
       Supplier<Committee> committee,
       Set<Address> oracles,
-      Listener coordinator) {
+      Listener coordinator,
+      BooleanSupplier isRented) {
+    this.isRented = isRented;
     this.link = link;
     this.answer = answer;
     this.signer = signer;
@@ -146,7 +151,7 @@ public final class ChallengeLoop implements AutoCloseable {
     while (!closed) {
       try {
         ReceivedChallenge one = heard.poll(1, TimeUnit.SECONDS);
-        if (one == null) {
+        if (one == null || isRented.getAsBoolean()) {
           continue;
         }
         together.removeIf(other -> !other.isWith(one) || other.oracle().equals(one.oracle()));

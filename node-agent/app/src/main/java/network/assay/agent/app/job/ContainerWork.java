@@ -119,7 +119,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
     if (isAttested() ? witnessed != null : journal.unitCount(jobId) == 1) {
       return WorkOutcome.COMPLETED;
     }
-    FilePackage.Input files = GivenFiles.of(ticket, here.keys(), input());
+    FilePackage.Input files = files(here, input());
     Lent lent = new Lent(cards(here), served(here));
     // The loan comes from the journal too, and only the pool's cards are attested.
     if (isAttested()
@@ -214,7 +214,7 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   }
 
   /** What fails for a moment is tried again; what stays broken is said, so that it is refunded. */
-  private PortException failed(Exception e) throws WorkRefusedException {
+  PortException failed(Exception e) throws WorkRefusedException {
     int failures = sandboxFailures + 1;
     sandboxFailures = failures;
     if (failures >= SANDBOX_TRIES_MAX) {
@@ -254,6 +254,11 @@ sealed class ContainerWork implements JobWork permits ProgramWork, RentalWork {
   ContainerOutcome run(Sandbox sandbox, ContainerSpec spec, Sandbox.InputSource inputs)
       throws SandboxException, InterruptedException {
     return sandbox.run(spec, inputs);
+  }
+
+  FilePackage.Input files(Containers here, byte[] input)
+      throws PortException, WorkRefusedException {
+    return GivenFiles.of(ticket, here.keys(), input);
   }
 
   VolumeAccess volume() {

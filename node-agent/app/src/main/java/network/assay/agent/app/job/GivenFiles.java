@@ -28,12 +28,22 @@ final class GivenFiles {
       ContainerSetup _ = setup(job, files);
       return files;
     }
+    return opened(job, open(ticket, keys, input));
+  }
+
+  /** The plaintext of an input. */
+  static byte[] open(Ticket ticket, InputKeys keys, byte[] input) {
+    ContainerJob job = ticket.spec().container().orElseThrow();
     InputSealing.Purpose purpose =
         new InputSealing.Purpose(
             ticket.order().consumer(),
             ticket.order().resultKey(),
             InputSealing.program(ticket.assignment().spec()));
-    byte[] open = keys.open(job.sealedTo(), purpose, input);
+    return job.isSealed() ? keys.open(job.sealedTo(), purpose, input) : input;
+  }
+
+  /** The files in the plaintext of a sealed input. */
+  static FilePackage.Input opened(ContainerJob job, byte[] open) {
     try {
       FilePackage.Input files = FilePackage.readInput(open, job);
       var _ = secrets(job, files);

@@ -349,6 +349,15 @@ public final class JobBook {
     return drivers.values().stream().flatMap(driver -> driver.kept().stream()).toList();
   }
 
+  /** How many jobs use the machine, or are counted by the market of fixed prices. */
+  public long occupying() {
+    return drivers.values().stream()
+        .map(JobDriver::job)
+        .filter(job -> job.phase() != Phase.REPORTED && job.phase() != Phase.LIABLE)
+        .filter(job -> !Vacancy.hasVacated(ports.journal(), job.jobId(), job.phase()))
+        .count();
+  }
+
   /** What is going on, for {@code status}. */
   public List<JobLine> lines() {
     return drivers.values().stream()

@@ -44,6 +44,7 @@ final class JobEffects {
   private final JobWork work;
   private final Evidence evidence;
   private final VoucherCollector vouchers;
+  private final Vacancy vacancy;
 
   JobEffects(Ticket ticket, Ports ports, DeviceSigner signer, Worker worker, Executor executor) {
     this.ticket = ticket;
@@ -53,6 +54,7 @@ final class JobEffects {
     this.executor = executor;
     this.work = JobWork.of(ticket, ports);
     this.vouchers = new VoucherCollector(ticket, ports, signer.markets());
+    this.vacancy = new Vacancy(ticket.jobId(), ports);
     this.evidence =
         new Evidence(
             ticket, work, ports.journal(), signer, new BundleAssembler(signer, ports.tee()));
@@ -60,6 +62,9 @@ final class JobEffects {
 
   /** Does one effect for the job as it stands; empty where nothing is to be told. */
   Optional<Event> run(Effect effect, AgentJob job) throws PortException, InterruptedException {
+    if (Vacancy.hasVacated(job.jobId(), job.phase())) {
+      executor.execute(vacancy::report);
+    }
     return switch (effect) {
       case Effect.FetchInput _ -> Optional.of(fetch());
       case Effect.SubmitAccept _ -> {
@@ -230,10 +235,7 @@ final class JobEffects {
 
   private Event execute(AgentJob job) throws PortException, InterruptedException {
     try {
-      WorkOutcome outcome =
-          evidence.isCommitted()
-              ? WorkOutcome.COMPLETED
-              : worker.work(ticket, work, batch -> sendLive(job, batch));
+      WorkOutcome outcome = outcome(job);
       return switch (outcome) {
         case WorkOutcome.Completed _ -> new Event.WorkCommitted(evidence.bundleHash());
         // A signed Fail is the protocol's only way for a device to end a job without a result.
@@ -242,6 +244,21 @@ final class JobEffects {
     } catch (WorkRefusedException | ProtocolException e) {
       return new Event.WorkFailed(String.valueOf(e.getMessage()));
     }
+  }
+
+  private WorkOutcome outcome(AgentJob job)
+      throws WorkRefusedException, PortException, InterruptedException {
+    if (!(work instanceof RentalWork rental)) {
+      return evidence.isCommitted()
+          ? WorkOutcome.COMPLETED
+          : worker.work(ticket, work, batch -> sendLive(job, batch));
+    }
+    if (!rental.hasEnded()) {
+      WorkOutcome _ = worker.work(ticket, work, batch -> sendLive(job, batch));
+    }
+    // The last snapshot takes no slot of the worker, so the next job can start meanwhile.
+    job.chain().ifPresent(facts -> vouchers.collectLast(facts.provider()));
+    return rental.save(vouchers.paidTime());
   }
 
   /** Live telemetry is a courtesy: the bundle holds every batch again. */

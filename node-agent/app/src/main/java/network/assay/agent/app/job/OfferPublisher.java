@@ -52,6 +52,7 @@ public final class OfferPublisher {
   private boolean withdrawn;
   private long publishedMs;
   private Headroom headroom = () -> 0;
+  private Optional<StakeReserve> reserve = Optional.empty();
   private Tee tee = Tee.none();
   private Supplier<List<Bytes32>> attestedContainers = List::of;
   private NodeHardware listedHardware = NodeHardware.UNKNOWN;
@@ -88,6 +89,16 @@ public final class OfferPublisher {
   public OfferPublisher withHeadroom(Headroom extra) {
     headroom = extra;
     return this;
+  }
+
+  /** Call before the first round. The longest duration then follows the free stake. */
+  public OfferPublisher withReserve(Optional<StakeReserve> kept) {
+    reserve = kept;
+    return this;
+  }
+
+  private long durationMaxS() throws PortException {
+    return reserve.isPresent() ? reserve.get().offeredS() : terms.durationMaxS();
   }
 
   /** Call before the first round. ATTESTED is left out while this TEE has an obstacle. */
@@ -161,6 +172,7 @@ public final class OfferPublisher {
     int concurrentMax = terms.concurrentMax() + headroom.get();
     if (known != null
         && known.message().concurrentMax() == concurrentMax
+        && known.message().durationMaxS() == durationMaxS()
         && known.message().grades() == grades()
         && listed.equals(ready())
         && listedHardware.equals(hardware.get())
@@ -208,7 +220,7 @@ public final class OfferPublisher {
         terms.unit(),
         terms.price(),
         durationMinS(),
-        terms.durationMaxS(),
+        durationMaxS(),
         volume.of(signer.device(), terms.unit()).add(terms.volumeMax()),
         concurrentMax,
         terms.regions(),

@@ -1,19 +1,24 @@
 package network.assay.agent.app.job;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import network.assay.agent.execute.Coordinator;
+import network.assay.agent.execute.Drain;
 import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.RentalLink;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,35 +27,35 @@ final class RentalAttendant implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RentalAttendant.class);
   private static final long STARTING_PAUSE_MS = 250;
   private static final long RETRY_MS = 1_000;
-  private static final int CONNECTIONS_MAX = 16;
+
+  /** Below the 16 calls of the connection, so that hanging servers cannot block its reports. */
+  private static final int CONNECTIONS_MAX = 14;
+
   private static final int MESSAGE_CHARS_MAX = 300;
 
   private final long jobId;
   private final RunId run;
   private final Sandbox sandbox;
   private final RentalLink link;
-  private final Coordinator coordinator;
+  private final Ports ports;
   private final Consumer<String> onEnd;
   private final Semaphore connections = new Semaphore(CONNECTIONS_MAX);
   private final CountDownLatch closed = new CountDownLatch(1);
   private String snapshots = "";
+  private @Nullable String notice;
 
   /**
    * Starts in the background.
    *
-   * @param onEnd is told why the coordinator ends the rental
+   * @param onEnd is told why the coordinator or the provider ends the rental
    */
   RentalAttendant(
-      long jobId,
-      Sandbox sandbox,
-      RentalLink link,
-      Coordinator coordinator,
-      Consumer<String> onEnd) {
+      long jobId, Sandbox sandbox, RentalLink link, Ports ports, Consumer<String> onEnd) {
     this.jobId = jobId;
     this.run = Containers.runId(jobId);
     this.sandbox = sandbox;
     this.link = link;
-    this.coordinator = coordinator;
+    this.ports = ports;
     this.onEnd = onEnd;
     Thread.ofVirtual().name("agent-rental-" + JobIds.text(jobId)).start(this::attend);
   }
@@ -69,19 +74,26 @@ final class RentalAttendant implements AutoCloseable {
   /** Returns the pause before the next step. */
   private long step() {
     try {
+      Optional<Drain> drain = ports.acceptance().drain();
+      if (drain.filter(each -> each.isDue(ports.clock().wallMs())).isPresent()) {
+        return end("Its provider ended it for maintenance.");
+      }
       Optional<Sandbox.Shell> shell = sandbox.shell(run);
+      String warning =
+          (drain.map(Drain::warning).orElse("") + " " + snapshots.replace(RentalTerms.SAVED, ""))
+              .strip();
       RentalLink.Orders orders =
-          link.watch(shell.isPresent() ? Optional.of(shell.get().hostKey()) : Optional.empty());
+          link.watch(
+              shell.isPresent() ? Optional.of(shell.get().hostKey()) : Optional.empty(), warning);
       if (!orders.end().isEmpty()) {
-        onEnd.accept(clip(orders.end()));
-        sandbox.end(run);
-        return RETRY_MS;
+        return end(clip(orders.end()));
       }
       if (shell.isEmpty()) {
         return sandbox.staging(run).isPresent() ? RETRY_MS : STARTING_PAUSE_MS;
       }
       orders.tunnels().forEach(id -> answer(id, shell.get()));
       report(shell.get().snapshots());
+      show(shell.get(), (warning + " " + clip(orders.warning())).strip());
       return 0;
     } catch (PortException | SandboxException | IOException e) {
       LOG.debug("Rental {}: {}", JobIds.text(jobId), e.getMessage());
@@ -89,9 +101,22 @@ final class RentalAttendant implements AutoCloseable {
     }
   }
 
+  private long end(String reason) throws SandboxException {
+    onEnd.accept(reason);
+    sandbox.end(run);
+    return RETRY_MS;
+  }
+
+  private void show(Sandbox.Shell shell, String text) throws IOException {
+    if (!text.equals(notice)) {
+      shell.setNotice(text);
+      notice = text;
+    }
+  }
+
   private void report(String now) throws PortException {
     if (!now.equals(snapshots)) {
-      coordinator.progress(jobId, "EXECUTING", clip(now));
+      ports.coordinator().progress(jobId, "EXECUTING", clip(now));
       snapshots = now;
     }
   }
@@ -101,27 +126,43 @@ final class RentalAttendant implements AutoCloseable {
   }
 
   private void answer(String id, Sandbox.Shell shell) {
-    if (connections.tryAcquire()) {
-      // Writing to a process's pipe would block the carrier of a virtual thread.
-      Thread.ofPlatform().daemon().name("agent-ssh-in").start(() -> serve(id, shell));
-    }
+    // Writing to a process's pipe would block the carrier of a virtual thread.
+    Thread.ofPlatform().daemon().name("agent-ssh-in").start(() -> serve(id, shell));
   }
 
+  /** An unanswered connection pauses the billing, so even one without a server is opened. */
   private void serve(String id, Sandbox.Shell shell) {
+    Sandbox.Connection server = connect(shell);
     try {
-      Sandbox.Connection server = shell.connect();
-      try {
-        link.tunnel(id, server);
-      } finally {
-        server.stop().run();
-      }
-    } catch (IOException | PortException e) {
+      link.tunnel(id, server);
+    } catch (PortException e) {
       LOG.debug("A connection to rental {} ended: {}", JobIds.text(jobId), e.getMessage());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
-      connections.release();
+      server.stop().run();
     }
+  }
+
+  private Sandbox.Connection connect(Sandbox.Shell shell) {
+    if (connections.tryAcquire()) {
+      try {
+        Sandbox.Connection server = shell.connect();
+        return new Sandbox.Connection(
+            server.fromServer(),
+            server.toServer(),
+            () -> {
+              connections.release();
+              server.stop().run();
+            });
+      } catch (IOException e) {
+        connections.release();
+        LOG.warn(
+            "The SSH server of rental {} did not start: {}", JobIds.text(jobId), e.getMessage());
+      }
+    }
+    return new Sandbox.Connection(
+        InputStream.nullInputStream(), OutputStream.nullOutputStream(), () -> {});
   }
 
   @Override

@@ -1,46 +1,109 @@
 package network.assay.agent.app.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Ports;
 import network.assay.agent.execute.RentalLink;
 import network.assay.agent.execute.Ticket;
 import network.assay.agent.execute.WorkloadRuntime.WorkRefusedException;
 import network.assay.agent.execute.container.ContainerOutcome;
-import network.assay.agent.execute.container.EndReason;
+import network.assay.agent.execute.container.Containers;
+import network.assay.agent.execute.container.RentalStorage;
+import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.contracts.protocol.FilePackage;
+import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.internal.RentalTerms;
 
 /** A rented machine. It has no result: vouchers pay for it, and the agent stops it on chain. */
 final class RentalWork extends ContainerWork {
   private final Ticket ticket;
   private final Ports ports;
+  private final RunId run;
   private volatile VolumeAccess volume = VolumeAccess.NONE;
-  private volatile String endedBecause = "Its escrow ran out, or it was stopped on chain.";
+
+  /** The first reason for which the coordinator or the provider ended it. */
+  private final AtomicReference<String> ordered = new AtomicReference<>("");
 
   RentalWork(Ticket ticket, Ports ports) {
     super(ticket, ports);
     this.ticket = ticket;
     this.ports = ports;
+    this.run = Containers.runId(ticket.jobId());
   }
 
+  boolean hasEnded() {
+    return ports.journal().artifact(ticket.jobId(), Journal.Artifact.RENTAL_END).isPresent();
+  }
+
+  /** Returns once the machine is gone. Call {@link #save} next. */
   @Override
   public WorkOutcome run(LiveLog log)
       throws WorkRefusedException, PortException, InterruptedException {
-    Sandbox sandbox =
-        ports
-            .containers()
-            .orElseThrow(() -> new WorkRefusedException("This agent no longer runs containers."))
-            .sandbox();
-    try (RentalLink link = ports.coordinator().rental(ticket.jobId(), ticket.orderHash())) {
-      volume = link.watch(Optional.empty()).volume();
+    try (RentalLink link = link()) {
+      RentalLink.Orders first = link.watch(Optional.empty(), "");
+      volume = first.volume();
+      if (!first.end().isEmpty()
+          && volume.token().isEmpty()
+          && container().env().containsKey(RentalTerms.VOLUME)) {
+        return ended(first.end()); // It never got its volume, so nothing has started.
+      }
       try (RentalAttendant _ =
           new RentalAttendant(
-              ticket.jobId(), sandbox, link, ports.coordinator(), why -> endedBecause = why)) {
+              ticket.jobId(), sandbox(), link, ports, why -> ordered.compareAndSet("", why))) {
         return super.run(log);
       }
+    } catch (WorkRefusedException | ProtocolException e) {
+      stop();
+      return ended("The provider's agent cannot run it (" + e.getMessage() + ").");
+    }
+  }
+
+  /** Saves the volume of the ended machine, and then erases everything of the rental. */
+  WorkOutcome save(Duration paid) throws WorkRefusedException, PortException, InterruptedException {
+    String reason =
+        new String(
+            ports.journal().artifact(ticket.jobId(), Journal.Artifact.RENTAL_END).orElseThrow(),
+            UTF_8);
+    try (RentalLink link = link()) {
+      String note = new LastSnapshot(run, storage(), link, reason, paid).take(password());
+      sandbox().forget(run);
+      return new WorkOutcome.RentalEnded(note);
+    } catch (SandboxException | IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /** Empty if the rental has no volume, or its input is lost. */
+  private String password() throws WorkRefusedException, IOException {
+    return storage()
+        .input(run)
+        .map(input ->
+            GivenFiles.setup(container(), GivenFiles.opened(container(), input)).volumeKey())
+        .orElse("");
+  }
+
+  @Override
+  FilePackage.Input files(Containers here, byte[] input)
+      throws PortException, WorkRefusedException {
+    try {
+      if (storage().input(run).isEmpty()) {
+        storage().keepInput(run, GivenFiles.open(ticket, here.keys(), input));
+      }
+      return GivenFiles.opened(container(), storage().input(run).orElseThrow());
+    } catch (IOException e) {
+      throw failed(e);
     }
   }
 
@@ -52,8 +115,49 @@ final class RentalWork extends ContainerWork {
   @Override
   WorkOutcome finish(Sandbox sandbox, ContainerOutcome outcome, Lent lent, LiveLog log) {
     List<String> sentences = new ArrayList<>(outcome.limitsHit());
-    sentences.addFirst(
-        outcome.reason() == EndReason.ENDED ? endedBecause : "Cause: " + outcome.detail() + ".");
-    return new WorkOutcome.RentalEnded(String.join(" ", sentences));
+    sentences.addFirst(reason(outcome));
+    return ended(String.join(" ", sentences));
+  }
+
+  private String reason(ContainerOutcome outcome) {
+    String given = Objects.requireNonNull(ordered.get());
+    if (!given.isEmpty()) {
+      return given;
+    }
+    if (outcome.exitCode().isEmpty()) {
+      return "It did not start: " + outcome.detail().replaceFirst("\\.$", "") + ".";
+    }
+    int code = outcome.exitCode().getAsInt();
+    return switch (outcome.reason()) {
+      case ENDED -> RentalTerms.TIME_OVER;
+      case KILLED ->
+          "Its command was killed (exit code %d), perhaps by a reboot of its host.".formatted(code);
+      default -> RentalTerms.exited(code);
+    };
+  }
+
+  private WorkOutcome ended(String reason) {
+    byte[] _ =
+        ports
+            .journal()
+            .putOnce(ticket.jobId(), Journal.Artifact.RENTAL_END, reason.getBytes(UTF_8));
+    return new WorkOutcome.RentalEnded(reason);
+  }
+
+  private RentalLink link() throws PortException {
+    return ports.coordinator().rental(ticket.jobId(), ticket.orderHash());
+  }
+
+  private Sandbox sandbox() throws WorkRefusedException {
+    return ports
+        .containers()
+        .orElseThrow(() -> new WorkRefusedException("This agent no longer runs containers."))
+        .sandbox();
+  }
+
+  private RentalStorage storage() throws WorkRefusedException {
+    return sandbox()
+        .rentals()
+        .orElseThrow(() -> new WorkRefusedException("This agent no longer rents out machines."));
   }
 }

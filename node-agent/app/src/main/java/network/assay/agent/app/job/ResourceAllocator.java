@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Journal.Artifact;
@@ -18,6 +19,8 @@ import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.GpuPool.Card;
 import network.assay.agent.execute.container.PublicPorts;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.JobSpec;
 
 /**
  * Lends jobs what only one can have at a time: whole cards, and ports of this machine. What is lent
@@ -64,6 +67,15 @@ public final class ResourceAllocator {
     return taken(Artifact.CARDS).stream()
         .map(line -> card(line).uuid())
         .collect(Collectors.toSet());
+  }
+
+  /** Whether a rental has this GPU now. */
+  public boolean isRented(String uuid) {
+    return taken(
+            Artifact.CARDS,
+            entry -> JobSpec.parse(entry.assignment().spec()).has(ContainerFeature.RENTAL))
+        .stream()
+        .anyMatch(line -> card(line).uuid().equals(uuid));
   }
 
   private static Card card(String line) {
@@ -120,9 +132,15 @@ public final class ResourceAllocator {
   }
 
   private Set<String> taken(Artifact kind) {
+    return taken(kind, _ -> true);
+  }
+
+  private Set<String> taken(Artifact kind, Predicate<Journal.Entry> which) {
     Set<String> taken = new HashSet<>();
     for (Journal.Entry entry : journal.unfinished()) {
-      if (WORKING.contains(entry.phase())) {
+      if (WORKING.contains(entry.phase())
+          && !Vacancy.hasVacated(journal, entry.assignment().jobId(), entry.phase())
+          && which.test(entry)) {
         journal
             .artifact(entry.assignment().jobId(), kind)
             .ifPresent(bytes -> taken.addAll(lines(bytes)));

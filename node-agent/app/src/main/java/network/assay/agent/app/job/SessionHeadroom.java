@@ -6,9 +6,9 @@ import network.assay.agent.execute.PortException;
 import network.assay.contracts.protocol.Address;
 
 /**
- * The RateMarket counts open sessions against the {@code concurrentMax} of a per-second offer,
- * although they use no capacity. This class says how far to raise that limit, so that the device
- * still takes as many jobs as its operator allowed.
+ * The RateMarket counts open sessions and ended jobs against the {@code concurrentMax} of a
+ * per-second offer, although they use no capacity. This class says how far to raise that limit, so
+ * that the device still takes as many jobs as its operator allowed.
  */
 public final class SessionHeadroom implements OfferPublisher.Headroom {
   private final Chain chain;
@@ -16,7 +16,7 @@ public final class SessionHeadroom implements OfferPublisher.Headroom {
   private final LongSupplier runningJobs;
   private long previous;
 
-  /** {@code runningJobs} counts the unreported jobs of both markets. */
+  /** {@code runningJobs} counts the jobs of both markets that use capacity. */
   public SessionHeadroom(Chain chain, Address device, LongSupplier runningJobs) {
     this.chain = chain;
     this.device = device;

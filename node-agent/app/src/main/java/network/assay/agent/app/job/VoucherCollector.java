@@ -1,8 +1,10 @@
 package network.assay.agent.app.job;
 
 import java.math.BigInteger;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.Journal.Artifact;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.Ports;
@@ -36,6 +38,11 @@ final class VoucherCollector {
   private final Markets markets;
   private long nextPollMs = Long.MIN_VALUE;
   private OptionalLong reachableSinceMs = OptionalLong.empty();
+  private long lastRunS;
+
+  /** A rental's unpaid time before this agent started, which includes the agent's own downtime. */
+  private OptionalLong forgivenS = OptionalLong.empty();
+
   private volatile long redeemedS;
   private volatile boolean settled;
 
@@ -57,6 +64,7 @@ final class VoucherCollector {
       return false;
     }
     nextPollMs = nowMs + POLL_MS;
+    lastRunS = runS;
     try {
       store(ports.coordinator().voucher(ticket.jobId(), runS), provider);
       reachableSinceMs = OptionalLong.of(reachableSinceMs.orElse(nowMs));
@@ -68,10 +76,34 @@ final class VoucherCollector {
     if (ticket.spec().has(ContainerFeature.RENTAL)) {
       // Outages are never paid later. The coordinator ends an unpaid rental; this limits the loss
       // if it does not.
-      return runS - paidS() > limitS + OUTAGE_S + runS / RENTAL_OUTAGE_DIVISOR;
+      forgivenS = OptionalLong.of(forgivenS.orElse(Math.max(0, runS - paidS())));
+      return runS - paidS() - forgivenS.getAsLong()
+          > limitS + OUTAGE_S + runS / RENTAL_OUTAGE_DIVISOR;
     }
     boolean couldPay = nowMs - reachableSinceMs.orElse(nowMs) >= limitS * 1_000;
     return runS - paidS() > (couldPay ? limitS : limitS + OUTAGE_S);
+  }
+
+  /** Fetches a voucher that was released in a rental's last second. */
+  synchronized void collectLast(Address provider) {
+    try {
+      store(ports.coordinator().voucher(ticket.jobId(), Math.max(1, lastRunS)), provider);
+    } catch (PortException e) {
+      LOG.debug("No last voucher for job {}: {}", JobIds.text(ticket.jobId()), e.getMessage());
+    }
+  }
+
+  Duration paidTime() {
+    return Duration.ofSeconds(paidS());
+  }
+
+  /** What the highest voucher in the journal pays for a job. */
+  static BigInteger paid(Journal journal, long jobId) {
+    return journal
+        .artifact(jobId, Artifact.VOUCHER)
+        .flatMap(VoucherCollector::parse)
+        .map(voucher -> voucher.message().cumulative())
+        .orElse(BigInteger.ZERO);
   }
 
   /**

@@ -18,6 +18,7 @@ import network.assay.agent.execute.container.VolumeAccess;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.wire.AgentRentalsGrpc;
 import network.assay.contracts.wire.RentalOrders;
+import network.assay.contracts.wire.RentalStage;
 import network.assay.contracts.wire.RentalState;
 import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.TunnelData;
@@ -44,12 +45,34 @@ final class GrpcRental implements RentalLink {
   }
 
   @Override
-  public Orders watch(Optional<String> hostKey) throws PortException {
-    RentalState.Builder state = RentalState.newBuilder().setHello(hello.get()).setJobId(jobId);
+  public Orders watch(Optional<String> hostKey, String warning) throws PortException {
+    RentalState.Builder state = state(RentalStage.RENTAL_STAGE_ACTIVE, warning);
     hostKey.ifPresent(key ->
         state
             .setHostKey(key)
             .setHostKeySignature(ByteString.copyFrom(signHostKey.apply(key).toArray())));
+    return report(state);
+  }
+
+  @Override
+  public Orders saving(String note) throws PortException {
+    return report(state(RentalStage.RENTAL_STAGE_SAVING, note));
+  }
+
+  @Override
+  public void done(String note) throws PortException {
+    Orders _ = report(state(RentalStage.RENTAL_STAGE_DONE, note));
+  }
+
+  private RentalState.Builder state(RentalStage stage, String note) {
+    return RentalState.newBuilder()
+        .setHello(hello.get())
+        .setJobId(jobId)
+        .setStage(stage)
+        .setNote(note);
+  }
+
+  private Orders report(RentalState.Builder state) throws PortException {
     try {
       RentalOrders orders =
           AgentRentalsGrpc.newBlockingV2Stub(channel)
@@ -58,7 +81,10 @@ final class GrpcRental implements RentalLink {
       return new Orders(
           orders.getEnd(),
           orders.getTunnelsList(),
-          new VolumeAccess(orders.getVolumeToken(), orders.getVolumeSnapshot()));
+          new VolumeAccess(
+              orders.getVolumeToken(), orders.getVolumeSnapshot(), orders.getVolumePrunable()),
+          orders.getVolumeLost(),
+          orders.getWarning());
     } catch (StatusException e) {
       // gRPC would wait up to two minutes before it connects again.
       channel.resetConnectBackoff();

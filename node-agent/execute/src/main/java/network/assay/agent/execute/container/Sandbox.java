@@ -80,6 +80,11 @@ public interface Sandbox {
   @SuppressWarnings("ArrayRecordComponent")
   record LogPart(long offset, byte[] bytes, boolean afterGap) {}
 
+  /** Present if the provider rents out machines. */
+  default Optional<RentalStorage> rentals() {
+    return Optional.empty();
+  }
+
   /** The shell of a rental, while its container runs. */
   default Optional<Shell> shell(RunId run) {
     return Optional.empty();
@@ -98,6 +103,9 @@ public interface Sandbox {
 
     /** What became of the volume's last snapshot, in a sentence; empty before the first. */
     String snapshots() throws IOException;
+
+    /** Sets the text that each login with a terminal prints. */
+    void setNotice(String text) throws IOException;
   }
 
   /** Drops all that is kept of a finished run. */

@@ -22,6 +22,7 @@ import network.assay.agent.execute.container.Counters;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.HostFaultException;
 import network.assay.agent.execute.container.OutputFile;
+import network.assay.agent.execute.container.RentalStorage;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.Sandbox.InputSource;
@@ -52,6 +53,10 @@ public final class ContainerRuns implements Sandbox {
   private final Map<RunId, Watch> watches = new ConcurrentHashMap<>();
   private final Map<RunId, ContainerSpec> specs = new ConcurrentHashMap<>();
   private final Set<RunId> busy = ConcurrentHashMap.newKeySet();
+
+  /** Until a container has started, its log holds the engine's own output. */
+  private final Set<RunId> starting = ConcurrentHashMap.newKeySet();
+
   private final Map<RunId, List<Path>> groups = new ConcurrentHashMap<>();
 
   ContainerRuns(ContainerHome home, Engine engine) {
@@ -137,9 +142,13 @@ public final class ContainerRuns implements Sandbox {
     if (known.isPresent()) {
       return known.get();
     }
-    if (begun.isPresent() && !(engine.state(folder, true) instanceof Engine.State.Absent)) {
+    // A rental whose container is gone must not start again, which would discard its disk.
+    if (begun.isPresent()
+        && (Files.exists(folder.unsaved())
+            || !(engine.state(folder, true) instanceof Engine.State.Absent))) {
       try (NetworkAccess doors = new NetworkAccess(spec, egress, home)) {
-        doors.reopen(engine.pid(folder));
+        boolean runs = engine.state(folder, true) instanceof Engine.State.Running;
+        doors.reopen(runs ? engine.pid(folder) : OptionalLong.empty());
         return end(spec, folder, Watch.resumed(begun.get().wallMs()), doors);
       }
     }
@@ -229,16 +238,14 @@ public final class ContainerRuns implements Sandbox {
       Files.createDirectories(folder.access());
       Disk.share(folder.volumes(), engine.owner());
     }
-    Optional<Volume> volume = volume(spec, folder);
-    Optional<String> failure = volume.isPresent() ? volume.get().restore() : Optional.empty();
+    Optional<String> failure =
+        RentalDisks.hasVolume(spec) ? engine.disks().orElseThrow().restore(spec) : Optional.empty();
     return failure.isPresent() ? failure : RunMounts.lay(spec, folder, home.optIns());
   }
 
-  private Optional<Volume> volume(ContainerSpec spec, RunFolder folder) {
-    return engine
-        .machines()
-        .filter(_ -> spec.options().has(ContainerFeature.RENTAL))
-        .flatMap(machines -> machines.volume(spec, folder));
+  @Override
+  public Optional<RentalStorage> rentals() {
+    return engine.disks().map(disks -> disks);
   }
 
   private Watch afterStart(ContainerSpec spec, RunFolder folder, Watch watch) throws IOException {
@@ -253,6 +260,7 @@ public final class ContainerRuns implements Sandbox {
   private Engine.Launch started(
       ContainerSpec spec, String image, RunFolder folder, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
+    starting.add(spec.run());
     try {
       return engine.start(spec, image, folder, doors::open);
     } catch (SandboxException e) {
@@ -261,6 +269,7 @@ public final class ContainerRuns implements Sandbox {
       throw startFailed(
           spec, folder, new SandboxException("Cannot start the container: " + e.getMessage(), e));
     } finally {
+      starting.remove(spec.run());
       Files.deleteIfExists(folder.environment());
     }
   }
@@ -303,30 +312,36 @@ public final class ContainerRuns implements Sandbox {
   private ContainerOutcome end(
       ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
-    Engine.State.Ended ended;
-    Optional<Volume> volume = volume(spec, folder);
-    volume.ifPresent(Volume::follow);
-    watches.put(spec.run(), watch);
-    try {
-      ended = watch.untilEnd(engine, folder, spec);
-    } finally {
-      watches.remove(spec.run());
-      volume.ifPresent(Volume::close);
-    }
-    long wallMs = watch.elapsedMs();
-    // After a reboot the disk is not mounted, and an empty snapshot would hide the last good one.
-    Optional<String> unsaved =
-        volume.isPresent() && Disk.isMounted(folder.disk())
-            ? volume.get().snapshot()
-            : Optional.empty();
+    Engine.State.Ended ended = untilEnd(spec, folder, watch);
     RunMounts.gatherResults(spec, folder);
-    ContainerOutcome outcome = RunResults.judge(spec, folder, ended, wallMs, doors, unsaved);
+    ContainerOutcome outcome = RunResults.judge(spec, folder, ended, watch.elapsedMs(), doors);
     Outcomes.write(folder.outcome(), outcome);
     engine.remove(folder);
     OpenNetwork.remove(folder);
-    Disk.unmount(folder);
+    if (!Files.exists(folder.unsaved())) {
+      Disk.unmount(folder);
+    }
     StateFiles.removeAll(folder.inputs());
+    StateFiles.removeAll(folder.access());
     return outcome;
+  }
+
+  private Engine.State.Ended untilEnd(ContainerSpec spec, RunFolder folder, Watch watch)
+      throws SandboxException, IOException, InterruptedException {
+    // After a reboot the disk is not mounted, and an empty snapshot would hide the last good one.
+    Optional<RentalDisks> disks = engine.disks().filter(_ -> RentalDisks.hasVolume(spec));
+    Thread snapshots =
+        disks.isPresent() && Disk.isMounted(folder.disk()) ? disks.get().follow(spec) : null;
+    watches.put(spec.run(), watch);
+    try {
+      return watch.untilEnd(engine, folder, spec);
+    } finally {
+      watches.remove(spec.run());
+      if (snapshots != null) {
+        snapshots.interrupt();
+        snapshots.join();
+      }
+    }
   }
 
   @Override
@@ -345,7 +360,12 @@ public final class ContainerRuns implements Sandbox {
     try {
       if (Begun.read(folder).isPresent() && StateFiles.read(folder.stopped()).isEmpty()) {
         StateFiles.write(folder.stopped(), reason.name());
-        engine.kill(folder);
+        if (!isGraceful(folder, reason)) {
+          engine.kill(folder);
+        }
+      }
+      if (engine.disks().isPresent() && !Files.exists(folder.unsaved())) {
+        engine.disks().get().cancel(run); // It may still be restoring its volume.
       }
     } catch (IOException e) {
       throw new SandboxException("run " + run + " cannot be stopped: " + e.getMessage(), e);
@@ -353,6 +373,11 @@ public final class ContainerRuns implements Sandbox {
       Thread.currentThread().interrupt();
       throw new SandboxException("interrupted while stopping run " + run, e);
     }
+  }
+
+  /** A rental's watch lets its programs save first. */
+  private static boolean isGraceful(RunFolder folder, EndReason reason) {
+    return reason == EndReason.ENDED && Files.exists(folder.access());
   }
 
   @Override
@@ -405,12 +430,15 @@ public final class ContainerRuns implements Sandbox {
 
   @Override
   public InputStream log(RunId run) throws IOException {
-    return Files.newInputStream(folder(run).log());
+    return starting.contains(run)
+        ? InputStream.nullInputStream()
+        : Files.newInputStream(folder(run).log());
   }
 
   @Override
   public LogPart log(RunId run, long offset) throws IOException {
     return Optional.ofNullable(specs.get(run))
+        .filter(_ -> !starting.contains(run))
         .flatMap(spec -> Logs.rotating(folder(run), spec))
         .orElseThrow(() -> new NoSuchFileException("Run " + run + " has no rotating log."))
         .read(offset);
@@ -432,6 +460,9 @@ public final class ContainerRuns implements Sandbox {
       }
       discard(engine, folder(run));
       specs.remove(run);
+      if (engine.disks().isPresent()) {
+        engine.disks().get().eraseInput(run);
+      }
     } catch (IOException e) {
       throw new SandboxException("Cannot remove run " + run + ": " + e.getMessage(), e);
     } catch (InterruptedException e) {
@@ -470,6 +501,9 @@ public final class ContainerRuns implements Sandbox {
       unwanted.removeAll(busy);
       for (RunId run : unwanted) {
         discard(engine, folder(run));
+      }
+      if (engine.disks().isPresent()) {
+        engine.disks().get().eraseInputsExcept(wanted);
       }
       return unwanted;
     } catch (IOException e) {

@@ -78,6 +78,25 @@ final class Disk {
             PATIENCE, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
   }
 
+  /**
+   * Mounts a disk again after a reboot, and returns whether it is mounted. It has no journal, so
+   * one that was not unmounted in order stays closed.
+   */
+  static boolean remount(RunFolder folder)
+      throws SandboxException, InterruptedException, IOException {
+    String image = folder.diskImage().toString();
+    if (!isMounted(folder.disk())
+        && Commands.run(Map.of("LC_ALL", "C"), PATIENCE, List.of(program("dumpe2fs"), "-h", image))
+            .out()
+            .lines()
+            .anyMatch(line -> line.matches("Filesystem state: +clean"))) {
+      String _ =
+          Commands.must(
+              PATIENCE, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
+    }
+    return isMounted(folder.disk());
+  }
+
   private static String program(String name) {
     return Commands.find(name).map(Path::toString).orElse(name);
   }

@@ -35,6 +35,11 @@ interface Engine {
     return Optional.empty();
   }
 
+  /** Present if the provider rents out machines. */
+  default Optional<RentalDisks> disks() {
+    return Optional.empty();
+  }
+
   /** The user, outside, that a container's root is. */
   int owner();
 

@@ -34,6 +34,7 @@ final class Firewall {
       table inet assay {
         counter blocked {}
         counter mail {}
+        counter connections {}
         set closed { type ipv4_addr; flags interval; auto-merge; }
         chain output {
           type filter hook output priority 0; policy accept;
@@ -42,15 +43,18 @@ final class Firewall {
           meta nfproto ipv6 reject
           ip daddr @closed counter name blocked reject
           %2$s
+          %4$s
         }
       }
       table netdev assay {
         counter rate {}
+        counter sent {}
         set closed { type ipv4_addr; flags interval; auto-merge; }
         chain egress {
           type filter hook egress device "tap0" priority 0; policy drop;
           limit rate over %3$d bytes/second burst %3$d bytes counter name rate drop
           meta protocol arp accept
+          %5$s
           %1$s
           ip daddr != @closed accept
         }
@@ -77,7 +81,19 @@ final class Firewall {
             : "";
     String mail = rules.mail() ? "" : "tcp dport { 25, 465, 587 } counter name mail reject";
     closed = closedRanges();
-    load(RULES.formatted(dns, mail, rules.bytesPerS()) + elements(closed));
+    String connections =
+        rules
+            .connectionsMax()
+            .map(max -> "ct state new ct count over " + max + " counter name connections reject")
+            .orElse("");
+    String sent = rules.sentBytesPerHour().map(Firewall::sendingLimit).orElse("");
+    load(RULES.formatted(dns, mail, rules.bytesPerS(), connections, sent) + elements(closed));
+  }
+
+  /** A job gets ten minutes' traffic in advance, so that a short one cannot send an hour's. */
+  private static String sendingLimit(long bytesPerHour) {
+    return "limit rate over %d bytes/second burst %d bytes counter name sent drop"
+        .formatted(bytesPerHour / 3_600, Math.min(Integer.MAX_VALUE, bytesPerHour / 6));
   }
 
   /** Follows the host's addresses, which can change while a job runs. */
@@ -140,6 +156,12 @@ final class Firewall {
     return switch (counter) {
       case "blocked" -> "Traffic to a private address or to the provider's host was blocked.";
       case "mail" -> "Outgoing mail (ports 25, 465 and 587) was blocked.";
+      case "connections" ->
+          "Connections beyond the provider's limit of %d were refused."
+              .formatted(rules.connectionsMax().orElse(0));
+      case "sent" ->
+          "Uploads were slowed to the provider's limit of %d bytes an hour."
+              .formatted(rules.sentBytesPerHour().orElse(0L));
       default -> "Traffic was slowed to the provider's limit of " + rules.bytesPerS() + " bytes/s.";
     };
   }

@@ -33,13 +33,18 @@ public record OptIns(boolean writableRoot, Optional<Network> network, Optional<U
    * @param blocked further IPv4 addresses and ranges, such as the public address of a NAT router
    * @param dns public name servers; empty for the host's resolver
    * @param namespace the network namespace that traffic leaves from; empty for the agent's own
+   * @param sentBytesPerHour what one job may send on average; empty for no such limit
+   * @param connectionsMax of one job at once; empty for no limit
    */
   public record Network(
       long bytesPerS,
       boolean mail,
       List<String> blocked,
       List<String> dns,
-      Optional<Path> namespace) {
+      Optional<Path> namespace,
+      Optional<Long> sentBytesPerHour,
+      Optional<Integer> connectionsMax) {
+    private static final long SENT_BYTES_MIN = 16 << 20;
     private static final String ADDRESS = "[0-9]{1,3}(\\.[0-9]{1,3}){3}";
     private static final long BYTES_PER_S_MIN = 128 * 1024;
 
@@ -48,6 +53,13 @@ public record OptIns(boolean writableRoot, Optional<Network> network, Optional<U
       dns = List.copyOf(dns);
       if (bytesPerS < BYTES_PER_S_MIN) {
         throw new IllegalArgumentException("bytesPerS must be at least " + BYTES_PER_S_MIN + ".");
+      }
+      if (sentBytesPerHour.orElse(SENT_BYTES_MIN) < SENT_BYTES_MIN
+          || connectionsMax.orElse(1) < 1) {
+        throw new IllegalArgumentException(
+            "sentBytesPerHour must be at least "
+                + SENT_BYTES_MIN
+                + ", and connectionsMax at least 1.");
       }
       if (!blocked.stream().allMatch(range -> range.matches(ADDRESS + "(/[0-9]{1,2})?"))
           || !dns.stream().allMatch(server -> server.matches(ADDRESS))) {

@@ -46,6 +46,7 @@ final class PodmanEngine implements Engine {
   private final ImageCache cache;
   private final Cdi cdi;
   private final Optional<RentedMachines> machines;
+  private final Optional<RentalDisks> disks;
 
   /** The name of each image's user, by the image's id. */
   private final Map<String, String> users = new ConcurrentHashMap<>();
@@ -59,7 +60,8 @@ final class PodmanEngine implements Engine {
     this.setup = setup;
     this.cache = new ImageCache(home.state().resolve("podman-images"), home.cacheBytesMax());
     this.cdi = cdi;
-    this.machines = home.optIns().store().map(store -> new RentedMachines(setup, store));
+    this.machines = home.optIns().store().map(_ -> new RentedMachines(setup));
+    this.disks = home.optIns().store().map(store -> new RentalDisks(home, setup, store));
   }
 
   @Override
@@ -72,6 +74,11 @@ final class PodmanEngine implements Engine {
   @Override
   public Optional<RentedMachines> machines() {
     return machines;
+  }
+
+  @Override
+  public Optional<RentalDisks> disks() {
+    return disks;
   }
 
   @Override
@@ -231,6 +238,7 @@ final class PodmanEngine implements Engine {
     if (writable) {
       WritableRoot.move(folder, upper(id));
     }
+    VolumeSeeds seeds = VolumeSeeds.of(folder, spec.options().setup().mounts());
     int announced = id.length() + 1;
     Commands.Answer answer =
         Commands.run(
@@ -254,6 +262,10 @@ final class PodmanEngine implements Engine {
     if (writable) {
       WritableRoot.requireLimited(folder, pid);
     }
+    Optional<String> unseeded = seed(seeds, id);
+    if (unseeded.isPresent()) {
+      return new Launch.NotStarted(unseeded.get());
+    }
     gate.made(pid);
     if (spec.options().has(ContainerFeature.RENTAL)) {
       machines.orElseThrow().admit(spec, folder, pid);
@@ -266,6 +278,7 @@ final class PodmanEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     List<String> ids = new ArrayList<>();
     for (ContainerSetup.Service service : spec.options().setup().services()) {
+      VolumeSeeds seeds = VolumeSeeds.of(folder, service.mounts());
       String created = create(spec.of(service), service, folder, pid, ids.size());
       Commands.Answer answer =
           Commands.run(
@@ -276,6 +289,11 @@ final class PodmanEngine implements Engine {
         String why = refused(spec.of(service), answer, folder).why();
         return new Launch.NotStarted(
             "the service %s cannot start: %s".formatted(service.name(), why));
+      }
+      Logs.drop(folder.log(), created.length() + 1);
+      Optional<String> unseeded = seed(seeds, created);
+      if (unseeded.isPresent()) {
+        return new Launch.NotStarted(unseeded.get());
       }
       long own = pid(created);
       WritableRoot.requireLimited(folder, own);
@@ -308,6 +326,11 @@ final class PodmanEngine implements Engine {
     String id = Files.readString(idFile).strip();
     WritableRoot.move(folder, upper(id));
     return id;
+  }
+
+  private Optional<String> seed(VolumeSeeds seeds, String id)
+      throws SandboxException, IOException, InterruptedException {
+    return seeds.empty().isEmpty() ? Optional.empty() : seeds.copy(upper(id));
   }
 
   private Path upper(String id) throws SandboxException, InterruptedException {
@@ -462,6 +485,7 @@ final class PodmanEngine implements Engine {
 
   @Override
   public void remove(RunFolder folder) throws SandboxException, IOException, InterruptedException {
+    Restic.cancel(setup, folder);
     boolean writable = Files.exists(folder.layers());
     List<String> all =
         writable || !Files.exists(folder.engineId()) ? ids(folder.run()) : known(folder);

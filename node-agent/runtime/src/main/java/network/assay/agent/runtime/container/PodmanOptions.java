@@ -17,7 +17,7 @@ record PodmanOptions(PodmanSetup setup, ContainerSpec spec, RunFolder folder) {
   static final String GID_MAP = "--gidmap=0:" + PodmanSetup.OWNER + ":65536";
 
   /** The options that only the job's own container has. */
-  List<String> ofJob() {
+  List<String> ofJob() throws IOException {
     List<String> words =
         new ArrayList<>(
             List.of("--cidfile=" + folder.engineId(), "--network=none", UID_MAP, GID_MAP));

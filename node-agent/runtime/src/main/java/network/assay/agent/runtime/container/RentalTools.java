@@ -27,6 +27,10 @@ final class RentalTools {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
 
+  /** Those after the shell are for {@link SparseRestore}. */
+  private static final List<String> PROGRAMS =
+      List.of("sshd", "scp", "rsync", "restic", "sh", "grep", "dd", "chown", "chmod", "touch");
+
   private static final String NSS_WRAPPER = "lib/libnss_wrapper.so";
 
   /** The programs that sshd starts from OpenSSH 9.8 and 10.0 on, by the setting of their path. */
@@ -74,7 +78,7 @@ final class RentalTools {
 
   /** Files are replaced by renaming, because running rentals have the folder mounted. */
   static void install(Path tools) throws SandboxException, IOException, InterruptedException {
-    for (String name : List.of("sshd", "scp", "rsync", "restic", "sh")) {
+    for (String name : PROGRAMS) {
       copyWithLibraries(find(name), tools.resolve("libexec/" + name), tools);
     }
     installSshdHelpers(tools);

@@ -1,7 +1,6 @@
 package network.assay.agent.runtime.container;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -39,49 +38,46 @@ final class RentedMachines {
       PrintMotd no
       PrintLastLog no
       LoginGraceTime 30
-      Subsystem sftp internal-sftp
+      Subsystem sftp internal-sftp -d /workspace
       """
           .formatted(ACCESS);
 
-  /** It starts no login shell, because {@code /etc/profile} would replace the image's PATH. */
+  /** Every login starts in the folder that is saved. */
   private static final String SHELL =
       """
       #!/bin/sh
-      . %s/environment
-      export PATH="$PATH:%s/bin" SHELL="$(command -v bash || echo /bin/sh)"
-      [ $# != 0 ] || cd /workspace 2>/dev/null
+      . %1$s/environment
+      . %1$s/profile
+      export SHELL="$(command -v bash || echo /bin/sh)"
+      cd /workspace 2>/dev/null
+      if [ -t 2 ] && [ -s %1$s/notice ]; then read -r notice <%1$s/notice; printf 'assay: %%s\\n' "$notice" >&2; fi
       exec "$SHELL" "$@"
       """
-          .formatted(ACCESS, RentalTools.INSIDE);
+          .formatted(ACCESS);
 
   private static final Set<String> SESSION_VARIABLES = Set.of("HOME", "USER", "TERM");
 
   private final PodmanSetup setup;
-  private final URI store;
 
-  RentedMachines(PodmanSetup setup, URI store) {
+  RentedMachines(PodmanSetup setup) {
     this.setup = setup;
-    this.store = store;
   }
 
-  static List<String> mounts(PodmanSetup setup, RunFolder folder) {
+  /** A login shell, as in tmux, reads {@code /etc/profile}, which replaces the image's PATH. */
+  static List<String> mounts(PodmanSetup setup, RunFolder folder) throws IOException {
+    Path profile = Files.writeString(folder.access().resolve("profile"), "");
+    Disk.own(profile, PodmanSetup.OWNER, "rw-r--r--");
+    Disk.own(folder.access(), PodmanSetup.OWNER, "rwxr-xr-x");
     return List.of(
         "--volume=" + setup.tools() + ":" + RentalTools.INSIDE + ":ro",
         "--volume=" + folder.access() + ":" + ACCESS + ":ro",
+        "--volume=" + profile + ":/etc/profile.d/00-assay.sh:ro",
         "--tmpfs=/run/sshd:mode=755,size=64k");
-  }
-
-  /** Empty for a rental without a volume. */
-  Optional<Volume> volume(ContainerSpec spec, RunFolder folder) {
-    return spec.options().setup().volumeKey().isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Volume(setup, store, spec, folder));
   }
 
   /** Writes the server's files, once the container exists and before it starts. */
   void admit(ContainerSpec spec, RunFolder folder, long pid)
       throws SandboxException, IOException, InterruptedException {
-    Disk.own(folder.access(), PodmanSetup.OWNER, "rwxr-xr-x");
     Path key = folder.access().resolve("host_key");
     String _ =
         Commands.must(
@@ -95,7 +91,11 @@ final class RentedMachines {
         "root:x:0:0::%s:%s/shell\nsshd:x:65534:65534::/run/sshd:/bin/false\n"
             .formatted(home(pid), ACCESS));
     write(folder, "group", "root:x:0:\ntty:x:5:\nnogroup:x:65534:\n");
-    write(folder, "environment", environment(folder));
+    Map<String, String> variables = environment(folder);
+    write(folder, "environment", exports(variables));
+    String path =
+        variables.getOrDefault("PATH", "/usr/bin:/bin") + ":" + RentalTools.INSIDE + "/bin";
+    Files.writeString(folder.access().resolve("profile"), exports(Map.of("PATH", path)));
     write(folder, "shell", SHELL);
   }
 
@@ -106,7 +106,7 @@ final class RentedMachines {
   }
 
   /** sshd clears the environment, so the shell sets that of the container again. */
-  private String environment(RunFolder folder)
+  private Map<String, String> environment(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     List<String> inspect =
         setup.command(
@@ -121,7 +121,13 @@ final class RentedMachines {
         .map(variable -> variable.asString().split("=", 2))
         .filter(parts -> parts.length == 2 && ContainerRules.isEnvName(parts[0]))
         .filter(parts -> !SESSION_VARIABLES.contains(parts[0]))
-        .map(parts -> "export %s='%s'\n".formatted(parts[0], parts[1].replace("'", "'\\''")))
+        .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (_, later) -> later));
+  }
+
+  private static String exports(Map<String, String> variables) {
+    return variables.entrySet().stream()
+        .map(each ->
+            "export %s='%s'\n".formatted(each.getKey(), each.getValue().replace("'", "'\\''")))
         .collect(Collectors.joining());
   }
 
@@ -193,7 +199,13 @@ final class RentedMachines {
 
     @Override
     public String snapshots() throws IOException {
-      return StateFiles.read(folder.snapshots()).orElse("");
+      String restored = StateFiles.read(folder.restored()).orElse("");
+      return (StateFiles.read(folder.snapshots()).orElse("") + " " + restored).strip();
+    }
+
+    @Override
+    public void setNotice(String text) throws IOException {
+      write(folder, "notice", text);
     }
   }
 }

@@ -95,6 +95,21 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("snapshots");
   }
 
+  /** Exists from a rental's start until its volume's last snapshot. */
+  Path unsaved() {
+    return path.resolve("unsaved");
+  }
+
+  /** Exists while restic may hold a lock in the volume's repository. */
+  Path resticLock() {
+    return path.resolve("restic-lock");
+  }
+
+  /** A warning, if an older snapshot than the newest was restored. */
+  Path restored() {
+    return path.resolve("restored");
+  }
+
   Path log() {
     return path.resolve("log");
   }

@@ -25,18 +25,13 @@ import network.assay.contracts.protocol.admission.Resource;
 final class RunResults {
   private RunResults() {}
 
-  /**
-   * Judges a container that has ended, and keeps its outputs.
-   *
-   * @param unsaved why a rental's last snapshot failed, if it did
-   */
+  /** Judges a container that has ended, and keeps its outputs. */
   static ContainerOutcome judge(
       ContainerSpec spec,
       RunFolder folder,
       Engine.State.Ended ended,
       long wallMs,
-      NetworkAccess network,
-      Optional<String> unsaved)
+      NetworkAccess network)
       throws SandboxException, IOException, InterruptedException {
     boolean logEnded = Logs.awaitEnd(folder);
     Optional<RotatingLog> rotating = Logs.rotating(folder, spec);
@@ -50,7 +45,6 @@ final class RunResults {
     String detail = EndMessages.of(reason, ended.exitCode(), spec.limits());
     List<String> limitsHit = limitsHit(spec, folder, ended.counters(), diskFull);
     limitsHit.addAll(network.limitsHit());
-    unsaved.ifPresent(limitsHit::add);
     // It is no failure, or a job that kept its pipe open would be refunded.
     if (!logEnded) {
       limitsHit.add(
@@ -58,7 +52,8 @@ final class RunResults {
               .formatted(Logs.END_TIMEOUT.toSeconds()));
     }
     List<OutputFile> outputs = List.of();
-    if (succeeded || reason == EndReason.ENDED || returnsFailure(spec, reason)) {
+    boolean hasResult = !spec.options().has(ContainerFeature.RENTAL);
+    if (hasResult && (succeeded || reason == EndReason.ENDED || returnsFailure(spec, reason))) {
       try {
         outputs = outputs(spec, folder, succeeded);
       } catch (Outputs.RefusedException e) {

@@ -1,83 +1,49 @@
 package network.assay.agent.runtime.container;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The snapshots of a rental's volume. restic runs in a container of its own with the job's user
- * mapping, so a snapshot holds the owners that the job sees, and a hostile one reaches no file of
- * the host. That container has nothing of the job's image, because it has the host's network.
- */
-final class Volume implements AutoCloseable {
+/** Takes the snapshots of a rental's volume, and prunes those that the same rental has replaced. */
+final class Volume {
   private static final Logger LOG = LoggerFactory.getLogger(Volume.class);
-  private static final Duration TIMEOUT = Duration.ofHours(6);
-  private static final String CERTIFICATES = "/etc/ssl/certs/ca-certificates.crt";
 
   /** restic's exit code for a snapshot from which files vanished while it ran. */
   private static final int INCOMPLETE = 3;
 
-  /** podman's exit codes for a container that it could not start. */
-  private static final Set<Integer> NOT_STARTED = Set.of(125, 126, 127);
+  /** The store's answer to a file that does not fit. */
+  private static final String NO_ROOM = "409";
 
-  private final PodmanSetup setup;
-  private final URI store;
-  private final ContainerSpec spec;
+  /** A snapshot of a running machine may hold a half-written file, so the one before it stays. */
+  private static final int KEPT_WHILE_RUNNING = 2;
+
+  private final Restic restic;
   private final RunFolder folder;
-  private final CountDownLatch closed = new CountDownLatch(1);
 
-  Volume(PodmanSetup setup, URI store, ContainerSpec spec, RunFolder folder) {
-    this.setup = setup;
-    this.store = store;
-    this.spec = spec;
-    this.folder = folder;
+  Volume(Restic restic) {
+    this.restic = restic;
+    this.folder = restic.folder();
   }
 
-  /**
-   * Restores the newest snapshot, or creates the repository.
-   *
-   * @return why that failed; empty if it worked
-   */
-  Optional<String> restore() throws SandboxException, IOException, InterruptedException {
-    String snapshot = spec.options().volume().snapshot();
-    if (!snapshot.isEmpty()) {
-      Commands.Answer restored = restic("restore", snapshot, "--target=/volume", "--no-lock");
-      return restored.ok() ? Optional.empty() : Optional.of(failure("restored", restored));
-    }
-    // An earlier rental may have created it, and ended before its first snapshot.
-    Commands.Answer created = restic("init");
-    return created.ok() || restic("cat", "config", "--no-lock").ok()
-        ? Optional.empty()
-        : Optional.of(failure("created", created));
+  /** Takes a snapshot in each interval, until the returned thread is interrupted. */
+  Thread follow(Duration interval) {
+    return Thread.ofVirtual().name("volume-" + folder.run()).start(() -> repeat(interval));
   }
 
-  /** Takes a snapshot in each interval, until {@link #close}. */
-  void follow() {
-    Thread.ofVirtual().name("volume-" + folder.run()).start(this::repeat);
-  }
-
-  private void repeat() {
-    long intervalNs = TimeUnit.SECONDS.toNanos(spec.options().setup().snapshotS());
+  private void repeat(Duration interval) {
     try {
-      long nextNs = System.nanoTime() + intervalNs;
-      while (!closed.await(nextNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-        nextNs = System.nanoTime() + intervalNs;
-        Optional<String> _ = snapshot();
+      long nextNs = System.nanoTime() + interval.toNanos();
+      while (!Thread.interrupted()) {
+        TimeUnit.NANOSECONDS.sleep(nextNs - System.nanoTime());
+        nextNs = System.nanoTime() + interval.toNanos();
+        Optional<String> _ = snapshot(KEPT_WHILE_RUNNING);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
@@ -87,16 +53,19 @@ final class Volume implements AutoCloseable {
   /**
    * Takes one snapshot.
    *
+   * @param kept how many of this rental's snapshots stay
    * @return why that failed; empty if it worked
    */
-  synchronized Optional<String> snapshot() throws InterruptedException {
+  Optional<String> snapshot(int kept) throws InterruptedException {
     try {
-      Commands.Answer answer = restic("backup", "--quiet", "--host=assay", ".");
-      Optional<String> failure =
-          answer.ok() || answer.exitCode() == INCOMPLETE
-              ? Optional.empty()
-              : Optional.of(failure("saved", answer));
-      StateFiles.write(folder.snapshots(), failure.orElse("The volume is saved."));
+      Commands.Answer answer = locking("backup", "--quiet", "--host=assay", tag(), ".");
+      Optional<String> failure = failure(answer);
+      StateFiles.write(folder.snapshots(), failure.orElse(RentalTerms.SAVED));
+      if (restic.access().prunable() && failure.isEmpty()) {
+        prune("forget", tag(), "--keep-last=" + kept, "--prune");
+      } else if (restic.access().prunable() && lacksRoom(answer)) {
+        makeRoom();
+      }
       return failure;
     } catch (SandboxException | IOException e) {
       LOG.warn("The volume of run {} was not saved: {}", folder.run(), e.getMessage());
@@ -104,74 +73,49 @@ final class Volume implements AutoCloseable {
     }
   }
 
-  private String failure(String action, Commands.Answer answer) {
-    String cause = answer.complaint().replace(spec.options().volume().token(), "***");
-    return "The volume cannot be %s: %s".formatted(action, cause);
+  private String tag() {
+    return "--tag=" + folder.run();
   }
 
-  private Commands.Answer restic(String... arguments)
-      throws SandboxException, IOException, InterruptedException {
-    Path root = folder.path().resolve("restic");
-    Disk.share(root, PodmanSetup.OWNER);
-    Disk.share(root.resolve("etc"), PodmanSetup.OWNER);
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                "run",
-                "--rm",
-                "--replace",
-                "--name=" + setup.cgroup() + "-" + folder.run() + "-restic",
-                "--cgroup-parent=/" + setup.cgroup(),
-                PodmanOptions.UID_MAP,
-                PodmanOptions.GID_MAP,
-                "--network=host",
-                "--ipc=none",
-                "--read-only",
-                "--cap-drop=all",
-                "--cap-add=CHOWN,DAC_OVERRIDE,FOWNER,FSETID,SETFCAP",
-                "--security-opt=no-new-privileges",
-                "--memory=2g",
-                "--cpus=1",
-                "--log-driver=none",
-                "--env=RESTIC_PASSWORD",
-                "--env=RESTIC_REPOSITORY",
-                "--volume=" + setup.tools() + ":" + RentalTools.INSIDE + ":ro",
-                "--volume=" + folder.volumes() + ":/volume",
-                "--workdir=/volume"));
-    if (Files.exists(Path.of(CERTIFICATES))) {
-      words.add("--volume=" + CERTIFICATES + ":" + CERTIFICATES + ":ro");
+  private Optional<String> failure(Commands.Answer answer) {
+    if (answer.ok() || answer.exitCode() == INCOMPLETE) {
+      return Optional.empty();
     }
-    words.addAll(List.of("--rootfs", root.toString()));
-    words.addAll(program());
-    words.add("--no-cache");
-    words.addAll(List.of(arguments));
-    Commands.Answer answer = Commands.run(environment(), TIMEOUT, setup.command(words));
-    if (NOT_STARTED.contains(answer.exitCode())) {
-      throw new SandboxException(failure("opened on the provider's host", answer));
+    return Optional.of(
+        lacksRoom(answer)
+            ? "The volume cannot be saved: it exceeds the storage quota. See assay rent volume --prune."
+            : "The volume cannot be saved: " + restic.cause(answer));
+  }
+
+  private static boolean lacksRoom(Commands.Answer answer) {
+    return answer.err().contains("(" + NO_ROOM + ")");
+  }
+
+  /** Removes the failed upload and all but one snapshot. Repacking would need room itself. */
+  private void makeRoom() throws SandboxException, IOException, InterruptedException {
+    prune("forget", tag(), "--keep-last=1");
+    prune("prune", "--max-repack-size=1");
+  }
+
+  private void prune(String... arguments)
+      throws SandboxException, IOException, InterruptedException {
+    Commands.Answer answer = locking(arguments);
+    if (!answer.ok()) {
+      LOG.warn("The volume of run {} was not pruned: {}", folder.run(), restic.cause(answer));
+    }
+  }
+
+  /** A restic that failed or was killed may have left its lock, which would stop all later ones. */
+  private Commands.Answer locking(String... arguments)
+      throws SandboxException, IOException, InterruptedException {
+    if (Files.exists(folder.resticLock())) {
+      Commands.Answer _ = restic.run("unlock", "--remove-all");
+    }
+    StateFiles.write(folder.resticLock(), "");
+    Commands.Answer answer = restic.run(arguments);
+    if (answer.ok()) {
+      Files.delete(folder.resticLock());
     }
     return answer;
-  }
-
-  /** The loader cannot start the static program of restic's own releases. */
-  private List<String> program() throws SandboxException, InterruptedException {
-    List<String> ldd = List.of("ldd", setup.tools().resolve("libexec/restic").toString());
-    List<String> command = RentalTools.command("restic");
-    return Commands.run(Map.of(), TIMEOUT, ldd).ok() ? command : List.of(command.getLast());
-  }
-
-  private Map<String, String> environment() {
-    Map<String, String> environment = new HashMap<>(setup.environment());
-    environment.put("RESTIC_PASSWORD", spec.options().setup().volumeKey());
-    environment.put(
-        "RESTIC_REPOSITORY",
-        "rest:%s://rental:%s@%s/v1/volume/"
-            .formatted(
-                store.getScheme(), spec.options().volume().token(), store.getRawAuthority()));
-    return environment;
-  }
-
-  @Override
-  public void close() {
-    closed.countDown();
   }
 }

@@ -60,6 +60,9 @@ final class Watch {
       }
       Disk.noteIfFull(folder);
       if (stopped(folder, spec) && System.nanoTime() - killedNs > KILL_AGAIN_NS) {
+        if (killedNs == 0 && spec.options().has(ContainerFeature.RENTAL)) {
+          Termination.request(engine.pid(folder).orElse(0));
+        }
         killedNs = System.nanoTime();
         engine.kill(folder);
       }

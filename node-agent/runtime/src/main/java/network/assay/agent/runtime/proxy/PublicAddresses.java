@@ -46,6 +46,7 @@ public final class PublicAddresses {
           Block.of(8, 10),
           Block.of(10, 100, 64),
           Block.of(8, 127),
+          Block.of(32, 168, 63, 129, 16), // Azure's host service, which looks public
           Block.of(16, 169, 254),
           Block.of(12, 172, 16),
           Block.of(24, 192, 0, 0),

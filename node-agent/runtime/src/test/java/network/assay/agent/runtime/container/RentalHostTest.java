@@ -64,7 +64,13 @@ class RentalHostTest {
     store = new MemoryStore();
     OptIns.Network network =
         new OptIns.Network(
-            1 << 20, false, List.of(), List.of(), Optional.of(folder.resolve("net")));
+            1 << 20,
+            false,
+            List.of(),
+            List.of(),
+            Optional.of(folder.resolve("net")),
+            Optional.of(1L << 30),
+            Optional.of(64));
     home =
         ContainerHome.open(
                 folder.resolve("state"), List.of(folder.resolve("images")), 64 << 20, 256 << 20)
@@ -100,9 +106,36 @@ class RentalHostTest {
       }
       assertThat(running.get().reason()).isEqualTo(EndReason.ENDED);
       assertThat(running.get().limitsHit()).singleElement().asString().contains("was blocked");
+      assertThat(save(spec)).isEmpty();
     }
-    ContainerOutcome next = run(rental(store.snapshots().getFirst(), "grep work /workspace/b"));
+    assertRestored("grep work /workspace/b");
+  }
+
+  private Optional<String> save(ContainerSpec spec) throws InterruptedException {
+    return sandbox.rentals().orElseThrow().save(spec.run(), KEY, spec.options().volume(), TIMEOUT);
+  }
+
+  private void assertRestored(String script) throws Exception {
+    ContainerOutcome next = run(rental(store.snapshots().getFirst(), script));
     assertThat(next.succeeded()).as(next.toString()).isTrue();
+  }
+
+  @Test
+  void aSparseFileAboveTheDisksSizeIsRestoredAfterAReboot() throws Exception {
+    String file = "'/workspace/a [b]/s*'";
+    ContainerSpec spec =
+        rental(
+            "",
+            "mkdir '/workspace/a [b]'; echo x >%1$s; busybox truncate -s 200M %1$s; busybox chown 7:8 %1$s; chmod 640 %1$s"
+                .formatted(file));
+    assertThat(run(spec).succeeded()).isTrue();
+    Disk.unmount(RunFolder.of(home.runs(), spec.run()).disk());
+
+    assertThat(save(spec)).isEmpty();
+
+    assertRestored(
+        "test \"$(head -c 1 %1$s)$(stat -c ' %%s %%u:%%g %%a' %1$s)\" = 'x 209715200 7:8 640'"
+            .formatted(file));
   }
 
   private void use(Sandbox.Shell server) throws Exception {
@@ -170,7 +203,7 @@ class RentalHostTest {
   private ContainerSpec rental(String snapshot, String script) throws IOException {
     List<String> keys = List.of(Files.readString(folder.resolve("key.pub")).strip());
     ContainerSetup setup = new ContainerSetup("main", workspace(), List.of(), keys, KEY, 3600);
-    VolumeAccess volume = new VolumeAccess(KEY, snapshot);
+    VolumeAccess volume = new VolumeAccess(KEY, snapshot, true);
     return job(script).withOptions(new RunOptions(sandbox.optIns(), Map.of(), setup, volume));
   }
 

@@ -61,7 +61,15 @@ class SelfTestTest {
   }
 
   private SelfTest renting(List<String> blocked) throws Exception {
-    var network = new OptIns.Network(1 << 20, false, blocked, List.of(), Optional.empty());
+    var network =
+        new OptIns.Network(
+            1 << 20,
+            false,
+            blocked,
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
     // The test rental has no volume, so the store is never called.
     return on(
         "podman",

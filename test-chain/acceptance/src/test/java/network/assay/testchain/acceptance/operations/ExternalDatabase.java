@@ -7,8 +7,8 @@ import network.assay.coordinator.app.postgres.PostgresServer;
 import network.assay.testchain.acceptance.RoleSettings;
 
 /** A PostgreSQL server that belongs to no coordinator. */
-record ExternalDatabase(PostgresServer server, Path passwordFile) implements AutoCloseable {
-  static ExternalDatabase start(Path folder) {
+public record ExternalDatabase(PostgresServer server, Path passwordFile) implements AutoCloseable {
+  public static ExternalDatabase start(Path folder) {
     return new ExternalDatabase(PostgresServer.start(folder), folder.resolve("password"));
   }
 
@@ -25,7 +25,7 @@ record ExternalDatabase(PostgresServer server, Path passwordFile) implements Aut
         .with("PGPASSWORD", server.password());
   }
 
-  void configure(Path coordinatorConfig, String database) {
+  public void configure(Path coordinatorConfig, String database) {
     RoleSettings.set(
         coordinatorConfig,
         Map.of("databaseUrl", url(database), "databasePasswordFile", passwordFile.toString()));

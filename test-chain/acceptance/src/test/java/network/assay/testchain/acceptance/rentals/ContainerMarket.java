@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,9 +23,14 @@ import network.assay.agent.execute.Ports;
 import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.OptIns;
 import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.contracts.client.assay.DeploymentPlan;
+import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.service.LoopbackPorts;
 import network.assay.coordinator.client.ConsumerClient;
+import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.ConsumerCommand;
+import network.assay.coordinator.client.rental.internal.RentalClient;
+import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.testchain.acceptance.StoryChain;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
@@ -32,6 +38,7 @@ import network.assay.testchain.devnet.ProviderSetup;
 import org.junit.jupiter.api.Assumptions;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A network whose providers offer what those of {@code devnet up --images} do, and its consumer.
@@ -41,6 +48,10 @@ final class ContainerMarket implements AutoCloseable {
 
   final StandInInternet internet;
   final Devnet devnet;
+
+  /** The name of the key with which commands pay. */
+  String wallet = "consumer";
+
   private final Path folder;
   private final List<ContainerHome> homes = new ArrayList<>();
 
@@ -64,6 +75,18 @@ final class ContainerMarket implements AutoCloseable {
 
   /** Starts everything but the agents. */
   ContainerMarket(Path folder, Path images, Path served, Provider... providers) throws IOException {
+    this(folder, images, served, UnaryOperator.identity(), providers);
+    devnet.startServices(true);
+  }
+
+  /** Starts only the chain. */
+  ContainerMarket(
+      Path folder,
+      Path images,
+      Path served,
+      UnaryOperator<DeploymentPlan> plan,
+      Provider... providers)
+      throws IOException {
     Assumptions.assumeTrue(
         Sandboxes.rentalsUnfit().isEmpty(), "SKIPPED: " + Sandboxes.rentalsUnfit());
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx--x--x"));
@@ -91,8 +114,8 @@ final class ContainerMarket implements AutoCloseable {
             StoryChain.kind(),
             folder.resolve("net"),
             setups,
-            new Progress(new PrintWriter(System.out, true, StandardCharsets.UTF_8)));
-    devnet.startServices(true);
+            new Progress(new PrintWriter(System.out, true, StandardCharsets.UTF_8)),
+            plan);
   }
 
   void awaitRentals(int devices) {
@@ -116,16 +139,41 @@ final class ContainerMarket implements AutoCloseable {
 
   /** Runs a consumer command, such as {@code rent list}. */
   Ran assay(String command, String... words) {
+    return assay(new StringWriter(), command, words);
+  }
+
+  /** Runs {@code rent}, and ends it as soon as it has ordered. */
+  Machine interruptedRent(String... words) {
+    StringWriter dying =
+        new StringWriter() {
+          @Override
+          public void write(String text, int from, int length) {
+            super.write(text, from, length);
+            if (text.startsWith("Ordered ")) {
+              throw new ConsumerException("INTERRUPTED", "Interrupted.");
+            }
+          }
+        };
+    String name =
+        assay(dying, "rent --max-price=1/h", words)
+            .notes()
+            .replaceFirst("(?s).*Ordered (\\S+).*", "$1");
+    return new Machine(
+        name,
+        folder.resolve("my orders/rentals/ssh_config").toString(),
+        JsonMapper.shared().createObjectNode());
+  }
+
+  private Ran assay(StringWriter err, String command, String... words) {
     List<String> all = new ArrayList<>(List.of(command.split(" ")));
     all.addAll(
         List.of(
             "--coordinator=" + devnet.coordinatorUrl(),
             "--deployment=" + devnet.layout().deployment(),
-            "--key=" + devnet.layout().keyFile("consumer"),
+            "--key=" + devnet.layout().keyFile(wallet),
             "--orders=" + folder.resolve("my orders")));
     all.addAll(List.of(words));
     StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
     int code =
         ConsumerCommand.execute(
             new PrintWriter(out, true), new PrintWriter(err, true), all.toArray(String[]::new));
@@ -147,18 +195,53 @@ final class ContainerMarket implements AutoCloseable {
                 ran -> !ran.out().contains("NO_OFFER"))
             .succeeded()
             .json();
+    return machine(rented);
+  }
+
+  static Machine machine(JsonNode rented) {
     return new Machine(rented.path("name").asString(), rented.path("sshConfig").asString(), rented);
   }
 
   JsonNode status(Machine machine) {
-    return assay("rent list --all --json")
-        .succeeded()
-        .json()
-        .path("rentals")
-        .valueStream()
-        .filter(each -> each.path("name").asString().equals(machine.name()))
-        .findFirst()
-        .orElseThrow();
+    try (RentalClient client = client()) {
+      RentalFile rental = client.store().find(machine.name());
+      ObjectNode status = JsonMapper.shared().valueToTree(client.status(rental));
+      return status.put("receipt", client.store().receiptFile(rental).toString());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  RentalClient client() throws IOException {
+    return new RentalClient(
+        devnet.coordinatorUrl(),
+        devnet.contracts().deployment(),
+        KeySigner.of(devnet.layout().key(wallet)),
+        folder.resolve("my orders"));
+  }
+
+  /** Waits for a state that matches the pattern, and returns the rental's note. */
+  String awaitState(Machine machine, String states) {
+    return await(states)
+        .atMost(Duration.ofMinutes(3))
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreException(ConsumerException.class)
+        .until(() -> status(machine), now -> now.path("state").asString().matches(states))
+        .path("note")
+        .asString();
+  }
+
+  /** Stops a rental, and waits until its volume is saved. */
+  String stop(Machine machine) {
+    return assay("rent stop", machine.name()).succeeded().out();
+  }
+
+  /** Runs stock restic on a volume, as its owner. */
+  String restic(String volume, String arguments) {
+    return Shell.run(
+        "sh",
+        "-c",
+        assay("rent volume", volume).succeeded().out() + "restic --no-cache -q " + arguments);
   }
 
   /** The receipt of a rental that has ended. */
@@ -184,7 +267,15 @@ final class ContainerMarket implements AutoCloseable {
     }
 
     void rsync(Path from, String to) {
-      Shell.run("rsync", "-a", "-e", "ssh -F '" + config + "'", from.toString(), name + ":" + to);
+      Shell.run(
+          "rsync",
+          "-a",
+          "--no-owner",
+          "--no-group",
+          "-e",
+          "ssh -F '" + config + "'",
+          from.toString(),
+          name + ":" + to);
     }
 
     /** Fetches a page from a port of the machine, through {@code ssh -L}. */

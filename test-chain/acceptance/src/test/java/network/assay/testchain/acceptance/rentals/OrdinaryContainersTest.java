@@ -6,27 +6,19 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.math.BigInteger;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import network.assay.agent.app.AgentCommand;
-import network.assay.agent.execute.Coordinator;
-import network.assay.agent.execute.Ports;
-import network.assay.agent.execute.RentalLink;
-import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.container.TestImage;
 import network.assay.testchain.acceptance.rentals.ContainerMarket.Machine;
 import network.assay.testchain.acceptance.rentals.ContainerMarket.Ran;
@@ -49,11 +41,7 @@ class OrdinaryContainersTest {
   private static ContainerMarket market;
   private static String image;
 
-  /** While it is set, the provider answers an SSH connection with this process. */
-  private static volatile Process flood;
-
-  /** The password that the provider was last given for a volume's store. */
-  private static volatile String volumeToken = "";
+  private static final ScriptedProvider PROVIDER = new ScriptedProvider();
 
   @BeforeAll
   static void start() throws Exception {
@@ -67,7 +55,7 @@ class OrdinaryContainersTest {
             folder,
             images,
             served,
-            new ContainerMarket.Provider("host", BYTES_PER_S, OrdinaryContainersTest::flooding));
+            new ContainerMarket.Provider("host", BYTES_PER_S, PROVIDER::wrap));
     market.devnet.startAgent("host");
     market.awaitRentals(1);
   }
@@ -124,7 +112,8 @@ class OrdinaryContainersTest {
 
     assertThat(ran.exitCode()).isEqualTo(1);
     assertThat(ran.out()).contains("FAILED").doesNotContain(" OK");
-    assertThat(ran.notes()).contains("refused at the limit of 20. Raise it with --processes.");
+    assertThat(ran.notes())
+        .contains("refused at the limit of 20. Raise it with --processes.", "add --network open");
     try (Stream<Path> files = Files.walk(out)) {
       assertThat(files.filter(file -> file.endsWith("checkpoint")).findFirst().orElseThrow())
           .hasContent("half");
@@ -189,7 +178,7 @@ class OrdinaryContainersTest {
     assertThat(report.resolve("page")).hasContent("hello");
     assertThat(report.resolve("file")).hasContent("hello");
     assertThat(report.resolve("online")).hasContent("welcome");
-    assertThat(offline.notes()).contains("bad address");
+    assertThat(offline.notes()).contains("bad address").doesNotContainPattern("(?m)^[0-9a-f]{64}$");
   }
 
   @Test
@@ -214,7 +203,10 @@ class OrdinaryContainersTest {
     assertThat(notes.toString()).contains("An idle agent needs about ");
     assertThat(home.resolve("agent.json"))
         .content()
-        .contains("\"pricePerSecond\": \"100\"", "\"rent\":{\"store\":\"" + network);
+        .contains(
+            "\"pricePerSecond\": \"100\"",
+            "\"rent\":{\"reserveS\":28800,\"store\":\"" + network,
+            "sentBytesPerHour");
   }
 
   @Test
@@ -253,7 +245,7 @@ class OrdinaryContainersTest {
         .contains("Its computation is not verified");
     aSlowReaderStopsTheSender(first);
     aHostKeyOfAnotherDeviceIsRefused(first);
-    String firstToken = volumeToken;
+    String firstToken = PROVIDER.volumeToken;
     market.assay("rent stop", first.name()).succeeded();
 
     Machine second = market.rent("--image=" + image, "--volume=work", "--time=10m", "--disk=64Mi");
@@ -263,24 +255,22 @@ class OrdinaryContainersTest {
     String snapshot =
         "snapshots/"
             + JsonMapper.shared()
-                .readTree(store("GET", "snapshots/", volumeToken).body())
+                .readTree(store("GET", "snapshots/", PROVIDER.volumeToken).body())
                 .at("/0/name")
                 .asString();
-    assertThat(store("DELETE", snapshot, volumeToken).statusCode()).isEqualTo(403);
-    assertThat(store("POST", snapshot, volumeToken).statusCode()).isEqualTo(400);
-    assertThat(store("POST", "config", volumeToken).statusCode()).isEqualTo(403);
+    assertThat(store("DELETE", snapshot, PROVIDER.volumeToken).statusCode()).isEqualTo(403);
+    assertThat(store("POST", snapshot, PROVIDER.volumeToken).statusCode()).isEqualTo(400);
+    assertThat(store("POST", "config", PROVIDER.volumeToken).statusCode()).isEqualTo(403);
     second.ssh("echo more >/workspace/data.txt");
     market.assay("rent stop", second.name(), "--wait-refund").succeeded();
+    assertThat(market.assay("rent list --all").succeeded().out())
+        .contains("Its consumer stopped it. The volume is saved.");
     JsonNode ended = market.status(second);
     assertThat(ended.path("state").asString()).isEqualTo("ENDED");
     assertThat(ended.path("note").asString()).contains("RENTAL_ENDED: ");
 
-    assertThat(store("GET", "config", volumeToken).statusCode()).isEqualTo(401);
-    String variables = market.assay("rent volume", "work").succeeded().out();
-    assertThat(
-            Shell.run(
-                "sh", "-c", variables + "restic --no-cache -q dump latest /workspace/data.txt"))
-        .isEqualTo("more\n");
+    assertThat(store("GET", "config", PROVIDER.volumeToken).statusCode()).isEqualTo(401);
+    assertThat(market.restic("work", "dump latest /workspace/data.txt")).isEqualTo("more\n");
     BigInteger paid = BigInteger.ZERO;
     for (Machine machine : List.of(first, second)) {
       JsonNode receipt = market.receipt(machine);
@@ -295,17 +285,8 @@ class OrdinaryContainersTest {
   /** A request of the provider to the volume's store. */
   private static HttpResponse<String> store(String method, String path, String token)
       throws Exception {
-    String login =
-        Base64.getEncoder().encodeToString(("rental:" + token).getBytes(StandardCharsets.UTF_8));
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      return http.send(
-          HttpRequest.newBuilder(market.devnet.coordinatorUrl().resolve("/v1/volume/" + path))
-              .header("Authorization", "Basic " + login)
-              .method(
-                  method, HttpRequest.BodyPublishers.ofString(method.equals("POST") ? "junk" : ""))
-              .build(),
-          HttpResponse.BodyHandlers.ofString());
-    }
+    byte[] body = (method.equals("POST") ? "junk" : "").getBytes(StandardCharsets.UTF_8);
+    return ScriptedProvider.store(market, method, path, token, body);
   }
 
   private static void aHostKeyOfAnotherDeviceIsRefused(Machine machine) throws IOException {
@@ -334,7 +315,7 @@ class OrdinaryContainersTest {
           public void onOpen(WebSocket socket) {}
         };
     Process zeros = new ProcessBuilder("cat", "/dev/zero").start();
-    flood = zeros;
+    PROVIDER.flood = zeros;
     HttpClient http = HttpClient.newHttpClient();
     try {
       CompletableFuture<WebSocket> stranger =
@@ -354,7 +335,7 @@ class OrdinaryContainersTest {
           .until(() -> written(zeros) < 48 << 20);
       socket.abort();
     } finally {
-      flood = null;
+      PROVIDER.flood = null;
       zeros.destroyForcibly();
       http.shutdownNow();
     }
@@ -365,35 +346,5 @@ class OrdinaryContainersTest {
         Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"))
             .get(1)
             .replace("wchar: ", ""));
-  }
-
-  private static Ports flooding(Ports ports) {
-    return ports.withCoordinator(intercepted(Coordinator.class, ports.coordinator()));
-  }
-
-  private static <T> T intercepted(Class<T> type, T real) {
-    return type.cast(
-        Proxy.newProxyInstance(
-            type.getClassLoader(),
-            new Class<?>[] {type},
-            (_, method, arguments) -> {
-              if (method.getName().equals("tunnel") && flood != null) {
-                arguments[1] =
-                    new Sandbox.Connection(
-                        flood.getInputStream(), flood.getOutputStream(), flood::destroy);
-              }
-              try {
-                Object result = method.invoke(real, arguments);
-                if (result instanceof RentalLink.Orders orders
-                    && !orders.volume().token().isEmpty()) {
-                  volumeToken = orders.volume().token();
-                }
-                return result instanceof RentalLink link
-                    ? intercepted(RentalLink.class, link)
-                    : result;
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            }));
   }
 }

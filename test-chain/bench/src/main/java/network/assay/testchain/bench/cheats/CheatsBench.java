@@ -24,6 +24,7 @@ import network.assay.testchain.bench.cheats.jobs.OracleStrategies;
 import network.assay.testchain.bench.cheats.jobs.Oracles;
 import network.assay.testchain.bench.cheats.jobs.ProviderGame;
 import network.assay.testchain.bench.cheats.jobs.ProviderStrategies;
+import network.assay.testchain.bench.cheats.jobs.RentalStrategies;
 import network.assay.testchain.bench.cheats.profit.Effort;
 import network.assay.testchain.bench.cheats.profit.Measurement;
 import network.assay.testchain.bench.cheats.work.CachedModels;
@@ -74,6 +75,7 @@ final class CheatsBench {
         measured.addAll(new ContainerStrategies(oracles, ledger, effort).measure());
         measured.addAll(new ContractStrategies(ledger, effort).measure());
         measured.addAll(new MeteredStrategies(ledger).measure());
+        measured.addAll(RentalStrategies.measure());
         measured.addAll(new DemandStrategies(ledger).measure());
         ProviderGame uncached = new ProviderGame(new Oracles(committee, models), ledger);
         measured.addAll(

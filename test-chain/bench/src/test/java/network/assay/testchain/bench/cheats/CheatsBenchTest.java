@@ -87,7 +87,8 @@ class CheatsBenchTest {
             Limit.REPLICA_MAJORITY,
             Limit.LAZY_ORACLE,
             Limit.SEALED_REQUEST,
-            Limit.LESS_PRECISE);
+            Limit.LESS_PRECISE,
+            Limit.MINUTES_OF_RENT);
     assertThat(report.table()).contains("never accepts it: PAYS (see \"unpaid result\"");
     assertThat(report.report().peers().values()).anyMatch(note -> note.startsWith("PAYS"));
   }

@@ -104,14 +104,18 @@ public final class JobProgress implements Consumer<JobStatus> {
 
   /** The text of the last note, which says why a job waits or has failed. */
   private static String detail(JobStatus.Attempt attempt) {
-    return attempt.lastNote().contains(" ") ? " (" + note(attempt.lastNote()) + ")" : "";
+    return attempt.lastNote().contains(" ") && !note(attempt.lastNote()).isEmpty()
+        ? " (" + note(attempt.lastNote()) + ")"
+        : "";
   }
 
   /** A rental's note. Its match names the price of a second, which is shown for an hour. */
   public static String rentalNote(String lastNote) {
     Matcher price = PRICE.matcher(lastNote);
     if (!lastNote.startsWith("MATCHED ") || !price.find()) {
-      return lastNote;
+      return note(lastNote)
+          .replaceFirst("^RENTAL_ENDED: ", "")
+          .replaceFirst("^running$", "the device has the order");
     }
     BigInteger hour = new BigInteger(price.group(1)).multiply(BigInteger.valueOf(3_600));
     return note(price.replaceFirst("")) + " for " + Amounts.dollars(hour) + " an hour";
@@ -121,7 +125,11 @@ public final class JobProgress implements Consumer<JobStatus> {
   private static String note(String lastNote) {
     String[] parts = lastNote.strip().split(" ", 2);
     if (parts.length == 1 || parts[0].equals("PROMISED")) {
-      return PHASES.getOrDefault(parts[0], parts[0].toLowerCase(Locale.ROOT));
+      return PHASES.getOrDefault(parts[0], "");
+    }
+    // A device's Accept that arrives after the job has opened is refused, and harms nobody.
+    if (parts[1].contains("OrderConsumed")) {
+      return "";
     }
     return PRICE
         .matcher(parts[1])

@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.assay.Deployment;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.Grade;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
@@ -149,8 +151,24 @@ public final class OrderAndWait {
         tellMoves(client, status.orderHash(), summary, options.json(), err);
       }
       print(spec, options, summary);
+      if (failedOffline(work.single(), status, summary)) {
+        err.println("The container had no network. If it needs one, add --network open.");
+      }
       return status.newest().isPaid() && !summary.containsKey("exitCode") ? 0 : 1;
     }
+  }
+
+  /** Only a plain container can have an open network. */
+  private static boolean failedOffline(
+      JobRequest request, JobStatus status, Map<String, Object> summary) {
+    boolean isOffline =
+        request
+            .container()
+            .filter(job -> !job.has(ContainerFeature.OPEN_NETWORK) && job.egress().isEmpty())
+            .isPresent();
+    return isOffline
+        && request.grade() == Grade.ACCEPTED
+        && (summary.containsKey("exitCode") || status.state().equals("REFUNDED"));
   }
 
   /** The same for a text that needs several jobs. */

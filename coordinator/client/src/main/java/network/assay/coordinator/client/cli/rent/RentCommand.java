@@ -2,7 +2,6 @@ package network.assay.coordinator.client.cli.rent;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.RentalTerms;
@@ -24,7 +24,6 @@ import network.assay.coordinator.client.SealWish;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Dollars;
 import network.assay.coordinator.client.cli.options.Traffic;
-import network.assay.coordinator.client.cli.order.JobProgress;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cli.request.ContainerRequest;
 import network.assay.coordinator.client.cli.request.HardwareOptions;
@@ -32,7 +31,6 @@ import network.assay.coordinator.client.cli.request.ImageChoice;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
-import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.spec.JobFile;
 import network.assay.coordinator.client.spec.RunnableSpec;
@@ -53,9 +51,10 @@ import picocli.CommandLine.Spec;
     modelTransformer = RentCommand.WithoutJobOptions.class,
     subcommands = {
       RentalCommands.ListRentals.class,
+      RentalCommands.Resume.class,
       RentalCommands.Extend.class,
       RentalCommands.Stop.class,
-      RentalCommands.Volume.class
+      VolumeCommand.class
     },
     description = {
       "Rent a machine with a shell, and print how to connect. See docs/buy/rentals.md.",
@@ -112,6 +111,11 @@ public final class RentCommand implements Callable<Integer> {
       description = "Interval of the volume's snapshots. Default: ${DEFAULT-VALUE}.")
   private String snapshotEvery = "";
 
+  @Option(
+      names = "--gpu-unconfirmed",
+      description = "Take the cheapest GPU, even if one that the oracles have confirmed fits too.")
+  private boolean anyGpu;
+
   /** A rental has no result, and always a writable root. Its defaults are in its description. */
   static final class WithoutJobOptions implements IModelTransformer {
     @Override
@@ -138,18 +142,32 @@ public final class RentCommand implements Callable<Integer> {
     BigInteger perSecond = perSecond();
     Machine machine = isFile() ? fromFile(Path.of(words.getFirst())) : fromImage();
     try (RentalClient client = RentalCommands.open(options)) {
-      requireFreeVolume(client);
       String token = RentalStore.newToken();
-      RentalFile rental =
-          client.order(forms(machine, client.store(), token, perSecond), token, volume);
+      List<JobRequest> forms = forms(machine, client.store(), token, perSecond);
+      long diskBytes = forms.getFirst().container().orElseThrow().limits().diskBytes();
+      if (!volume.isEmpty()) {
+        new VolumeChecks(client, options.coordinator(), volume, this::say).before(diskBytes);
+      }
+      RentalFile rental = client.order(confirmedFirst(forms), token, volume, this::say);
       say(
-          "Ordered %s as %s. Its computation is not verified, and its provider can read its data."
-              .formatted(rental.name(), rental.orderHash()));
-      RentalClient.Status status =
-          client.awaitStart(rental, now -> say(JobProgress.rentalNote(now.note())));
-      RentalCommands.print(spec, options, client, status);
-      return status.state() == RentalState.RUNNING ? 0 : 1;
+          "Ordered %s as %s (%s, disk: %s). Its computation is not verified, and its provider can read its data."
+              .formatted(
+                  rental.name(),
+                  rental.orderHash(),
+                  rental.unseen(),
+                  Resource.DISK.format(diskBytes)));
+      say("If this command is interrupted, run: assay rent resume " + rental.name());
+      return RentalCommands.start(spec, options, client, rental);
     }
+  }
+
+  /** A GPU that the oracles have confirmed goes before a cheaper one that is only claimed. */
+  private List<JobRequest> confirmedFirst(List<JobRequest> forms) {
+    Stream<JobRequest> confirmed =
+        forms.stream()
+            .filter(form -> !anyGpu && form.hardware().cards() > 0 && !form.hardware().confirmed())
+            .map(form -> form.on(form.hardware().ofConfirmed()));
+    return Stream.concat(confirmed, forms.stream()).toList();
   }
 
   private BigInteger perSecond() {
@@ -232,22 +250,6 @@ public final class RentCommand implements Callable<Integer> {
             limits.filesMax(),
             HOUR_S * 1_000,
             limits.logBytesMax()));
-  }
-
-  /** A new rental would take the volume from one that still writes to it. */
-  private void requireFreeVolume(RentalClient client) throws IOException {
-    for (RentalFile other : client.store().all()) {
-      if (!volume.isEmpty()
-          && other.volume().equals(volume)
-          && !Files.exists(client.store().receiptFile(other))
-          && other.coordinator().equals(options.coordinator())
-          && client.status(other).state().usesVolume()) {
-        throw new ConsumerException(
-            "VOLUME_IN_USE",
-            "%s has the volume %s. Stop it first, or wait until it is saved."
-                .formatted(other.name(), volume));
-      }
-    }
   }
 
   private List<JobRequest> forms(

@@ -3,24 +3,29 @@ package network.assay.coordinator.client.cli.rent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.order.JobProgress;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
+import network.assay.coordinator.client.rental.internal.RentalStart;
 import network.assay.coordinator.client.rental.internal.RentalState;
-import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +42,23 @@ final class RentalCommands {
   static RentalClient open(ClientOptions options) throws IOException {
     return new RentalClient(
         options.coordinator(), options.addressBook(), options.signer(), options.orders());
+  }
+
+  /** Waits for the machine, prints how to connect, and returns the exit code. */
+  static int start(CommandSpec spec, ClientOptions options, RentalClient client, RentalFile rental)
+      throws IOException {
+    RentalClient.Status status =
+        new RentalStart(client, rental).await(progress(spec.commandLine().getErr()::println));
+    print(spec, options, client, status);
+    return status.state() == RentalState.RUNNING || status.note().contains(RentalTerms.exited(0))
+        ? 0
+        : 1;
+  }
+
+  /** Says each note in plain words, and none twice. */
+  static Consumer<String> progress(Consumer<String> say) {
+    Set<String> said = new HashSet<>(Set.of(""));
+    return note -> Optional.of(JobProgress.rentalNote(note)).filter(said::add).ifPresent(say);
   }
 
   static void print(
@@ -60,21 +82,24 @@ final class RentalCommands {
 
   private static String line(RentalClient.Status status) {
     boolean runs = status.endsAtS() > 0 && !status.isStopped();
-    return "%s  %-11s  %s/h  spent %s%s%s"
+    return "%s  %-11s  %s/h  spent %s%s%s%s"
         .formatted(
             status.name(),
             status.state(),
             Amounts.dollars(new BigInteger(status.pricePerHour())),
             Amounts.dollars(new BigInteger(status.spent())),
             runs ? "  until " + Instant.ofEpochSecond(status.endsAtS()) : "",
-            status.volume().isEmpty() ? "" : "  volume " + status.volume());
+            status.volume().isEmpty() ? "" : "  volume " + status.volume(),
+            status.warnings().stream()
+                .map(text -> "\n  Warning: " + text)
+                .collect(Collectors.joining()));
   }
 
   private static String text(RentalClient client, RentalClient.Status status) throws IOException {
     if (status.state() != RentalState.RUNNING) {
       return line(status)
           + "\n"
-          + status.note()
+          + JobProgress.rentalNote(status.note())
           + receipt(client, status).map(file -> "\nreceipt " + file).orElse("");
     }
     String config = client.store().sshConfig().toString();
@@ -83,7 +108,7 @@ final class RentalCommands {
       ssh -F %1$s %2$s
       ssh -F %1$s -L 8888:localhost:8888 %2$s
       scp -F %1$s FILE %2$s:/workspace/
-      rsync -a -e "ssh -F %1$s" FOLDER %2$s:/workspace/
+      rsync -a --no-owner --no-group -e "ssh -F %1$s" FOLDER %2$s:/workspace/
     %4$s It costs money until you run: assay rent stop %2$s\
     """
         .formatted(
@@ -113,9 +138,9 @@ final class RentalCommands {
           if (rental.coordinator().equals(options.coordinator())
               && (all || !Files.exists(client.store().receiptFile(rental)))) {
             try {
-              RentalClient.Status status = client.status(rental);
+              RentalClient.Status status = new RentalStart(client, rental).step();
               fields.add(fields(client, status));
-              lines.add(line(status) + "\n  " + status.note());
+              lines.add(line(status) + "\n  " + JobProgress.rentalNote(status.note()));
             } catch (ConsumerException e) {
               // The others may still cost money, so they are listed all the same.
               spec.commandLine().getErr().println(rental.name() + ": " + e.getMessage());
@@ -126,6 +151,25 @@ final class RentalCommands {
         String text = lines.isEmpty() ? "No rentals." : String.join("\n", lines);
         Output.print(spec, options.json(), Map.of("rentals", fields), text);
         return exitCode;
+      }
+    }
+  }
+
+  @Command(
+      name = "resume",
+      mixinStandardHelpOptions = true,
+      description = "Finish an interrupted start, and print how to connect.")
+  static final class Resume implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ClientOptions options = new ClientOptions();
+
+    @Parameters(paramLabel = "NAME", description = "The rental.")
+    private String name = "";
+
+    @Override
+    public Integer call() throws IOException {
+      try (RentalClient client = open(options)) {
+        return start(spec, options, client, client.store().find(name));
       }
     }
   }
@@ -175,16 +219,23 @@ final class RentalCommands {
         description = "Also wait for the refund, and write the receipt.")
     private boolean waitsRefund;
 
+    @Option(
+        names = "--discard",
+        description = "Give up the changes since the volume's last snapshot.")
+    private boolean discards;
+
     @Override
     public Integer call() throws IOException {
       PrintWriter err = spec.commandLine().getErr();
       try (RentalClient client = open(options)) {
         RentalFile rental = client.store().find(name);
-        client.stop(rental);
+        client.stop(rental, discards);
         err.println("Billing has stopped. Waiting for the device to end the rental.");
         RentalClient.Status status =
             client.awaitWhile(
-                rental, now -> waitsRefund ? !now.isOver() : now.state() == RentalState.STOPPING);
+                rental,
+                now -> waitsRefund ? !now.isOver() : now.state() == RentalState.STOPPING,
+                progress(err::println));
         if (!status.isOver()) {
           err.println(
               ("The rest of the escrow returns when the job closes on chain, and 'assay rent list' then "
@@ -194,43 +245,6 @@ final class RentalCommands {
         print(spec, options, client, status);
         return 0;
       }
-    }
-  }
-
-  @Command(
-      name = "volume",
-      mixinStandardHelpOptions = true,
-      description = "Print the variables with which restic reads a volume. They are secrets.")
-  static final class Volume implements Callable<Integer> {
-    @Spec private CommandSpec spec = CommandSpec.create();
-    @Mixin private ClientOptions options = new ClientOptions();
-
-    @Parameters(paramLabel = "NAME", description = "The volume.")
-    private String name = "";
-
-    @Override
-    public Integer call() throws IOException {
-      RentalStore store = new RentalStore(options.orders());
-      if (!Files.exists(store.volumeFile(name))) {
-        throw new ConsumerException(
-            "NO_SUCH_FILE", "There is no volume " + store.volumeFile(name) + ".");
-      }
-      RentalStore.VolumeKeys keys = store.volume(name);
-      URI at = options.coordinator();
-      String repository =
-          "rest:%s://%s:%s@%s/v1/volume/"
-              .formatted(
-                  at.getScheme(),
-                  options.signer().address().hex(),
-                  keys.token(),
-                  at.getRawAuthority());
-      Output.print(
-          spec,
-          options.json(),
-          Map.of("repository", repository, "password", keys.password()),
-          "export RESTIC_REPOSITORY='%s' RESTIC_PASSWORD=%s"
-              .formatted(repository.replace("'", "%27"), keys.password()));
-      return 0;
     }
   }
 }

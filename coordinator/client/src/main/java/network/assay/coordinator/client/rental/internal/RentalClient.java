@@ -14,6 +14,7 @@ import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.sign.EcdsaSigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.content.InputKey;
@@ -25,6 +26,7 @@ import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.JobStatus;
 import network.assay.coordinator.client.OrderFollower;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Starts, extends and stops rentals. */
 public final class RentalClient implements AutoCloseable {
@@ -54,8 +56,9 @@ public final class RentalClient implements AutoCloseable {
   /**
    * Where a rental stands. Amounts are in token base units.
    *
-   * @param endsAtS when the time that its consumer signed for is over; 0 before its start
+   * @param endsAtS the end of the signed time, as far as it is covered; 0 before its start
    * @param note the newest entry of its timeline
+   * @param warnings what may end it early, or lose its work
    */
   public record Status(
       String name,
@@ -68,7 +71,8 @@ public final class RentalClient implements AutoCloseable {
       String spent,
       long reachableS,
       long endsAtS,
-      String note) {
+      String note,
+      List<String> warnings) {
     public boolean isOver() {
       return state == RentalState.ENDED;
     }
@@ -92,6 +96,18 @@ public final class RentalClient implements AutoCloseable {
       boolean verified,
       String note) {}
 
+  RentalPayments payments() {
+    return payments;
+  }
+
+  public VolumeClient volume(String name) throws IOException {
+    return new VolumeClient(coordinator, api, payments.signer().address(), store.volume(name));
+  }
+
+  Address provider(RentalFile rental) {
+    return Address.fromHex(api.get(rental.route()).path("provider").asString(""));
+  }
+
   public RentalStore store() {
     return store;
   }
@@ -102,10 +118,15 @@ public final class RentalClient implements AutoCloseable {
    * @param forms each with the highest price of a second as its price
    * @param volume empty for none
    */
-  public RentalFile order(List<JobRequest> forms, String token, String volume) throws IOException {
+  public RentalFile order(List<JobRequest> forms, String token, String volume, Consumer<String> say)
+      throws IOException {
     client.sendFiles(forms.getFirst());
     ConsumerClient.Quote quote = quote(forms);
-    long seconds = quote.request().container().orElseThrow().limits().timeS();
+    ContainerJob job = quote.request().container().orElseThrow();
+    if (job.gpus() > 0 && !quote.request().hardware().confirmed()) {
+      say.accept(
+          "Warning: this order takes an unconfirmed GPU, whose model is only the provider's claim.");
+    }
     Address device = reader(quote);
     ConsumerClient.Purchase purchase = client.sign(quote);
     String hash = purchase.orderHash().hex();
@@ -118,7 +139,8 @@ public final class RentalClient implements AutoCloseable {
             device.hex(),
             volume,
             quote.price(),
-            seconds);
+            job.limits().timeS(),
+            MachineSize.of(job));
     store.save(rental);
     try {
       ConsumerClient.Submitted _ = client.send(purchase);
@@ -187,30 +209,6 @@ public final class RentalClient implements AutoCloseable {
     return key.device();
   }
 
-  /** Deposits the payments when the job opens, and waits until the machine takes connections. */
-  public Status awaitStart(RentalFile rental, Consumer<Status> progress) throws IOException {
-    boolean deposited = false;
-    String lastNote = "";
-    while (true) {
-      Status status = status(rental);
-      if (!status.note().equals(lastNote)) {
-        lastNote = status.note();
-        progress.accept(status);
-      }
-      if (status.isStopped()) {
-        return status;
-      }
-      if (status.endsAtS() > 0 && !deposited) {
-        payments.deposit(rental, 0);
-        deposited = true;
-      }
-      if (status.state() == RentalState.RUNNING) {
-        return status;
-      }
-      OrderFollower.pause();
-    }
-  }
-
   /** It also keeps the host key of a machine that runs, and the receipt of one that has ended. */
   public Status status(RentalFile rental) throws IOException {
     JobStatus job = client.status(rental.orderHash());
@@ -218,19 +216,21 @@ public final class RentalClient implements AutoCloseable {
     JsonNode view =
         metered.isPresent() ? api.get(rental.route()) : CoordinatorApi.JSON.createObjectNode();
     Optional<String> ended = endNote(rental);
+    RentalReport report = new RentalReport(rental, job, view, ended);
     Status status =
         new Status(
             rental.name(),
             rental.orderHash(),
             job.newest().jobId(),
-            state(job, view, ended.isPresent()),
+            report.state(),
             rental.device(),
             rental.volume(),
             RentalPayments.cost(rental, 3_600).toString(),
             metered.map(JobStatus.Metered::spent).orElse("0"),
             view.path("reachableS").asLong(0),
-            metered.isPresent() ? view.path("startedAtS").asLong() + rental.seconds() : 0,
-            ended.orElse(job.newest().lastNote()));
+            metered.isPresent() ? report.endsAtS() : 0,
+            report.note(),
+            report.warnings());
     if (status.state() == RentalState.RUNNING) {
       trust(rental, view);
     } else if (status.isOver() && metered.isPresent()) {
@@ -247,21 +247,6 @@ public final class RentalClient implements AutoCloseable {
         .filter(line -> line.path("what").asString("").equals(ENDED_BY_DEVICE))
         .map(line -> line.path("text").asString(""))
         .findFirst();
-  }
-
-  private static RentalState state(JobStatus job, JsonNode view, boolean endedByDevice) {
-    if (job.settled()) {
-      return RentalState.ENDED;
-    }
-    if (endedByDevice || view.path("stopped").asBoolean(false)) {
-      return !endedByDevice && view.path("attended").asBoolean(false)
-          ? RentalState.STOPPING
-          : RentalState.CLOSING;
-    }
-    if (view.path("reachable").asBoolean(false)) {
-      return RentalState.RUNNING;
-    }
-    return view.hasNonNull("hostKey") ? RentalState.UNREACHABLE : RentalState.STARTING;
   }
 
   private void trust(RentalFile rental, JsonNode view) throws IOException {
@@ -297,6 +282,10 @@ public final class RentalClient implements AutoCloseable {
 
   /** Signs for more time, at the same price. */
   public RentalFile extend(RentalFile rental, long moreS) throws IOException {
+    if (rental.unseen() != null) {
+      throw new ConsumerException(
+          "NOT_RUNNING", "Its start is not finished. Run: assay rent resume " + rental.name());
+    }
     long seconds = rental.seconds() + moreS;
     long maxS =
         Math.min(RentalTerms.TIME_MAX_S, api.get(rental.route()).path("timeMaxS").asLong(0));
@@ -312,24 +301,40 @@ public final class RentalClient implements AutoCloseable {
     return longer;
   }
 
-  /** Waits while the rental is in a state of this kind. */
-  public Status awaitWhile(RentalFile rental, Predicate<Status> waits) throws IOException {
-    Status status = status(rental);
+  /** Waits while the rental is in a state of this kind, and reports each new note. */
+  public Status awaitWhile(RentalFile rental, Predicate<Status> waits, Consumer<String> progress)
+      throws IOException {
+    return follow(() -> status(rental), waits, progress);
+  }
+
+  interface Step {
+    Status take() throws IOException;
+  }
+
+  Status follow(Step step, Predicate<Status> waits, Consumer<String> progress) throws IOException {
+    String note = "";
+    Status status = step.take();
     while (waits.test(status)) {
+      if (!status.note().equals(note)) {
+        note = status.note();
+        progress.accept(note);
+      }
       OrderFollower.pause();
-      status = status(rental);
+      status = step.take();
     }
     return status;
   }
 
-  /** Billing stops at once. The device then saves the volume, and ends the job on chain. */
-  public void stop(RentalFile rental) {
+  /**
+   * Billing stops at once. The device then saves the volume, and ends the job on chain.
+   *
+   * @param discard whether to give up the last snapshot
+   */
+  public void stop(RentalFile rental, boolean discard) {
     JobStatus job = client.status(rental.orderHash());
     if (job.newest().metered().isPresent()) {
-      JsonNode _ =
-          api.post(
-              rental.route() + "/stop",
-              CoordinatorApi.JSON.createObjectNode().put("token", rental.token()));
+      ObjectNode body = CoordinatorApi.JSON.createObjectNode().put("token", rental.token());
+      JsonNode _ = api.post(rental.route() + "/stop", discard ? body.put("discard", true) : body);
     } else if (!job.settled()) {
       ConsumerClient.Stopped _ = client.stop(Bytes32.fromHex(rental.orderHash()));
     }

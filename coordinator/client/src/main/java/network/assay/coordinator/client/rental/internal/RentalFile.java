@@ -2,6 +2,8 @@ package network.assay.coordinator.client.rental.internal;
 
 import java.math.BigInteger;
 import java.net.URI;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a consumer keeps of a rental.
@@ -11,6 +13,7 @@ import java.net.URI;
  * @param volume empty without one
  * @param pricePerSecond in token base units
  * @param seconds the whole time that the consumer has asked for
+ * @param unseen the machine that was ordered; null once a login has shown it and all time is signed
  */
 public record RentalFile(
     String name,
@@ -20,11 +23,22 @@ public record RentalFile(
     String device,
     String volume,
     BigInteger pricePerSecond,
-    long seconds) {
+    long seconds,
+    @Nullable MachineSize unseen) {
 
   RentalFile lasting(long otherSeconds) {
     return new RentalFile(
-        name, orderHash, coordinator, token, device, volume, pricePerSecond, otherSeconds);
+        name, orderHash, coordinator, token, device, volume, pricePerSecond, otherSeconds, unseen);
+  }
+
+  RentalFile seen() {
+    return new RentalFile(
+        name, orderHash, coordinator, token, device, volume, pricePerSecond, seconds, null);
+  }
+
+  /** The time for which vouchers may be signed now. */
+  long signedS() {
+    return unseen == null ? seconds : Math.min(seconds, RentalTerms.UNSEEN_S);
   }
 
   String route() {

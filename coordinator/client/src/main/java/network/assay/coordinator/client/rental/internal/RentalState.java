@@ -19,9 +19,4 @@ public enum RentalState {
   boolean isStopped() {
     return this == STOPPING || this == CLOSING || this == ENDED;
   }
-
-  /** Whether the device is known to be using the rental's volume. */
-  public boolean usesVolume() {
-    return this == RUNNING || this == STOPPING;
-  }
 }

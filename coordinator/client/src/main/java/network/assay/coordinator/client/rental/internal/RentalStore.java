@@ -155,6 +155,7 @@ public final class RentalStore {
         Host assay-*
           User root
           IdentityFile "%1$s/id_ed25519"
+          IdentitiesOnly yes
           UserKnownHostsFile "%1$s/%%h.host"
           StrictHostKeyChecking yes
           ServerAliveInterval 30

@@ -18,12 +18,17 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** ssh's ProxyCommand: joins standard input and output to a rental, through the coordinator. */
 public final class SshPipe implements WebSocket.Listener {
   private static final int CHUNK_BYTES = 256 * 1024;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final int OTHER_REPLICA = 421;
+  private static final int TRIES_MAX = 40;
 
   private final FileChannel out = new FileOutputStream(FileDescriptor.out).getChannel();
 
@@ -50,28 +55,45 @@ public final class SshPipe implements WebSocket.Listener {
   }
 
   private String run(RentalFile rental) {
-    String base =
-        rental.coordinator().toString().replaceFirst("^http", "ws").replaceFirst("/$", "");
     try {
-      WebSocket socket =
-          HttpClient.newHttpClient()
-              .newWebSocketBuilder()
-              .connectTimeout(CONNECT_TIMEOUT)
-              .header("Authorization", "Bearer " + rental.token())
-              .buildAsync(URI.create(base + rental.route() + "/ssh"), this)
-              .join();
+      WebSocket socket = connect(rental);
       Thread.ofPlatform().daemon().start(() -> send(socket));
       return ended.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof WebSocketHandshakeException refused) {
         return switch (refused.getResponse().statusCode()) {
           case 409 -> "The machine is not reachable, or the rental has ended. See assay rent list.";
+          case OTHER_REPLICA ->
+              "The machine is not connected to a coordinator at this address. Try again.";
           case 503 -> "The relay has too many connections. A rental may have 12.";
           default ->
               "The coordinator answered with HTTP " + refused.getResponse().statusCode() + ".";
         };
       }
       return "The coordinator at " + rental.coordinator() + " is not reachable.";
+    }
+  }
+
+  /** Connects again until the load balancer picks the replica to which the machine reports. */
+  private WebSocket connect(RentalFile rental) {
+    String base =
+        rental.coordinator().toString().replaceFirst("^http", "ws").replaceFirst("/$", "");
+    WebSocket.Builder builder =
+        HttpClient.newHttpClient()
+            .newWebSocketBuilder()
+            .connectTimeout(CONNECT_TIMEOUT)
+            .header("Authorization", "Bearer " + rental.token());
+    for (int tries = 1; ; tries++) {
+      try {
+        return builder.buildAsync(URI.create(base + rental.route() + "/ssh"), this).join();
+      } catch (CompletionException e) {
+        if (tries == TRIES_MAX
+            || !(e.getCause() instanceof WebSocketHandshakeException refused)
+            || refused.getResponse().statusCode() != OTHER_REPLICA) {
+          throw e;
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10L * tries));
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package network.assay.coordinator.client.rental.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import network.assay.coordinator.client.CoordinatorApi;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class RentalStateTest {
 
   private static String inJson(RentalState state) {
     RentalClient.Status status =
-        new RentalClient.Status("", "", "", state, "", "", "", "", 0, 0, "");
+        new RentalClient.Status("", "", "", state, "", "", "", "", 0, 0, "", List.of());
     return CoordinatorApi.JSON.valueToTree(status).path("state").stringValue();
   }
 }

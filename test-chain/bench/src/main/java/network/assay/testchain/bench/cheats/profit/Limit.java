@@ -12,7 +12,9 @@ public enum Limit {
   LAZY_ORACLE(Double.POSITIVE_INFINITY),
   SEALED_REQUEST(1),
   /** Per bond instead of per price. */
-  LESS_PRECISE(1.6);
+  LESS_PRECISE(1.6),
+  /** In minutes of rent. */
+  MINUTES_OF_RENT(5);
 
   private final double gainMax;
 

@@ -1,0 +1,45 @@
+package network.assay.coordinator.app.rentals;
+
+import java.util.Optional;
+import network.assay.contracts.protocol.internal.RentalTerms;
+
+/**
+ * Decides whether a rental is billed, and whether it must end. A rental that is not billed because
+ * of its consumer always ends. No I/O and no clock.
+ *
+ * @param releasedS the time that the released vouchers pay for
+ * @param unanswered whether the device did not open its last tunnel
+ */
+public record RentalMeter(Stop stop, long billedMs, long releasedS, boolean unanswered) {
+  /** How far the vouchers may be behind. The consumer's first ones must arrive in this time. */
+  private static final long UNPAID_MAX_MS = 30_000;
+
+  /** How a consumer has ended its rental. */
+  public enum Stop {
+    NONE,
+    REQUESTED,
+    ON_CHAIN,
+    VOLUME_TAKEN
+  }
+
+  /** Empty while the rental goes on. */
+  public Optional<String> reasonToEnd() {
+    return switch (stop) {
+      case REQUESTED -> Optional.of("Its consumer stopped it.");
+      case ON_CHAIN -> Optional.of("It was stopped on chain.");
+      case VOLUME_TAKEN -> Optional.of("Another rental has taken its volume.");
+      case NONE ->
+          Optional.of("The time that its consumer signed for is used up.")
+              .filter(_ -> (billedMs - UNPAID_MAX_MS) / 1_000 > releasedS);
+    };
+  }
+
+  public boolean bills() {
+    return !unanswered && reasonToEnd().isEmpty();
+  }
+
+  /** The voucher that is due, from 1. */
+  public long minute() {
+    return billedMs / 1_000 / RentalTerms.VOUCHER_S + 1;
+  }
+}

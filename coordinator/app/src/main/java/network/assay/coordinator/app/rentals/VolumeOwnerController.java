@@ -1,0 +1,78 @@
+package network.assay.coordinator.app.rentals;
+
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.app.json.JsonBody;
+import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.coordinator.app.store.Database;
+import network.assay.coordinator.app.store.Rentals;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** What a volume's owner can do beyond restic's own commands. */
+@RestController
+public class VolumeOwnerController {
+  private final Database database;
+  private final Volumes volumes;
+  private final VolumeSpace space;
+
+  public VolumeOwnerController(Database database, Volumes volumes, VolumeSpace space) {
+    this.database = database;
+    this.volumes = volumes;
+    this.space = space;
+  }
+
+  public record VolumeLogin(Address consumer, String token) {
+    Bytes32 volume() {
+      return Rental.volumeId(consumer, RentalTerms.hash(token));
+    }
+  }
+
+  record VolumeView(
+      @Schema(description = "The bytes that the wallet can still store") long freeBytes,
+      @Schema(description = "The ids of the last snapshots, in the order of their arrival")
+          List<String> snapshots) {}
+
+  @Operation(summary = "The free quota and the snapshots of a volume, which need not exist yet")
+  @PostMapping("/v1/volumes/state")
+  VolumeView volumeState(@JsonBody(bytesMax = 1_024) VolumeLogin login) {
+    VolumeRoom room = database.transaction(tx -> space.room(tx, login.consumer(), login.volume()));
+    List<String> ids =
+        volumes.list(login.volume(), "snapshots").stream().map(Volumes.StoredEntry::name).toList();
+    return new VolumeView(
+        Math.max(0, room.ofWallet()),
+        ids.subList(Math.max(0, ids.size() - RentalTerms.BATCH_MAX), ids.size()));
+  }
+
+  @Operation(summary = "Deletes the files that a volume keeps only so that rentals can be undone")
+  @PostMapping("/v1/volumes/prune")
+  VolumeView pruneVolume(@JsonBody(bytesMax = 1_024) VolumeLogin login) {
+    database.run(tx -> VolumeHistory.forget(tx, login.volume()));
+    return volumeState(login);
+  }
+
+  @Operation(summary = "Stops a rental, and returns its volume to the state before it")
+  @PostMapping("/v1/volumes/undo/{id}")
+  VolumeView undoRental(
+      @PathVariable("id") String id, @JsonBody(bytesMax = 1_024) VolumeLogin login) {
+    long jobId = JobIds.metered(Bytes32.fromHex(id), 1);
+    database.run(tx -> {
+      Rentals.Row rental =
+          Rentals.find(tx, jobId)
+              .filter(row -> row.volume().equals(Optional.of(login.volume())))
+              .orElseThrow(() ->
+                  RefusedException.notFound("NO_RENTAL", "That rental did not have this volume."));
+      Rentals.stop(tx, jobId);
+      Rentals.discard(tx, jobId);
+      VolumeHistory.undo(tx, login.volume(), rental.volumeOrder());
+    });
+    return volumeState(login);
+  }
+}

@@ -1,0 +1,53 @@
+package network.assay.coordinator.client.cli.rent;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.util.function.Consumer;
+import network.assay.contracts.protocol.admission.Resource;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.rental.internal.RentalClient;
+import network.assay.coordinator.client.rental.internal.RentalFile;
+import network.assay.coordinator.client.rental.internal.RentalState;
+
+/** Checks a volume before its next rental is paid for. */
+record VolumeChecks(RentalClient client, URI coordinator, String volume, Consumer<String> say) {
+  void before(long diskBytes) throws IOException {
+    for (RentalFile other : client.store().all()) {
+      if (other.volume().equals(volume)
+          && !Files.exists(client.store().receiptFile(other))
+          && other.coordinator().equals(coordinator)) {
+        awaitRelease(other);
+      }
+    }
+    long freeBytes = client.volume(volume).freeBytes().orElse(Long.MAX_VALUE);
+    // A snapshot is stored before the one that it replaces is pruned.
+    if (diskBytes > freeBytes / 2) {
+      say.accept(
+          "Warning: the disk has %s, but only %d MiB of your storage quota are free. The volume is saved only while it changes by less than half of that. 'assay rent volume NAME --prune' frees older snapshots."
+              .formatted(Resource.DISK.format(diskBytes), freeBytes >> 20));
+    }
+  }
+
+  private void awaitRelease(RentalFile other) throws IOException {
+    switch (client.status(other).state()) {
+      case RUNNING ->
+          throw new ConsumerException(
+              "VOLUME_IN_USE",
+              "%s has the volume %s. Stop it first.".formatted(other.name(), volume));
+      case STOPPING -> {
+        say.accept(
+            "Waiting until %1$s has saved the volume. To give that up, run: assay rent stop %1$s --discard"
+                .formatted(other.name()));
+        var _ =
+            client.awaitWhile(
+                other, now -> now.state() == RentalState.STOPPING, RentalCommands.progress(say));
+      }
+      case UNREACHABLE ->
+          say.accept(
+              "Warning: %s is unreachable, and loses the volume with its unsaved changes."
+                  .formatted(other.name()));
+      case STARTING, CLOSING, ENDED -> {}
+    }
+  }
+}

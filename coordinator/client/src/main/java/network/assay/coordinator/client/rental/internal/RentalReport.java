@@ -1,0 +1,89 @@
+package network.assay.coordinator.client.rental.internal;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.client.JobStatus;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Reads the coordinator's answers about a rental. A coordinator of release 0.4.0 lacks some fields.
+ *
+ * @param view empty until the job is open
+ * @param endNote why the device ended the job, if it has
+ */
+record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<String> endNote) {
+  RentalState state() {
+    if (job.settled()) {
+      return RentalState.ENDED;
+    }
+    if (endNote.isPresent() || (is("gone") && !is("holdsVolume"))) {
+      return RentalState.CLOSING;
+    }
+    if (is("gone") || is("stopped")) {
+      return is("gone") || is("attended") ? RentalState.STOPPING : RentalState.CLOSING;
+    }
+    if (is("reachable")) {
+      return RentalState.RUNNING;
+    }
+    return view.hasNonNull("hostKey") ? RentalState.UNREACHABLE : RentalState.STARTING;
+  }
+
+  long endsAtS() {
+    long signedS = view.path("startedAtS").asLong(0) + rental.signedS();
+    return shortfall().isEmpty()
+        ? signedS
+        : Math.min(signedS, view.path("coveredUntilS").asLong(signedS));
+  }
+
+  String note() {
+    if (!is("gone") || text("note").isEmpty()) {
+      return endNote.orElse(job.newest().lastNote());
+    }
+    boolean ranOut = text("note").startsWith(RentalTerms.TIME_OVER) && !shortfall().isEmpty();
+    return "RENTAL_ENDED: "
+        + text("note")
+        + (ranOut ? " It was not topped up: " + shortfall() : "");
+  }
+
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (state().isStopped()) {
+      if (state() != RentalState.STOPPING
+          && !rental.volume().isEmpty()
+          && view.hasNonNull("hostKey")
+          && endNote.isEmpty()
+          && !is("gone")) {
+        warnings.add("Its device has not reported a last snapshot.");
+      }
+      return warnings;
+    }
+    if (rental.unseen() != null) {
+      warnings.add(
+          "It ends within minutes of its start, unless you run: assay rent resume "
+              + rental.name());
+    }
+    if (!shortfall().isEmpty()) {
+      warnings.add(
+          "It ends early, at %s: %s".formatted(Instant.ofEpochSecond(endsAtS()), shortfall()));
+    }
+    if (!text("note").isEmpty()) {
+      warnings.add(text("note"));
+    }
+    return warnings;
+  }
+
+  private String shortfall() {
+    return text("shortfall");
+  }
+
+  private boolean is(String field) {
+    return view.path(field).asBoolean(false);
+  }
+
+  private String text(String field) {
+    return view.path(field).asString("").replaceAll("\\p{Cc}", " ");
+  }
+}

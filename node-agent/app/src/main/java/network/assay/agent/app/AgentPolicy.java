@@ -1,0 +1,32 @@
+package network.assay.agent.app;
+
+import java.util.Optional;
+import network.assay.agent.app.fault.GpuFaults;
+import network.assay.agent.app.job.StakeReserve;
+import network.assay.agent.execute.AcceptancePolicy;
+import network.assay.agent.execute.Drain;
+import network.assay.agent.execute.Ticket;
+
+/** Declines the jobs that an earlier offer still brings, so that they are soon tried elsewhere. */
+record AgentPolicy(
+    AcceptancePolicy others,
+    DrainSwitch drainSwitch,
+    GpuFaults faults,
+    Optional<StakeReserve> reserve)
+    implements AcceptancePolicy {
+  @Override
+  public Optional<String> decline(Ticket ticket) {
+    if (faults.isActive()) {
+      return Optional.of("this device has a GPU fault");
+    }
+    if (drainSwitch.isOn()) {
+      return Optional.of("this agent is being drained");
+    }
+    return others.decline(ticket).or(() -> reserve.flatMap(kept -> kept.decline(ticket)));
+  }
+
+  @Override
+  public Optional<Drain> drain() {
+    return drainSwitch.read();
+  }
+}

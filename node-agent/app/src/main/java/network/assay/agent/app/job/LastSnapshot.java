@@ -1,0 +1,122 @@
+package network.assay.agent.app.job;
+
+import java.time.Duration;
+import java.util.Optional;
+import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.RentalLink;
+import network.assay.agent.execute.container.RentalStorage;
+import network.assay.agent.execute.container.RunId;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Retries an ended rental's last snapshot. The close of its job interrupts that. */
+final class LastSnapshot {
+  private static final Logger LOG = LoggerFactory.getLogger(LastSnapshot.class);
+
+  /** This work is unpaid, so a rental gets this much of it beyond the time that it has paid for. */
+  private static final Duration FREE = Duration.ofMinutes(5);
+
+  private static final Duration ATTEMPT_MAX = Duration.ofMinutes(30);
+  private static final Duration PAUSE = Duration.ofSeconds(3);
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
+  private static final int DONE_TRIES = 20;
+
+  private final RunId run;
+  private final RentalStorage storage;
+  private final RentalLink link;
+  private final String reason;
+  private final Duration earned;
+  private final long startNs = System.nanoTime();
+  private volatile String state = "";
+
+  /**
+   * Does nothing yet.
+   *
+   * @param reason why the machine ended
+   */
+  LastSnapshot(RunId run, RentalStorage storage, RentalLink link, String reason, Duration paid) {
+    this.run = run;
+    this.storage = storage;
+    this.link = link;
+    this.reason = reason;
+    this.earned = FREE.plus(paid);
+  }
+
+  /** Returns the reason of the end, and what became of the volume. */
+  String take(String password) throws InterruptedException {
+    if (storage.isUnsaved(run) && !password.isEmpty()) {
+      state = "The volume is being saved.";
+      Thread reports = Thread.ofVirtual().name("agent-saving-" + run).start(this::keepReporting);
+      try {
+        retry(password);
+      } finally {
+        reports.interrupt();
+        reports.join();
+      }
+    }
+    reportDone();
+    return note();
+  }
+
+  private void retry(String password) throws InterruptedException {
+    for (Duration pause = PAUSE; ; pause = shorter(pause.multipliedBy(2), PAUSE_MAX)) {
+      Optional<RentalLink.Orders> orders = report();
+      boolean overstays = System.nanoTime() - startNs > earned.toNanos() && storage.blocksHost(run);
+      if (overstays || orders.filter(RentalLink.Orders::volumeLost).isPresent()) {
+        state = "The changes since the volume's last snapshot were not saved.";
+        return;
+      }
+      if (orders.isPresent()) {
+        state =
+            storage
+                .save(run, password, orders.get().volume(), shorter(earned, ATTEMPT_MAX))
+                .orElse(RentalTerms.SAVED);
+      }
+      if (!storage.isUnsaved(run)) {
+        return;
+      }
+      Thread.sleep(pause);
+    }
+  }
+
+  private void keepReporting() {
+    try {
+      while (true) {
+        Thread.sleep(PAUSE);
+        Optional<RentalLink.Orders> _ = report();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Optional<RentalLink.Orders> report() {
+    try {
+      return Optional.of(link.saving(note()));
+    } catch (PortException e) {
+      LOG.debug("The saving of {} was not reported: {}", run, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /** The volume's next rental waits for this. */
+  private void reportDone() throws InterruptedException {
+    for (int tries = 0; tries < DONE_TRIES; tries++) {
+      try {
+        link.done(note());
+        return;
+      } catch (PortException _) {
+        Thread.sleep(PAUSE);
+      }
+    }
+  }
+
+  private String note() {
+    return (reason + " " + state).strip();
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+}

@@ -1,0 +1,63 @@
+package network.assay.agent.app.job;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import network.assay.agent.execute.Chain;
+import network.assay.agent.execute.Journal;
+import network.assay.agent.execute.PortException;
+import network.assay.agent.execute.StakeShares;
+import network.assay.agent.execute.Ticket;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.JobIds;
+
+/**
+ * Keeps a part of the stake for renters that pay; see {@link StakeShares}.
+ *
+ * @param terms those of the per-second offer
+ */
+public record StakeReserve(Chain chain, Journal journal, OfferTerms terms, long reserveS) {
+  /**
+   * A wallet counts as paying once its jobs that still lock stake have paid for this long on
+   * average.
+   */
+  private static final long PAYING_S = 600;
+
+  public long offeredS() throws PortException {
+    return Math.clamp(shares().offeredS(), terms.durationMinS(), terms.durationMaxS());
+  }
+
+  public Optional<String> decline(Ticket ticket) {
+    try {
+      boolean admitted =
+          !JobIds.isMetered(ticket.jobId())
+              || shares().admitsUnknown(ticket.offer().durationMaxS())
+              || isPaying(ticket.order().consumer());
+      return admitted
+          ? Optional.empty()
+          : Optional.of("the provider's free stake is reserved for its recent renters");
+    } catch (PortException e) {
+      return Optional.of("the agent cannot read its stake");
+    }
+  }
+
+  private StakeShares shares() throws PortException {
+    BigInteger coveredS = chain.escrowCovered().divide(terms.price());
+    return new StakeShares(
+        coveredS.min(BigInteger.valueOf(Integer.MAX_VALUE)).longValue(),
+        reserveS,
+        terms.concurrentMax());
+  }
+
+  private boolean isPaying(Address consumer) {
+    List<BigInteger> payments =
+        journal.unfinished().stream()
+            .map(Journal.Entry::assignment)
+            .filter(job -> JobIds.isMetered(job.jobId()) && job.order().consumer().equals(consumer))
+            .map(job -> VoucherCollector.paid(journal, job.jobId()).min(job.order().amount()))
+            .toList();
+    BigInteger needed =
+        terms.price().multiply(BigInteger.valueOf(PAYING_S * Math.max(1, payments.size())));
+    return payments.stream().reduce(BigInteger.ZERO, BigInteger::add).compareTo(needed) >= 0;
+  }
+}
