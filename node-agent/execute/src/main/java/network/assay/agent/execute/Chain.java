@@ -56,6 +56,13 @@ public interface Chain {
     return volumeOf(device);
   }
 
+  /**
+   * Stops a metered job on chain if it then stays open for at least this long. A stopped job can
+   * lock no further stake.
+   */
+  default void stopIfOpenFor(Ticket ticket, long seconds)
+      throws PortException, InterruptedException {}
+
   /** The escrow that the provider's free stake can still secure. */
   default BigInteger escrowCovered() throws PortException {
     throw new PortException("This chain reports no stake.");

@@ -321,7 +321,9 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
         });
   }
 
+  /** A rental that has freed its GPUs is billed no more. */
   private Accepted vacate(Attempt attempt) {
+    database.run(tx -> Rentals.report(tx, attempt.jobId(), RentalStage.RENTAL_STAGE_DONE, ""));
     if (database.transaction(tx -> Jobs.vacate(tx, attempt.jobId()))) {
       desk.refresh(Objects.requireNonNull(attempt.device()));
     }

@@ -51,9 +51,15 @@ final class VolumeHistory {
   /**
    * Hides a snapshot that cannot be restored. If that has not helped, or the last rental has no
    * other, it hides all that this rental changed.
+   *
+   * @return false if nothing is left to try; all that was set aside is then visible again
    */
-  static void setAside(Transaction tx, Volumes.Writer by, List<Volumes.StoredEntry> snapshots) {
+  static boolean setAside(Transaction tx, Volumes.Writer by, List<Volumes.StoredEntry> snapshots) {
     Optional<Long> last = lastChange(tx, by.volume(), by.order());
+    if (last.isEmpty() && snapshots.size() == 1) {
+      show(tx, by.volume(), by.order());
+      return false;
+    }
     long ofLast =
         snapshots.stream().filter(each -> last.equals(Optional.of(each.writer()))).count();
     boolean isFirstTry =
@@ -69,6 +75,7 @@ final class VolumeHistory {
       show(tx, by.volume(), last.get());
       hide(tx, by, "writer=?", last.get());
     }
+    return true;
   }
 
   /** Deletes what a rental uploaded, and brings back what it deleted. */

@@ -37,15 +37,14 @@ public class VolumeOwnerController {
 
   record VolumeView(
       @Schema(description = "The bytes that the wallet can still store") long freeBytes,
-      @Schema(description = "The ids of the last snapshots, in the order of their arrival")
+      @Schema(description = "The last snapshots of finished rentals, the oldest first")
           List<String> snapshots) {}
 
   @Operation(summary = "The free quota and the snapshots of a volume, which need not exist yet")
   @PostMapping("/v1/volumes/state")
   VolumeView volumeState(@JsonBody(bytesMax = 1_024) VolumeLogin login) {
     VolumeRoom room = database.transaction(tx -> space.room(tx, login.consumer(), login.volume()));
-    List<String> ids =
-        volumes.list(login.volume(), "snapshots").stream().map(Volumes.StoredEntry::name).toList();
+    List<String> ids = volumes.settledSnapshots(login.volume());
     return new VolumeView(
         Math.max(0, room.ofWallet()),
         ids.subList(Math.max(0, ids.size() - RentalTerms.BATCH_MAX), ids.size()));

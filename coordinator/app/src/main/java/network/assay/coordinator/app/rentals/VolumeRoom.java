@@ -9,7 +9,7 @@ import network.assay.coordinator.app.objects.StoredObjects;
  */
 public record VolumeRoom(StoredObjects.Limits limits, Usage usage, long paidLeft) {
   /** Enough for an empty repository, which a device creates before the first payment. */
-  private static final long UNPAID_BYTES = 1 << 20;
+  static final long UNPAID_BYTES = 1 << 20;
 
   /** Bytes in the store. */
   public record Usage(long all, long allVolumes, long wallet, long walletVolumes) {}

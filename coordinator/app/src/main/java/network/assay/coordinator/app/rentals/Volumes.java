@@ -77,9 +77,10 @@ public final class Volumes {
     byte[] token = new byte[Bytes32.SIZE];
     random.nextBytes(token);
     return database.transaction(tx -> {
-      Optional<Rentals.Row> earlier =
+      Optional<Rental> earlier =
           Rentals.lastOf(tx, volume.get())
-              .filter(row -> row.jobId() != rental.jobId() && holds(tx, row, nowMs));
+              .flatMap(row -> open(tx, row))
+              .filter(other -> other.jobId() != rental.jobId() && other.holdsVolume(nowMs));
       if (earlier.isPresent()) {
         Rentals.stop(tx, earlier.get().jobId());
         return rental;
@@ -92,18 +93,34 @@ public final class Volumes {
     });
   }
 
-  private static boolean holds(Transaction tx, Rentals.Row row, long nowMs) {
+  private static Optional<Rental> open(Transaction tx, Rentals.Row row) {
     return Jobs.attempt(tx, row.jobId())
-            .filter(attempt -> attempt.state() == JobState.RUNNING)
-            .isPresent()
-        && Rental.load(tx, row.jobId()).holdsVolume(nowMs);
+        .filter(attempt -> attempt.state() == JobState.RUNNING)
+        .map(_ -> Rental.load(tx, row.jobId()));
+  }
+
+  /** The snapshots that no device can still delete, in the order of their arrival. */
+  List<String> settledSnapshots(Bytes32 volume) {
+    long writing =
+        database.transaction(tx ->
+            Rentals.lastOf(tx, volume)
+                .flatMap(row -> open(tx, row))
+                .filter(Rental::mayWrite)
+                .map(rental -> rental.row().volumeOrder())
+                .orElse(-1L));
+    return list(volume, "snapshots").stream()
+        .filter(each -> each.writer() != writing)
+        .map(StoredEntry::name)
+        .toList();
   }
 
   /** Sets a damaged snapshot aside if it is the newest, and returns the one that is newest then. */
   Optional<String> skip(Writer writer, String damaged) {
     List<StoredEntry> snapshots = list(writer.volume(), "snapshots");
     if (!snapshots.isEmpty() && snapshots.getLast().name().equals(damaged)) {
-      database.run(tx -> VolumeHistory.setAside(tx, writer, snapshots));
+      if (!database.transaction(tx -> VolumeHistory.setAside(tx, writer, snapshots))) {
+        throw RefusedException.conflict("CANNOT_UNDO", "The volume has no earlier state.");
+      }
     }
     return newestSnapshot(writer.volume());
   }
@@ -139,18 +156,38 @@ public final class Volumes {
     return objects.open(entry.root(), from, length);
   }
 
-  /** Adds a file. One that exists is never replaced. */
+  /** Adds a file. One that exists is never replaced. Only a file that is paid for takes a slot. */
   void add(Writer writer, Name name, long bytes, InputStream body) throws IOException {
+    if (bytes <= VolumeRoom.UNPAID_BYTES) {
+      upload(writer, name, bytes, body);
+      return;
+    }
+    requireRoom(writer, name, bytes, body);
     uploads.take(writer.consumer());
     try {
-      Path file = objects.newUpload();
-      try {
-        store(writer, name, receive(name, writer.consumer(), body, file), file, bytes);
-      } finally {
-        Files.deleteIfExists(file);
-      }
+      upload(writer, name, bytes, body);
     } finally {
       uploads.release(writer.consumer());
+    }
+  }
+
+  /** restic reads a refusal only after it has sent the file. */
+  private void requireRoom(Writer writer, Name name, long bytes, InputStream body)
+      throws IOException {
+    try {
+      database.run(tx -> admit(tx, writer, name, bytes));
+    } catch (RefusedException e) {
+      long _ = copyInTime(body, OutputStream.nullOutputStream());
+      throw e;
+    }
+  }
+
+  private void upload(Writer writer, Name name, long bytes, InputStream body) throws IOException {
+    Path file = objects.newUpload();
+    try {
+      store(writer, name, receive(name, writer.consumer(), body, file), file, bytes);
+    } finally {
+      Files.deleteIfExists(file);
     }
   }
 
@@ -163,6 +200,10 @@ public final class Volumes {
     if (known.map(entry -> !entry.root().equals(claim.root())).orElse(isFurtherKey)) {
       throw RefusedException.forbidden(
           "APPEND_ONLY", "A volume's files and keys cannot be replaced.");
+    }
+    if (known.isEmpty() && !writer.isOwner() && name.kind().equals("keys")) {
+      // An interrupted init has left a key that would not open the coming configuration.
+      database.run(tx -> VolumeHistory.release(tx, name.volume(), "kind=?", "keys"));
     }
     if (known.isEmpty()) {
       objects.keep(claim, file, tx -> admit(tx, writer, name, claim.bytes()));
@@ -184,7 +225,7 @@ public final class Volumes {
   private static Claim receive(Name name, Address consumer, InputStream body, Path file)
       throws IOException {
     MessageDigest sha256 = sha256();
-    long bytes = copyInTime(new DigestInputStream(body, sha256), file);
+    long bytes = copyInTime(new DigestInputStream(body, sha256), Files.newOutputStream(file));
     if (!name.kind().equals("config")
         && !HexFormat.of().formatHex(sha256.digest()).equals(name.name())) {
       throw RefusedException.malformed("OBJECT_ROOT_MISMATCH", "The upload has another SHA-256.");
@@ -195,11 +236,11 @@ public final class Volumes {
         name.holder(), hasher.root(), consumer, Math.max(VolumeSpace.FILE_BYTES_MIN, bytes));
   }
 
-  private static long copyInTime(InputStream body, Path file) throws IOException {
+  private static long copyInTime(InputStream body, OutputStream out) throws IOException {
     long startNs = System.nanoTime();
     long bytes = 0;
     byte[] buffer = new byte[64 << 10];
-    try (OutputStream out = Files.newOutputStream(file)) {
+    try (out) {
       for (int read = body.read(buffer); read >= 0; read = body.read(buffer)) {
         out.write(buffer, 0, read);
         bytes += read;

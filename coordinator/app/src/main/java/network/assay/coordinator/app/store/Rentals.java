@@ -135,7 +135,7 @@ public final class Rentals {
             "UPDATE rentals SET host_key=?, host_key_signature=?, seen_ms=greatest(seen_ms, ?),"
                 + " reachable_ms=reachable_ms"
                 + " + CASE WHEN ? - seen_ms BETWEEN 0 AND ? THEN ? - seen_ms ELSE 0 END"
-                + " WHERE job_id=?",
+                + " WHERE job_id=? AND job_id NOT IN (SELECT job_id FROM attempts a WHERE a.job_id=rentals.job_id AND vacated)",
             hostKey.key(),
             hostKey.signature().toArray(),
             nowMs,

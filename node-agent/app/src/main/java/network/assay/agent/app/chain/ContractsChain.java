@@ -210,6 +210,12 @@ public final class ContractsChain implements Chain {
     return read(escrowCovered);
   }
 
+  @Override
+  public void stopIfOpenFor(Ticket ticket, long seconds)
+      throws PortException, InterruptedException {
+    metered().stopIfOpenFor(ticket.jobId(), readCard(ticket), seconds);
+  }
+
   private Supplier<Long> watchMetered(Address device) {
     return rpc.watch(
         List.of(contracts.deployment().place("RateMarket")),

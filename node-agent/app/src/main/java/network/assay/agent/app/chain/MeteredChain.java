@@ -119,11 +119,25 @@ final class MeteredChain {
     RateFacts job = lastRead(jobId);
     // Only the provider's own key can stop a job. Without it, the job closes at its deadline.
     if (nowS <= job.runUntil() && !job.stopping() && transactions.sendsAs(provider)) {
-      running.remove(jobId);
-      transactions.send("stop/" + JobIds.text(jobId), id -> market.stop(id, jobId, card));
+      stop(jobId, card);
     } else {
       close(jobId, card, nowS);
     }
+  }
+
+  void stopIfOpenFor(long jobId, JobCard card, long seconds)
+      throws PortException, InterruptedException {
+    RateFacts job = lastRead(jobId);
+    if (job.closesAt() - job.runUntil() >= seconds
+        && !job.stopping()
+        && transactions.sendsAs(provider)) {
+      stop(jobId, card);
+    }
+  }
+
+  private void stop(long jobId, JobCard card) throws PortException, InterruptedException {
+    running.remove(jobId);
+    transactions.send("stop/" + JobIds.text(jobId), id -> market.stop(id, jobId, card));
   }
 
   void redeem(Signed<Voucher> signed, JobCard card) throws PortException, InterruptedException {

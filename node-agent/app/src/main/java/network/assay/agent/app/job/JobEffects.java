@@ -258,7 +258,19 @@ final class JobEffects {
     }
     // The last snapshot takes no slot of the worker, so the next job can start meanwhile.
     job.chain().ifPresent(facts -> vouchers.collectLast(facts.provider()));
+    executor.execute(this::stopWhileSaving);
     return rental.save(vouchers.paidTime());
+  }
+
+  /** If this fails, the job is stopped after its last snapshot. */
+  private void stopWhileSaving() {
+    try {
+      ports.chain().stopIfOpenFor(ticket, LastSnapshot.ATTEMPT_MAX.toSeconds());
+    } catch (PortException e) {
+      LOG.warn("Job {} was not stopped: {}", JobIds.text(ticket.jobId()), e.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Live telemetry is a courtesy: the bundle holds every batch again. */

@@ -17,7 +17,7 @@ final class LastSnapshot {
   /** This work is unpaid, so a rental gets this much of it beyond the time that it has paid for. */
   private static final Duration FREE = Duration.ofMinutes(5);
 
-  private static final Duration ATTEMPT_MAX = Duration.ofMinutes(30);
+  static final Duration ATTEMPT_MAX = Duration.ofMinutes(30);
   private static final Duration PAUSE = Duration.ofSeconds(3);
   private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
   private static final int DONE_TRIES = 20;
@@ -73,7 +73,8 @@ final class LastSnapshot {
                 .save(run, password, orders.get().volume(), shorter(earned, ATTEMPT_MAX))
                 .orElse(RentalTerms.SAVED);
       }
-      if (!storage.isUnsaved(run)) {
+      boolean wasUnpaidTry = orders.isPresent() && earned.equals(FREE);
+      if (wasUnpaidTry || !storage.isUnsaved(run)) {
         return;
       }
       Thread.sleep(pause);

@@ -76,7 +76,10 @@ final class RentalAttendant implements AutoCloseable {
     try {
       Optional<Drain> drain = ports.acceptance().drain();
       if (drain.filter(each -> each.isDue(ports.clock().wallMs())).isPresent()) {
-        return end("Its provider ended it for maintenance.");
+        long pauseMs = end("Its provider ended it for maintenance.");
+        // A silent device would lose the volume while its programs save.
+        RentalLink.Orders _ = link.watch(Optional.empty(), "");
+        return pauseMs;
       }
       Optional<Sandbox.Shell> shell = sandbox.shell(run);
       String warning =

@@ -360,9 +360,7 @@ public final class ContainerRuns implements Sandbox {
     try {
       if (Begun.read(folder).isPresent() && StateFiles.read(folder.stopped()).isEmpty()) {
         StateFiles.write(folder.stopped(), reason.name());
-        if (!isGraceful(folder, reason)) {
-          engine.kill(folder);
-        }
+        kill(folder, reason);
       }
       if (engine.disks().isPresent() && !Files.exists(folder.unsaved())) {
         engine.disks().get().cancel(run); // It may still be restoring its volume.
@@ -375,9 +373,18 @@ public final class ContainerRuns implements Sandbox {
     }
   }
 
-  /** A rental's watch lets its programs save first. */
-  private static boolean isGraceful(RunFolder folder, EndReason reason) {
-    return reason == EndReason.ENDED && Files.exists(folder.access());
+  /**
+   * A rental's programs may save first. Its watch sees to that, unless the run is not resumed yet.
+   */
+  private void kill(RunFolder folder, EndReason reason)
+      throws SandboxException, IOException, InterruptedException {
+    if (reason == EndReason.ENDED && Files.exists(folder.access())) {
+      if (busy.contains(folder.run())) {
+        return;
+      }
+      Termination.request(engine.pid(folder).orElse(0));
+    }
+    engine.kill(folder);
   }
 
   @Override

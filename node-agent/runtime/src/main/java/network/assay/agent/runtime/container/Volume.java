@@ -62,7 +62,13 @@ final class Volume {
       Optional<String> failure = failure(answer);
       StateFiles.write(folder.snapshots(), failure.orElse(RentalTerms.SAVED));
       if (restic.access().prunable() && failure.isEmpty()) {
-        prune("forget", tag(), "--keep-last=" + kept, "--prune");
+        // The next rental waits for the last snapshot, so that one repacks nothing.
+        prune(
+            "forget",
+            tag(),
+            "--keep-last=" + kept,
+            "--prune",
+            kept == 1 ? "--max-repack-size=1" : "--max-unused=5%");
       } else if (restic.access().prunable() && lacksRoom(answer)) {
         makeRoom();
       }

@@ -34,6 +34,12 @@ record VolumeRestore(Restic restic, long diskBytes) {
     String snapshot = restic.access().snapshot();
     for (int fallbacks = 0; !snapshot.isEmpty(); fallbacks++) {
       Commands.Answer answer = restore(snapshot);
+      // A proxy's passing 404 looks like a missing file, so damage must show twice.
+      boolean triedTwice = isDamage(answer) && restic.run("cat", "config", "--no-lock").ok();
+      if (triedTwice) {
+        clear();
+        answer = restore(snapshot);
+      }
       if (answer.ok()) {
         return Optional.empty();
       }
@@ -44,12 +50,24 @@ record VolumeRestore(Restic restic, long diskBytes) {
       }
       if (fallbacks == FALLBACKS_MAX
           || !restic.access().prunable()
-          || !DAMAGE.matcher(answer.err()).find()) {
+          || !triedTwice
+          || !isDamage(answer)) {
         return Optional.of("The volume cannot be restored: " + restic.cause(answer));
       }
       snapshot = fallBack(snapshot);
     }
     return create();
+  }
+
+  private static boolean isDamage(Commands.Answer answer) {
+    return !answer.ok()
+        && DAMAGE.matcher(answer.err()).find()
+        && !answer.err().contains("open config file");
+  }
+
+  private void clear() throws IOException {
+    StateFiles.removeAll(restic.folder().volumes());
+    Disk.share(restic.folder().volumes(), PodmanSetup.OWNER);
   }
 
   /** An earlier rental may have created it, and ended before its first snapshot. */
@@ -72,8 +90,7 @@ record VolumeRestore(Restic restic, long diskBytes) {
   /** Has the store set the damaged uploads aside, and returns the snapshot that is newest then. */
   private String fallBack(String damaged)
       throws SandboxException, IOException, InterruptedException {
-    StateFiles.removeAll(restic.folder().volumes());
-    Disk.share(restic.folder().volumes(), PodmanSetup.OWNER);
+    clear();
     String login =
         Base64.getEncoder().encodeToString(("rental:" + restic.access().token()).getBytes(UTF_8));
     HttpRequest request =

@@ -154,10 +154,9 @@ final class ContainerMarket implements AutoCloseable {
             }
           }
         };
-    String name =
-        assay(dying, "rent --max-price=1/h", words)
-            .notes()
-            .replaceFirst("(?s).*Ordered (\\S+).*", "$1");
+    String notes = assay(dying, "rent --max-price=1/h", words).notes();
+    assertThat(notes).contains("Ordered ");
+    String name = notes.replaceFirst("(?s).*Ordered (\\S+).*", "$1");
     return new Machine(
         name,
         folder.resolve("my orders/rentals/ssh_config").toString(),

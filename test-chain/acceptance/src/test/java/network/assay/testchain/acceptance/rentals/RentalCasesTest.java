@@ -78,6 +78,7 @@ class RentalCasesTest {
         Map.of("objects", Map.of("consumerBytesMax", QUOTA_BYTES)));
     market.devnet.startRoles(true);
     market.awaitRentals(1);
+    market.stop(rent()); // It waits for the agent's key, and loads the image.
   }
 
   @AfterAll
@@ -116,7 +117,7 @@ class RentalCasesTest {
   }
 
   private static ConditionFactory soon() {
-    return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500));
+    return await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(500));
   }
 
   @Test
@@ -259,7 +260,7 @@ class RentalCasesTest {
             () -> market.assay("rent --json --max-price=1/h", terms("--volume=full")),
             Thread::startVirtualThread);
 
-    market.assay("rent volume old --undo", first.name()).succeeded();
+    market.assay("rent volume old", "--undo", first.name()).succeeded();
 
     assertThat(third.get().notes())
         .contains("Waiting until " + second.name(), "of your storage quota are free");
@@ -301,7 +302,7 @@ class RentalCasesTest {
     market.stop(third);
     market.assay("rent volume junk --prune").succeeded();
     assertThat(market.restic("junk", "dump latest /workspace/f")).isEqualTo("good\n");
-    assertThat(market.assay("rent volume junk --undo", third.name()).notes())
+    assertThat(market.assay("rent volume junk", "--undo", third.name()).notes())
         .contains("none from before a prune");
   }
 

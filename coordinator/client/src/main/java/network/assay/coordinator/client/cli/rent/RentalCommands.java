@@ -231,6 +231,10 @@ final class RentalCommands {
         RentalFile rental = client.store().find(name);
         client.stop(rental, discards);
         err.println("Billing has stopped. Waiting for the device to end the rental.");
+        if (!discards && !rental.volume().isEmpty()) {
+          err.println(
+              "It retries a failed last snapshot even if you leave. Add --discard to give that up.");
+        }
         RentalClient.Status status =
             client.awaitWhile(
                 rental,

@@ -3,6 +3,7 @@ package network.assay.coordinator.client.cli.rent;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.coordinator.client.ConsumerException;
@@ -30,7 +31,7 @@ record VolumeChecks(RentalClient client, URI coordinator, String volume, Consume
   }
 
   private void awaitRelease(RentalFile other) throws IOException {
-    switch (client.status(other).state()) {
+    switch (awaitAnswer(other).state()) {
       case RUNNING ->
           throw new ConsumerException(
               "VOLUME_IN_USE",
@@ -43,11 +44,26 @@ record VolumeChecks(RentalClient client, URI coordinator, String volume, Consume
             client.awaitWhile(
                 other, now -> now.state() == RentalState.STOPPING, RentalCommands.progress(say));
       }
-      case UNREACHABLE ->
-          say.accept(
-              "Warning: %s is unreachable, and loses the volume with its unsaved changes."
-                  .formatted(other.name()));
-      case STARTING, CLOSING, ENDED -> {}
+      case STARTING, UNREACHABLE, CLOSING, ENDED -> {}
     }
+  }
+
+  /** Its agent may only be restarting. */
+  private RentalClient.Status awaitAnswer(RentalFile other) throws IOException {
+    long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    return client.awaitWhile(
+        other,
+        now -> isSilent(now) && System.nanoTime() - endNs < 0,
+        _ ->
+            say.accept(
+                "%s does not answer. In a minute, it loses the volume with its unsaved changes."
+                    .formatted(other.name())));
+  }
+
+  private static boolean isSilent(RentalClient.Status status) {
+    return status.state() == RentalState.UNREACHABLE
+        || (status.state() == RentalState.CLOSING
+            && !status.warnings().isEmpty()
+            && !status.hasReason());
   }
 }

@@ -77,6 +77,11 @@ public final class RentalClient implements AutoCloseable {
       return state == RentalState.ENDED;
     }
 
+    /** Whether its device has said why it ended. */
+    public boolean hasReason() {
+      return note.contains("RENTAL_ENDED: ");
+    }
+
     /** Whether its machine is gone, or about to go. */
     public boolean isStopped() {
       return state.isStopped();

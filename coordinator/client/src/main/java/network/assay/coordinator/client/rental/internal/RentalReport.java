@@ -49,17 +49,12 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
   }
 
   List<String> warnings() {
-    List<String> warnings = new ArrayList<>();
     if (state().isStopped()) {
-      if (state() != RentalState.STOPPING
-          && !rental.volume().isEmpty()
-          && view.hasNonNull("hostKey")
-          && endNote.isEmpty()
-          && !is("gone")) {
-        warnings.add("Its device has not reported a last snapshot.");
-      }
-      return warnings;
+      return mayHaveLostChanges()
+          ? List.of("Its device has not reported a last snapshot.")
+          : List.of();
     }
+    List<String> warnings = new ArrayList<>();
     if (rental.unseen() != null) {
       warnings.add(
           "It ends within minutes of its start, unless you run: assay rent resume "
@@ -73,6 +68,18 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
       warnings.add(text("note"));
     }
     return warnings;
+  }
+
+  /** An agent of release 0.4.0 mentions only a failure, in its note. */
+  private boolean mayHaveLostChanges() {
+    if (state() == RentalState.STOPPING
+        || rental.volume().isEmpty()
+        || !view.hasNonNull("hostKey")) {
+      return false;
+    }
+    return is("gone") && !text("note").isEmpty()
+        ? !text("note").endsWith(RentalTerms.SAVED)
+        : endNote.isEmpty();
   }
 
   private String shortfall() {

@@ -1,7 +1,7 @@
 package network.assay.coordinator.client.rental.internal;
 
 import java.io.IOException;
-import java.util.Optional;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -11,6 +11,10 @@ import network.assay.coordinator.client.ConsumerException;
 public final class RentalStart {
   private static final int LOGINS_MAX = 4;
 
+  /** Long enough for an agent to restart. That time is not billed. */
+  private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+
+  private long answeredNs = System.nanoTime();
   private final RentalClient client;
   private RentalFile rental;
   private boolean deposited;
@@ -41,8 +45,10 @@ public final class RentalStart {
         client.payments().deposit(rental.lasting(rental.signedS()), 0);
         deposited = true;
       }
-      if (status.state() == RentalState.UNREACHABLE) {
-        return afterFailure(new FirstLogin(Optional.empty(), "the machine does not answer"));
+      if (status.state() != RentalState.UNREACHABLE) {
+        answeredNs = System.nanoTime();
+      } else if (System.nanoTime() - answeredNs > SILENCE_MAX.toNanos()) {
+        throw rejected("Its machine does not answer.");
       }
       return status.state() == RentalState.RUNNING ? inspect(ordered) : status;
     } catch (ConsumerException e) {
@@ -70,9 +76,9 @@ public final class RentalStart {
 
   /** A device needs some seconds to report that the rental's command has ended. */
   private RentalClient.Status afterFailure(FirstLogin login) throws IOException {
-    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(2L * failedLogins));
+    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(4L * failedLogins));
     RentalClient.Status status = client.status(rental);
-    if (++failedLogins >= LOGINS_MAX && !status.isStopped()) {
+    if (++failedLogins >= LOGINS_MAX && status.state() == RentalState.RUNNING) {
       throw rejected("No login worked (%s). The image needs /bin/sh.".formatted(login.output()));
     }
     return status;

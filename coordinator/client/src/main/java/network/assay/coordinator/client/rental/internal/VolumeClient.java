@@ -39,7 +39,7 @@ public record VolumeClient(
     JsonNode _ = post("undo/" + rental.orderHash());
   }
 
-  /** Deletes all but the snapshot that the next rental would get, if the volume is intact. */
+  /** Deletes all but the newest snapshot of finished rentals, if the volume is intact. */
   public void prune(Consumer<String> progress) throws IOException, InterruptedException {
     List<String> snapshots =
         post("state")
