@@ -7,6 +7,7 @@ import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Secp256k1;
 import network.assay.coordinator.app.agents.AssignmentHub;
+import network.assay.coordinator.app.agents.ReplicaAgents;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.chain.JournalledSender;
 import network.assay.coordinator.app.offers.OfferService;
@@ -65,13 +66,14 @@ class OrderConfiguration {
   }
 
   @Bean
-  Placer placer(OfferService offers, AssignmentHub hub) {
-    return new Placer(database, chain, offers, clockMs, hub);
+  Placer placer(OfferService offers, AssignmentHub hub, ChangeNotifier notifier) {
+    return new Placer(database, chain, offers, clockMs, new ReplicaAgents(hub, notifier));
   }
 
   @Bean
-  AcceptRequests acceptRequests(AssignmentHub hub, Placer placer) {
-    return new AcceptRequests(hub, database, placer, AcceptRequests.SILENCE);
+  AcceptRequests acceptRequests(AssignmentHub hub, ChangeNotifier notifier, Placer placer) {
+    return new AcceptRequests(
+        new ReplicaAgents(hub, notifier), database, placer, AcceptRequests.SILENCE);
   }
 
   @Bean

@@ -31,6 +31,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the agent's OpenAPI document from its controller and response records. */
@@ -83,6 +84,15 @@ class OpenApiTest {
     operation.put("summary", method.getAnnotation(Operation.class).summary());
     for (Parameter parameter : method.getParameters()) {
       ObjectNode header = operation.withArray("/parameters").addObject();
+      RequestParam query = parameter.getAnnotation(RequestParam.class);
+      if (query != null) {
+        header
+            .put("name", query.name())
+            .put("in", "query")
+            .putObject("schema")
+            .put("type", "integer");
+        continue;
+      }
       header.put("name", parameter.getAnnotation(RequestHeader.class).name());
       header
           .put("in", "header")

@@ -1,7 +1,9 @@
 package network.assay.coordinator.app.agents;
 
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.offers.OfferService;
@@ -20,6 +22,7 @@ public final class Deliveries {
   private final Set<Address> changed = ConcurrentHashMap.newKeySet();
   private final Set<Address> offers = ConcurrentHashMap.newKeySet();
   private final Set<Bytes32> quotes = ConcurrentHashMap.newKeySet();
+  private final Queue<Long> asked = new ConcurrentLinkedQueue<>();
   private volatile boolean all = true;
   private volatile boolean missed;
   private long sweptAtNanos;
@@ -31,6 +34,9 @@ public final class Deliveries {
 
   /** One round. */
   public void step() {
+    for (Long jobId = asked.poll(); jobId != null; jobId = asked.poll()) {
+      hub.ask(jobId);
+    }
     if (missed) {
       missed = false;
       desk.load();
@@ -65,6 +71,7 @@ public final class Deliveries {
               changed.add(Address.fromHex(id));
             }
           }
+          case ReplicaAgents.TOPIC -> asked.add(Long.valueOf(id));
           case "offer" -> offers.add(Address.fromHex("0x" + id));
           case "quote" -> {
             if (id.isEmpty()) {

@@ -21,4 +21,9 @@ public interface Agents {
 
   /** Asks the agent of the attempt's device; an agent that does not answer costs a moment only. */
   void ask(long jobId);
+
+  /** Whether the agent of a metered job can be asked, if only through another replica. */
+  default boolean reachesMetered(Address device) {
+    return isConnected(device);
+  }
 }

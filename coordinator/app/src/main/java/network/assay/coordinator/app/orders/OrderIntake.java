@@ -337,10 +337,10 @@ public final class OrderIntake {
 
   /** How long the device that offered may take to send its Accept. */
   public static Duration acceptWait(Agents agents, Offer offer) {
-    if (!agents.isConnected(offer.device())) {
-      return Duration.ZERO;
+    if (offer.unit() == Offer.FIXED) {
+      return agents.isConnected(offer.device()) ? ACCEPT_WAIT : Duration.ZERO;
     }
-    return offer.unit() == Offer.FIXED ? ACCEPT_WAIT : METERED_ACCEPT_WAIT;
+    return agents.reachesMetered(offer.device()) ? METERED_ACCEPT_WAIT : Duration.ZERO;
   }
 
   private boolean store(Job job, Submission s, Standing offer, Call call) {

@@ -117,10 +117,16 @@ public final class AcceptRequests implements Agents {
   }
 
   @Override
+  public boolean reachesMetered(Address device) {
+    return agents.reachesMetered(device);
+  }
+
+  @Override
   public void ask(long jobId) {
     Address device =
         database.transaction(tx -> Jobs.attempt(tx, jobId)).map(Attempt::device).orElse(null);
-    if (device == null || !agents.isConnected(device)) {
+    if (device == null
+        || !(JobIds.isMetered(jobId) ? reachesMetered(device) : isConnected(device))) {
       return; // its OPEN does not wait either
     }
     Round round = new Round(device);
