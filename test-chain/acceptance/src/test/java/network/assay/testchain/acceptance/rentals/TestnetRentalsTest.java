@@ -52,7 +52,7 @@ class TestnetRentalsTest {
   /** Half of the checkpoints come after the crashes. */
   private static final String TRAINING =
       """
-      nohup sh -c 'for n in $(seq 30); do
+      sh -c 'for n in $(seq 30); do
         head -c %d /dev/urandom >/tmp/part; cp /tmp/part checkpoint; echo $n >step; sleep 3
         while [ $n = 15 ] && [ ! -e go ]; do sleep 1; done
       done' >/dev/null 2>&1 &
