@@ -53,7 +53,7 @@ class TestnetRentalsTest {
   private static final String TRAINING =
       """
       sh -c 'for n in $(seq 30); do
-        head -c %d /dev/urandom >/tmp/part; cp /tmp/part checkpoint; echo $n >step; sleep 3
+        head -c %d /dev/urandom >checkpoint; echo $n >step; sleep 3
         while [ $n = 15 ] && [ ! -e go ]; do sleep 1; done
       done' >/dev/null 2>&1 &
       """
