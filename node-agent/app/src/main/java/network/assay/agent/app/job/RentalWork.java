@@ -28,6 +28,9 @@ import network.assay.contracts.protocol.internal.RentalTerms;
 
 /** A rented machine. It has no result: vouchers pay for it, and the agent stops it on chain. */
 final class RentalWork extends ContainerWork {
+  /** The exit code after SIGKILL. */
+  private static final int KILLED = 137;
+
   private final Ticket ticket;
   private final Ports ports;
   private final RunId run;
@@ -122,18 +125,23 @@ final class RentalWork extends ContainerWork {
   private String reason(ContainerOutcome outcome) {
     String given = Objects.requireNonNull(ordered.get());
     if (!given.isEmpty()) {
-      return given;
+      return given + answer(outcome);
     }
     if (outcome.exitCode().isEmpty()) {
       return "It did not start: " + outcome.detail().replaceFirst("\\.$", "") + ".";
     }
     int code = outcome.exitCode().getAsInt();
     return switch (outcome.reason()) {
-      case ENDED -> RentalTerms.TIME_OVER;
+      case ENDED -> RentalTerms.TIME_OVER + answer(outcome);
       case KILLED ->
           "Its command was killed (exit code %d), perhaps by a reboot of its host.".formatted(code);
-      default -> RentalTerms.exited(code);
+      default -> RentalTerms.exited(code) + (code == 0 ? "" : " See assay job logs.");
     };
+  }
+
+  private static String answer(ContainerOutcome outcome) {
+    int code = outcome.exitCode().orElse(KILLED);
+    return code == KILLED ? "" : " Its command answered SIGTERM with the exit code " + code + ".";
   }
 
   private WorkOutcome ended(String reason) {

@@ -86,6 +86,9 @@ final class RunResults {
       boolean diskFull)
       throws IOException {
     Optional<EndReason> stopped = StateFiles.read(folder.stopped()).map(EndReason::valueOf);
+    if (stopped.isPresent() && spec.options().has(ContainerFeature.RENTAL)) {
+      return stopped.get(); // Its command may have answered SIGTERM with any exit code.
+    }
     boolean failed = ended.exitCode() != 0 || stopped.isPresent();
     EndReason reason =
         new EndFacts(ended.exitCode(), stopped, ended.counters(), logFlood, failed && diskFull)

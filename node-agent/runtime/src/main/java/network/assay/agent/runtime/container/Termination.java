@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import network.assay.agent.runtime.cgroup.CgroupCounters;
@@ -66,11 +67,22 @@ final class Termination {
     }
   }
 
-  /** Signals the processes of a container and its services, and waits up to {@link #GRACE}. */
+  /**
+   * Signals the processes of a container and its services. The end of the rental's own command
+   * kills all others, so its session comes last.
+   */
   static void request(long firstPid) throws InterruptedException {
+    Predicate<Status> ofCommand = status -> status.field("NSsid").startsWith(firstPid + "\t");
+    request(firstPid, ofCommand.negate());
+    request(firstPid, ofCommand);
+  }
+
+  private static void request(long firstPid, Predicate<Status> which) throws InterruptedException {
     long endNs = System.nanoTime() + GRACE.toNanos();
     List<ProcessHandle> saving =
-        processes(firstPid).stream().filter(process -> Status.of(process).maySave()).toList();
+        processes(firstPid).stream()
+            .filter(process -> which.and(Status::maySave).test(Status.of(process)))
+            .toList();
     saving.forEach(ProcessHandle::destroy);
     while (System.nanoTime() - endNs < 0
         && saving.stream()

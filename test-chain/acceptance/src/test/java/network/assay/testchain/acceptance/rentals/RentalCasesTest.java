@@ -164,7 +164,7 @@ class RentalCasesTest {
     soon().untilAsserted(() -> assertThat(first.ssh("cat f")).isEqualTo("1\n"));
     assertThat(market.stop(first)).contains("The volume is saved.");
     soon().untilAsserted(() -> assertThat(stored).isEmptyDirectory());
-    var second = rent("--volume=v");
+    var second = rent("--volume=v", "--", "sh", "-c", Files.readString(TRAP));
     assertThat(second.ssh("cat f on-term; stat -c %s s; rm s")).isEqualTo("1\nsaved\n1073741824\n");
     second.ssh(
         "tmux new -d 'trap \"sleep 2; echo saving; echo late >f; exit\" TERM; touch up; sleep 999 & wait'; until [ -e up ]; do sleep 0.1; done");
@@ -187,7 +187,7 @@ class RentalCasesTest {
     market.wallet = "poor";
     Address wallet = market.devnet.layout().key("poor").address();
     send(id -> market.devnet.contracts().money().faucet(id, wallet, BigInteger.valueOf(6_000)));
-    var machine = rent("--time=35s");
+    var machine = rent("--time=35s", "--", "sh", "-c", "trap 'exit 0' TERM; sleep 999 & wait");
     long firstEndS = machine.rented().path("endsAtS").asLong();
     market.assay("rent extend --time=20s", machine.name()).succeeded();
 
@@ -198,7 +198,7 @@ class RentalCasesTest {
     assertThat(extended.path("warnings").toString())
         .contains("It ends early", "the wallet " + wallet);
     assertThat(market.awaitState(machine, "CLOSING|ENDED"))
-        .contains("Its paid time is over. It was not topped up: the wallet");
+        .contains("Its paid time is over.", "the exit code 0", "It was not topped up: the wallet");
     assertThat(market.devnet.contracts().metered().job(jobId(machine)).runUntil())
         .isGreaterThan(firstEndS + 10);
   }

@@ -39,6 +39,12 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
   }
 
   String note() {
+    if (state() == RentalState.UNREACHABLE) {
+      return "AWAY Its device does not answer. This time is not billed.";
+    }
+    if (state() == RentalState.STOPPING && !is("gone")) {
+      return "EXECUTING Its programs are ending.";
+    }
     if (!is("gone") || text("note").isEmpty()) {
       return endNote.orElse(job.newest().lastNote());
     }

@@ -36,7 +36,7 @@ public final class RentalStrategies {
 
   private record Course(long ranS, long paidS) {
     long unpaidS() {
-      return Math.max(0, ranS + RentalTerms.GRACE_S - paidS);
+      return Math.max(0, ranS + 2L * RentalTerms.GRACE_S - paidS);
     }
   }
 
