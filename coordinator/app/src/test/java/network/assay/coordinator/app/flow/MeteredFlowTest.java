@@ -295,6 +295,9 @@ class MeteredFlowTest {
     assertThat(chain.executed).isEmpty();
     assertThat(asked).containsExactly(taken.jobId(), taken.jobId());
     assertThat(attempt(taken.jobId()).device()).isEqualTo(TestParties.key(2).address());
+    database.run(tx ->
+        assertThat(tx.sql("SELECT text FROM notes").query(String.class).list())
+            .contains("OPEN refused: the device did not answer in time"));
   }
 
   private long running() {

@@ -137,6 +137,7 @@ class OrdinaryContainersTest {
                 busybox ping -c 1 -W 1 10.9.9.9 && echo ping >>reached
                 busybox ip route del default && echo routes >>reached
                 wget -qO large http://repo.test:8080/large; wc -c <large >size; rm large
+                for i in $(seq 40); do sleep 3 | nc repo.test 8080 2>/dev/null & done; sleep 2
                 """
                     .formatted(String.join(":8080 ", closed)),
                 "--network=open")
@@ -145,7 +146,11 @@ class OrdinaryContainersTest {
     assertThat(ran.result().resolve("reached")).hasContent("repo.test:8080");
     assertThat(ran.result().resolve("size")).hasContent("4194304");
     assertThat(ran.notes())
-        .contains("private address", "Outgoing mail", "slowed to the provider's limit");
+        .contains(
+            "private address",
+            "Outgoing mail",
+            "slowed to the provider's limit",
+            "Connections beyond the provider's limit of 32");
   }
 
   @Test

@@ -80,7 +80,16 @@ final class StandInInternet implements AutoCloseable {
   /** The section {@code openNetwork} of a provider whose traffic leaves from here. */
   Map<String, Object> openNetwork(long bytesPerS) {
     return Map.of(
-        "namespace", "/run/netns/" + host, "dns", List.of(PUBLIC), "bytesPerS", bytesPerS);
+        "namespace",
+        "/run/netns/" + host,
+        "dns",
+        List.of(PUBLIC),
+        "bytesPerS",
+        bytesPerS,
+        "connectionsMax",
+        32,
+        "sentBytesPerHour",
+        16 << 20);
   }
 
   @Override

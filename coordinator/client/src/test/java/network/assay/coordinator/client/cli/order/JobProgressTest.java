@@ -64,4 +64,11 @@ class JobProgressTest {
     assertThat(JobProgress.rentalNote("MATCHED matched with 0x5d at 100"))
         .isEqualTo("matched with 0x5d for $0.36 an hour");
   }
+
+  @Test
+  void progressHasNoInternalWords() {
+    assertThat(JobProgress.rentalNote("RateJobOpened")).isEqualTo("the device has the order");
+    assertThat(JobProgress.rentalNote("JobAssigned")).isEmpty();
+    assertThat(JobProgress.rentalNote("DECLINED WOULD_REVERT: OrderConsumed(7)")).isEmpty();
+  }
 }
