@@ -36,7 +36,9 @@ public enum ContainerFeature {
   /** The container may connect to public addresses. */
   OPEN_NETWORK,
   /** A machine with a shell, which runs until its consumer stops it or its escrow runs out. */
-  RENTAL;
+  RENTAL,
+  /** The setup has options for its services, such as health checks, users and restart policies. */
+  SERVICE_OPTIONS;
 
   /** Whether only some providers offer it. Replicas, programs and attested jobs never use it. */
   public boolean isOptIn() {

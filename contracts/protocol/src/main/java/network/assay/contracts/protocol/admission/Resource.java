@@ -32,7 +32,10 @@ public enum Resource {
   FULL_RESULT("fullResult", "a rotating log and results of any number of files"),
   WRITABLE_ROOT("writableRoot", "a writable root (--root, volumes, several services)"),
   OPEN_NETWORK("openNetwork", "outgoing traffic (--network open)"),
-  RENTAL("rental", "rentals");
+  RENTAL("rental", "rentals"),
+  SERVICE_OPTIONS(
+      "serviceOptions",
+      "Compose's options for services (health checks, users, restarts, sealed variables)");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -75,7 +78,8 @@ public enum Resource {
       case TIME -> thousandths(amount) + " s";
       case PASSAGE -> amount + " characters";
       case GPUS, PROCESSES, FILES, PORTS, TRUST, UNITS -> Long.toString(amount);
-      case FULL_RESULT, WRITABLE_ROOT, OPEN_NETWORK, RENTAL -> amount > 0 ? "yes" : "no";
+      case FULL_RESULT, WRITABLE_ROOT, OPEN_NETWORK, RENTAL, SERVICE_OPTIONS ->
+          amount > 0 ? "yes" : "no";
     };
   }
 

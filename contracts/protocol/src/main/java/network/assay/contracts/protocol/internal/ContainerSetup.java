@@ -1,8 +1,14 @@
 package network.assay.contracts.protocol.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.FilePackage;
@@ -21,6 +27,8 @@ import tools.jackson.databind.json.JsonMapper;
  * @param sshKeys the public keys that may log in to a rental
  * @param volumeKey the password of a rental's snapshots; empty without a volume
  * @param snapshotS the interval of those snapshots
+ * @param options by the name of a service, the job's own included. They need the feature {@code
+ *     service-options}.
  */
 public record ContainerSetup(
     String name,
@@ -28,7 +36,9 @@ public record ContainerSetup(
     List<Service> services,
     List<String> sshKeys,
     String volumeKey,
-    int snapshotS) {
+    int snapshotS,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        Map<String, ServiceOptions> options) {
   public static final String PATH = ".assay-setup.json";
   public static final int SERVICES_MAX = 15;
   public static final int MOUNTS_MAX = 32;
@@ -106,6 +116,7 @@ public record ContainerSetup(
     mounts = List.copyOf(mounts);
     services = List.copyOf(services);
     sshKeys = List.copyOf(sshKeys);
+    options = Collections.unmodifiableMap(new TreeMap<>(Map.copyOf(options)));
     require(NAME.matcher(name).matches(), "a service's name of letters, digits and . _ -", name);
     require(mounts.size() <= MOUNTS_MAX, "at most " + MOUNTS_MAX + " mounts", mounts.size());
     require(
@@ -121,6 +132,21 @@ public record ContainerSetup(
         volumeKey.isEmpty() || snapshotS >= SNAPSHOT_MIN_S,
         "a snapshot interval of at least " + SNAPSHOT_MIN_S + " s",
         snapshotS);
+  }
+
+  /** Without options. */
+  public ContainerSetup(
+      String name,
+      List<Mount> mounts,
+      List<Service> services,
+      List<String> sshKeys,
+      String volumeKey,
+      int snapshotS) {
+    this(name, mounts, services, sshKeys, volumeKey, snapshotS, Map.of());
+  }
+
+  public ServiceOptions optionsOf(String service) {
+    return options.getOrDefault(service, ServiceOptions.NONE);
   }
 
   /** The setup in an untrusted input, or {@link #NONE}. */
@@ -149,7 +175,8 @@ public record ContainerSetup(
   }
 
   public ContainerSetup with(List<Mount> otherMounts, List<Service> otherServices) {
-    return new ContainerSetup(name, otherMounts, otherServices, sshKeys, volumeKey, snapshotS);
+    return new ContainerSetup(
+        name, otherMounts, otherServices, sshKeys, volumeKey, snapshotS, options);
   }
 
   /** The mounts of all containers. */
