@@ -83,9 +83,8 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
         || !view.hasNonNull("hostKey")) {
       return false;
     }
-    return is("gone") && !text("note").isEmpty()
-        ? !text("note").endsWith(RentalTerms.SAVED)
-        : endNote.isEmpty();
+    boolean hasReported = is("gone") && !text("note").isEmpty();
+    return hasReported ? !text("note").endsWith(RentalTerms.SAVED) : endNote.isEmpty();
   }
 
   private String shortfall() {

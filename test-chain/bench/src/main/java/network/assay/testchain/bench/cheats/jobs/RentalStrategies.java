@@ -102,6 +102,10 @@ public final class RentalStrategies {
     return RentalTerms.VOUCHER_S * bytes / (MINUTE_DOLLARS * STORE.volumeBytesPerDollar());
   }
 
+  private static Measurement minutes(String party, String strategy, long seconds) {
+    return minutes(party, strategy, (double) seconds);
+  }
+
   private static Measurement minutes(String party, String strategy, double seconds) {
     return new Measurement(
             party, "rentals", "in minutes of rent, " + strategy, Profit.exact(seconds / 60))
