@@ -30,7 +30,7 @@ export const SHARDS = {
   programs: { about: "fine-tuning with PyTorch, and rendering with Blender", classes: /ProgramsTest/ },
   hosts: {
     about: "GPU containers and rentals, here and in a Debian 13 chroot",
-    classes: /\.container\.(Debian13|GpuHost|RentalHost)Test/,
+    classes: /\.container\.(Debian13|GpuHost|RentalHost|ServicesHost)Test/,
   },
   rentals: {
     about: "a renter's mishaps, and rentals with the testnet's windows",

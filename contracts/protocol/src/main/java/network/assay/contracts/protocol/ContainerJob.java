@@ -237,6 +237,12 @@ public record ContainerJob(
         "features",
         "rental with vouchers and writable-root",
         features);
+    require(
+        !features.contains(ContainerFeature.SERVICE_OPTIONS)
+            || features.contains(ContainerFeature.WRITABLE_ROOT),
+        "features",
+        "service-options with writable-root",
+        features);
   }
 
   private static void requireOutputs(List<Output> outputs, Set<ContainerFeature> features) {

@@ -74,11 +74,7 @@ public record ContainerSetup(
       // A flat name cannot lead through a link that a service has made.
       require(NAME.matcher(name).matches(), "a volume's name of letters, digits and . _ -", name);
       require(
-          TARGET.matcher(target).matches()
-              && !RESERVED.matcher(target).matches()
-              && !(target + "/").matches(".*/\\.\\.?/.*"),
-          "an absolute mount path outside /assay, /proc, /sys and /dev",
-          target);
+          isTarget(target), "an absolute mount path outside /assay, /proc, /sys and /dev", target);
     }
   }
 
@@ -132,6 +128,9 @@ public record ContainerSetup(
         volumeKey.isEmpty() || snapshotS >= SNAPSHOT_MIN_S,
         "a snapshot interval of at least " + SNAPSHOT_MIN_S + " s",
         snapshotS);
+    if (!options.isEmpty()) {
+      ServiceRules.requireConsistent(name, mounts, services, options);
+    }
   }
 
   /** Without options. */
@@ -188,6 +187,12 @@ public record ContainerSetup(
   @Override
   public String toString() {
     return "ContainerSetup[%s, %s, %d services]".formatted(name, mounts, services.size());
+  }
+
+  static boolean isTarget(String target) {
+    return TARGET.matcher(target).matches()
+        && !RESERVED.matcher(target).matches()
+        && !(target + "/").matches(".*/\\.\\.?/.*");
   }
 
   private static void require(boolean holds, String want, Object got) {

@@ -42,6 +42,52 @@ class ContainerSetupTest {
     assertThat(SETUP.toString()).doesNotContain(KEY);
   }
 
+  @Test
+  void aSetupWithoutOptionsKeepsItsReleasedForm() {
+    assertThat(json()).endsWith("\"snapshotS\":300}").doesNotContain("options");
+    assertThat(SETUP.toString()).endsWith("readOnly=false]], 1 services]");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          "run"          | "hunter2\\u0000"          | command
+          "KEY"          | "hunter2=*"               | environment
+          1000           | --hunter2                 | user
+          1000           | 70000                     | user
+          /scratch       | /proc/hunter2             | tmpfs
+          /scratch       | /srv                      | each path once
+          size=1m        | size=1m,hunter2           | tmpfs
+          "shmBytes":0   | "shmBytes":-1             | shm_size
+          nofile         | host                      | ulimits
+          "soft":1       | "soft":-1                 | ulimits
+          alias          | hunter2 b                 | host names
+          "service":"db" | "service":"web"           | depends_on
+          {"web":        | {"db":                    | depends_on
+          {"web":        | {"other":                 | options only for
+          CMD            | hunter2                   | healthcheck
+          "NO"           | null                      | setup
+          """)
+  void hostileOptionsAreRefusedWithoutTheirValues(String good, String bad, String cause) {
+    String options =
+        """
+        "options":{"web":{"argv":["run"], "env":{"KEY":"hunter2"}, "user":"1000",
+          "tmpfs":[{"target":"/scratch","options":["size=1m"]}], "shmBytes":0,
+          "ulimits":[{"name":"nofile","soft":1,"hard":2}], "readOnly":true, "hosts":["alias"],
+          "dependsOn":[{"service":"db","condition":"HEALTHY","required":true}],
+          "health":{"test":["CMD","hunter2"], "intervalMs":0, "timeoutMs":0, "startPeriodMs":0,
+            "startIntervalMs":0, "retries":0}, "restart":"NO", "restartsMax":0}},
+        """;
+    String valid = "{" + options + json().substring(1);
+    assertThat(parse(valid).options()).containsOnlyKeys("web");
+    assertThatThrownBy(() -> parse(valid.replace(good, bad)))
+        .isInstanceOf(ProtocolException.class)
+        .hasMessageContaining(cause)
+        .hasMessageNotContaining("hunter2");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -38,6 +38,9 @@ public enum Offering {
   }
 
   static Offering providing(ContainerFeature feature) {
+    if (feature == ContainerFeature.SERVICE_OPTIONS) {
+      return WRITABLE_ROOT;
+    }
     return Stream.of(values())
         .filter(each -> each.features().contains(feature))
         .findFirst()

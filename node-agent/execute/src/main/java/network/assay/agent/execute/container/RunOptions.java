@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerSecrets;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 
 /**
@@ -26,6 +27,10 @@ public record RunOptions(
   public RunOptions {
     features = Collections.unmodifiableSet(new TreeSet<>(features));
     secrets = Map.copyOf(secrets);
+    if (!setup.options().isEmpty() && !features.contains(ContainerFeature.SERVICE_OPTIONS)) {
+      throw new ProtocolException(
+          "INVALID_SPEC", "the feature service-options for a setup with options", features);
+    }
     // Engines read them from a file of lines, so a line break would add a variable.
     secrets.forEach((name, value) -> {
       String _ = ContainerSecrets.path(name);

@@ -382,7 +382,7 @@ public final class ContainerRuns implements Sandbox {
       if (busy.contains(folder.run())) {
         return;
       }
-      Termination.request(engine.pid(folder).orElse(0));
+      Termination.request(engine.commandPid(folder));
     }
     engine.kill(folder);
   }

@@ -70,6 +70,23 @@ interface Engine {
   /** The first process of a running container, as the host numbers it; empty where none runs. */
   OptionalLong pid(RunFolder folder) throws SandboxException, IOException, InterruptedException;
 
+  /** The first process of the job's own command, or 0. */
+  default long commandPid(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    return pid(folder).orElse(0);
+  }
+
+  /** Starts and restarts the services of a run that has been started or resumed. */
+  default Supervision supervise(ContainerSpec spec, RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    return () -> {};
+  }
+
+  /** Finishing it leaves a running job for the next agent to resume. */
+  interface Supervision {
+    void finish() throws SandboxException, IOException, InterruptedException;
+  }
+
   /**
    * How it is.
    *

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,7 @@ import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;
 import network.assay.contracts.protocol.ContainerFeature;
-import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 
 /**
  * Containers by podman's command line with runc, in a store of our own. The command line, for the
@@ -34,15 +33,13 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
  * our limits on. For liveness: it answers within a minute.
  */
 final class PodmanEngine implements Engine {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final String JOURNAL_LABEL = "network.assay.journal";
-  private static final String RUN_LABEL = "network.assay.run";
 
   /** The slowest loading that does not count as stalled. */
   private static final long LOAD_BYTES_PER_S = 2 << 20;
 
   private final ContainerHome home;
   private final PodmanSetup setup;
+  private final Podman podman;
   private final ImageCache cache;
   private final Cdi cdi;
   private final Optional<RentedMachines> machines;
@@ -60,6 +57,7 @@ final class PodmanEngine implements Engine {
     this.setup = setup;
     this.cache = new ImageCache(home.state().resolve("podman-images"), home.cacheBytesMax());
     this.cdi = cdi;
+    this.podman = new Podman(home, setup);
     this.machines = home.optIns().store().map(_ -> new RentedMachines(setup));
     this.disks = home.optIns().store().map(store -> new RentalDisks(home, setup, store));
   }
@@ -68,6 +66,9 @@ final class PodmanEngine implements Engine {
   public Set<ContainerFeature> optIns() {
     Set<ContainerFeature> features = home.optIns().features();
     features.add(ContainerFeature.FULL_RESULT);
+    if (home.optIns().writableRoot()) {
+      features.add(ContainerFeature.SERVICE_OPTIONS);
+    }
     return features;
   }
 
@@ -110,22 +111,6 @@ final class PodmanEngine implements Engine {
     return PodmanSetup.OWNER;
   }
 
-  private Commands.Answer podman(String... words) throws SandboxException, InterruptedException {
-    return Commands.run(setup.environment(), PATIENCE, setup.command(Arrays.asList(words)));
-  }
-
-  private String must(String... words) throws SandboxException, InterruptedException {
-    return must(words[0], podman(words));
-  }
-
-  private static String must(String what, Commands.Answer answer) throws SandboxException {
-    if (!answer.ok()) {
-      throw new SandboxException(
-          "podman " + what + " failed with " + answer.exitCode() + ": " + answer.complaint());
-    }
-    return answer.out().strip();
-  }
-
   @Override
   public Optional<String> cached(ImageDigest digest)
       throws SandboxException, IOException, InterruptedException {
@@ -139,7 +124,8 @@ final class PodmanEngine implements Engine {
 
   /** Whether podman has the image of this id. Notes the name of its user. */
   private boolean inspect(String id) throws SandboxException, InterruptedException {
-    Commands.Answer answer = podman("image", "inspect", "--format={{.Id}} {{.Config.User}}", id);
+    Commands.Answer answer =
+        podman.run("image", "inspect", "--format={{.Id}} {{.Config.User}}", id);
     if (!answer.ok() || !answer.out().startsWith(id + " ")) {
       return false;
     }
@@ -160,14 +146,14 @@ final class PodmanEngine implements Engine {
     List<String> words =
         new ArrayList<>(List.of("env", "--chdir=" + folder.getParent(), "TMPDIR=" + folder));
     words.addAll(setup.command(List.of("pull", "--quiet", "oci:" + folder.getFileName())));
-    Duration timeout = PATIENCE.plusSeconds(image.unpackedBytes() / LOAD_BYTES_PER_S);
-    String _ = must("pull", Commands.run(setup.environment(), timeout, words));
+    Duration timeout = Podman.TIMEOUT.plusSeconds(image.unpackedBytes() / LOAD_BYTES_PER_S);
+    String _ = Podman.output("pull", Commands.run(setup.environment(), timeout, words));
     String id = image.config().hex();
     if (!inspect(id)) {
       throw ImageRefusedException.mismatch(
           "The loaded image does not have the expected id " + id + ".");
     }
-    cache.add(digest, id, image.unpackedBytes(), handle -> podman("rmi", handle).ok());
+    cache.add(digest, id, image.unpackedBytes(), handle -> podman.run("rmi", handle).ok());
     mapUsers(id, new RunId("map-" + digest.hex().substring(0, 16)), timeout);
     return id;
   }
@@ -182,25 +168,14 @@ final class PodmanEngine implements Engine {
     List<String> words =
         new ArrayList<>(
             List.of("create", "--pull=never", PodmanOptions.UID_MAP, PodmanOptions.GID_MAP));
-    words.addAll(identity(folder, ""));
+    words.addAll(podman.identity(folder, ""));
     words.addAll(List.of("--network=none", "--image-volume=ignore", id, "none"));
     try {
       // If it fails, the job's own container reports why.
       Commands.Answer _ = Commands.run(setup.environment(), timeout, setup.command(words));
     } finally {
-      Commands.Answer _ = podman("rm", "--force", "--ignore", name(folder));
+      Commands.Answer _ = podman.run("rm", "--force", "--ignore", podman.name(folder));
     }
-  }
-
-  private List<String> identity(RunFolder folder, String suffix) {
-    return List.of(
-        "--name=" + name(folder) + suffix,
-        "--label=" + JOURNAL_LABEL + "=" + home.journalId(),
-        "--label=" + RUN_LABEL + "=" + folder.run());
-  }
-
-  private String name(RunFolder folder) {
-    return "assay-" + home.journalId() + "-" + folder.run();
   }
 
   @Override
@@ -216,7 +191,10 @@ final class PodmanEngine implements Engine {
       devices.write(cdi, spec.devices());
       return startThroughGate(spec, image, folder, gate);
     } finally {
-      devices.remove();
+      // A service that restarts needs them again.
+      if (!Files.exists(folder.supervised())) {
+        devices.remove();
+      }
     }
   }
 
@@ -228,7 +206,7 @@ final class PodmanEngine implements Engine {
       throws SandboxException, IOException, InterruptedException {
     List<String> words = new ArrayList<>(List.of("create"));
     words.addAll(options(spec, image, folder));
-    Commands.Answer created = podman(words.toArray(String[]::new));
+    Commands.Answer created = podman.run(words.toArray(String[]::new));
     if (!created.ok()) {
       return refused(spec, created, folder);
     }
@@ -236,21 +214,24 @@ final class PodmanEngine implements Engine {
     String id = Files.readString(folder.engineId()).strip();
     boolean writable = spec.options().has(ContainerFeature.WRITABLE_ROOT);
     if (writable) {
-      WritableRoot.move(folder, upper(id));
+      WritableRoot.move(folder, podman.upper(id));
     }
-    VolumeSeeds seeds = VolumeSeeds.of(folder, spec.options().setup().mounts());
+    VolumeSeeds seeds =
+        VolumeSeeds.of(
+            folder,
+            PodmanServices.areSupervised(spec) ? List.of() : spec.options().setup().mounts());
     int announced = id.length() + 1;
     Commands.Answer answer =
         Commands.run(
             setup.environment(),
-            PATIENCE,
+            Podman.TIMEOUT,
             Logs.piped(folder, spec, announced, setup.command(List.of("init", id))));
     Launch made = launched(spec, answer, folder);
     if (!(made instanceof Launch.Started)) {
       return made;
     }
     Logs.drop(folder.log(), announced);
-    long pid = pid(id);
+    long pid = podman.pid(id);
     Optional<String> missing =
         cdi.missing(spec.devices(), Path.of("/proc", Long.toString(pid), "root"));
     if (missing.isPresent()) {
@@ -262,98 +243,61 @@ final class PodmanEngine implements Engine {
     if (writable) {
       WritableRoot.requireLimited(folder, pid);
     }
-    Optional<String> unseeded = seed(seeds, id);
+    Optional<String> unseeded = podman.seed(seeds, id);
     if (unseeded.isPresent()) {
       return new Launch.NotStarted(unseeded.get());
     }
     gate.made(pid);
-    if (spec.options().has(ContainerFeature.RENTAL)) {
-      machines.orElseThrow().admit(spec, folder, pid);
+    try {
+      return new PodmanServices(podman, spec, folder, pid).start(this::image);
+    } catch (PodmanServices.InitException e) {
+      return e.explain(complaint(e.answer(), folder));
     }
-    return startAll(spec, folder, id, pid);
   }
 
-  /** Every container is complete before the first one runs, since they share their volumes. */
-  private Launch startAll(ContainerSpec spec, RunFolder folder, String id, long pid)
+  private PodmanServices.Image image(ContainerSpec spec)
       throws SandboxException, IOException, InterruptedException {
-    List<String> ids = new ArrayList<>();
-    for (ContainerSetup.Service service : spec.options().setup().services()) {
-      VolumeSeeds seeds = VolumeSeeds.of(folder, service.mounts());
-      String created = create(spec.of(service), service, folder, pid, ids.size());
-      Commands.Answer answer =
-          Commands.run(
-              setup.environment(),
-              PATIENCE,
-              Logs.joined(folder, setup.command(List.of("init", created))));
-      if (!answer.ok()) {
-        String why = refused(spec.of(service), answer, folder).why();
-        return new Launch.NotStarted(
-            "the service %s cannot start: %s".formatted(service.name(), why));
-      }
-      Logs.drop(folder.log(), created.length() + 1);
-      Optional<String> unseeded = seed(seeds, created);
-      if (unseeded.isPresent()) {
-        return new Launch.NotStarted(unseeded.get());
-      }
-      long own = pid(created);
-      WritableRoot.requireLimited(folder, own);
-      // The job's control group then limits and counts all services together.
-      for (Path group : CgroupCounters.groups(pid)) {
-        Files.writeString(group.resolve("cgroup.procs"), Long.toString(own));
-      }
-      ids.add(created);
-    }
-    ids.add(id);
-    for (String each : ids) {
-      String _ = must("start", each);
-    }
-    return new Launch.Started();
-  }
-
-  private String create(
-      ContainerSpec spec, ContainerSetup.Service service, RunFolder folder, long jobPid, int number)
-      throws SandboxException, IOException, InterruptedException {
-    String image =
+    String id =
         cached(spec.image())
             .orElseThrow(() -> new SandboxException("The job's images do not fit the cache."));
-    Path idFile = folder.path().resolve("service-" + number);
-    PodmanOptions options = new PodmanOptions(setup, spec, folder);
-    List<String> words = new ArrayList<>(List.of("create"));
-    words.addAll(identity(folder, "-" + number));
-    words.addAll(options.ofService(jobPid, idFile, service.mounts()));
-    words.addAll(options.common(image, users.getOrDefault(image, "root")));
-    String _ = must(words.toArray(String[]::new));
-    String id = Files.readString(idFile).strip();
-    WritableRoot.move(folder, upper(id));
-    return id;
+    return new PodmanServices.Image(id, users.getOrDefault(id, "root"));
   }
 
-  private Optional<String> seed(VolumeSeeds seeds, String id)
+  @Override
+  public Supervision supervise(ContainerSpec spec, RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
-    return seeds.empty().isEmpty() ? Optional.empty() : seeds.copy(upper(id));
+    return Files.exists(folder.supervised())
+        ? ServiceSupervisor.start(podman, spec, folder, pid(folder).orElse(0))
+        : () -> {};
   }
 
-  private Path upper(String id) throws SandboxException, InterruptedException {
-    return Path.of(
-        must("inspect", "--type=container", "--format={{.GraphDriver.Data.UpperDir}}", id));
+  @Override
+  public long commandPid(RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    long main = Files.exists(folder.supervised()) ? podman.pid(ServiceContainer.mainId(folder)) : 0;
+    return main != 0 && isInJob(folder, main) ? main : pid(folder).orElse(0);
   }
 
-  private long pid(String id) throws SandboxException, InterruptedException {
-    return Long.parseLong(must("inspect", "--type", "container", "--format", "{{.State.Pid}}", id));
+  /** Podman keeps the process id of a container that was killed before it started. */
+  private static boolean isInJob(RunFolder folder, long pid) throws IOException {
+    String group = "libpod-" + Files.readString(folder.engineId()).strip();
+    return CgroupCounters.groups(pid).stream().anyMatch(each -> each.endsWith(group));
   }
 
   @Override
   public OptionalLong pid(RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     Optional<String> id = id(folder);
-    long pid = id.isEmpty() ? 0 : pid(id.get());
-    return pid == 0 ? OptionalLong.empty() : OptionalLong.of(pid);
+    long pid = id.isEmpty() ? 0 : podman.pid(id.get());
+    return pid == 0 || (Files.exists(folder.supervised()) && !isInJob(folder, pid))
+        ? OptionalLong.empty()
+        : OptionalLong.of(pid);
   }
 
   private Commands.Answer piped(ContainerSpec spec, RunFolder folder, List<String> words)
       throws SandboxException, InterruptedException {
     return Commands.run(
-        setup.environment(), PATIENCE, Logs.piped(folder, spec, 0, setup.command(words)));
+        setup.environment(), Podman.TIMEOUT, Logs.piped(folder, spec, 0, setup.command(words)));
   }
 
   private Launch launched(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
@@ -362,10 +306,15 @@ final class PodmanEngine implements Engine {
   }
 
   /** Podman's message is in the run's log, which ends when no container holds its pipe. */
-  private Launch.NotStarted refused(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
+  private String complaint(Commands.Answer answer, RunFolder folder)
       throws SandboxException, IOException, InterruptedException {
     remove(folder);
-    String complaint = Logs.complaint(folder) + answer.complaint();
+    return Logs.complaint(folder) + answer.complaint();
+  }
+
+  private Launch.NotStarted refused(ContainerSpec spec, Commands.Answer answer, RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    String complaint = complaint(answer, folder);
     if (EndMessages.isAboutTheJob(complaint)) {
       return new Launch.NotStarted(EndMessages.notStarted(spec, complaint));
     }
@@ -374,8 +323,11 @@ final class PodmanEngine implements Engine {
 
   private List<String> options(ContainerSpec spec, String image, RunFolder folder)
       throws IOException {
-    PodmanOptions options = new PodmanOptions(setup, spec, folder);
-    List<String> words = new ArrayList<>(identity(folder, ""));
+    PodmanOptions options =
+        PodmanServices.areSupervised(spec)
+            ? PodmanOptions.ofHolder(setup, spec, folder)
+            : new PodmanOptions(setup, spec, folder, ServiceOptions.NONE);
+    List<String> words = new ArrayList<>(podman.identity(folder, ""));
     words.addAll(options.ofJob());
     words.addAll(options.common(image, users.getOrDefault(image, "root")));
     return words;
@@ -394,13 +346,14 @@ final class PodmanEngine implements Engine {
   }
 
   private List<String> ids(RunId run) throws SandboxException, InterruptedException {
-    return must(
+    return podman
+        .must(
             "ps",
             "--all",
             "--no-trunc",
             "--quiet",
-            "--filter=label=" + JOURNAL_LABEL + "=" + home.journalId(),
-            "--filter=label=" + RUN_LABEL + "=" + run)
+            "--filter=label=" + Podman.JOURNAL_LABEL + "=" + home.journalId(),
+            "--filter=label=" + Podman.RUN_LABEL + "=" + run)
         .lines()
         .filter(id -> !id.isBlank())
         .toList();
@@ -418,7 +371,7 @@ final class PodmanEngine implements Engine {
       return new State.Running();
     }
     Commands.Answer answer =
-        podman(
+        podman.run(
             "inspect",
             "--type=container",
             "--format={{.State.Status}} {{.State.ExitCode}} {{.State.Pid}} {{.State.ConmonPid}}",
@@ -427,11 +380,14 @@ final class PodmanEngine implements Engine {
       return new State.Absent();
     }
     String[] parts = answer.out().strip().split(" ", -1);
+    if (Files.exists(folder.supervised())) {
+      return holderState(folder, id.get(), parts);
+    }
     return switch (parts[0]) {
       case "exited" -> new State.Ended(Integer.parseInt(parts[1]), counters(id.get()));
       case "stopped" -> {
         // Its own cleanup has not run, or died: this runs it, and with it our wrapper.
-        Commands.Answer _ = podman("container", "cleanup", id.get());
+        Commands.Answer _ = podman.run("container", "cleanup", id.get());
         yield new State.Running();
       }
       // Made, and never started: nothing of the stranger ran.
@@ -441,6 +397,18 @@ final class PodmanEngine implements Engine {
               ? new State.Running()
               : new State.Absent();
     };
+  }
+
+  /** Podman records no end for a container that never started, but the wrapper of runc does. */
+  private State holderState(RunFolder folder, String id, String[] state) throws IOException {
+    if (isThere(id, state)) {
+      return new State.Running();
+    }
+    int exitCode =
+        ServicesEnd.read(folder).map(ServicesEnd::exitCode).orElse(SupervisedService.KILLED);
+    return Files.exists(endedMark(id))
+        ? new State.Ended(exitCode, counters(id))
+        : new State.Absent();
   }
 
   /**
@@ -454,7 +422,8 @@ final class PodmanEngine implements Engine {
   /** A container can end normally between podman's response and the check of its processes. */
   private boolean hasChanged(String id, String status)
       throws SandboxException, IOException, InterruptedException {
-    Commands.Answer again = podman("inspect", "--type=container", "--format={{.State.Status}}", id);
+    Commands.Answer again =
+        podman.run("inspect", "--type=container", "--format={{.State.Status}}", id);
     return again.ok() && !again.out().strip().equals(status);
   }
 
@@ -478,8 +447,12 @@ final class PodmanEngine implements Engine {
   @Override
   public void kill(RunFolder folder) throws SandboxException, IOException, InterruptedException {
     for (String id : known(folder)) {
+      if (Files.exists(folder.supervised())) {
+        podman.kill(id);
+        continue;
+      }
       // Refused where it has ended meanwhile.
-      Commands.Answer _ = podman("kill", "--signal=KILL", id);
+      Commands.Answer _ = podman.run("kill", "--signal=KILL", id);
     }
   }
 
@@ -491,16 +464,16 @@ final class PodmanEngine implements Engine {
         writable || !Files.exists(folder.engineId()) ? ids(folder.run()) : known(folder);
     if (writable) {
       for (String id : all) {
-        Commands.Answer _ = podman("stop", "--ignore", "--time=0", id);
-        Commands.Answer _ = podman("container", "cleanup", id);
+        Commands.Answer _ = podman.run("stop", "--ignore", "--time=0", id);
+        Commands.Answer _ = podman.run("container", "cleanup", id);
       }
       WritableRoot.release(folder);
     }
     for (String id : all) {
       String[] remove = {"rm", "--force", "--ignore", "--volumes", "--time=0", id};
       // If the container's conmon was killed, podman 5 fails once while it records that.
-      if (!podman(remove).ok()) {
-        String _ = must(remove);
+      if (!podman.run(remove).ok()) {
+        String _ = podman.must(remove);
       }
       Files.deleteIfExists(endedMark(id));
       StateFiles.removeAll(setup.bundles().resolve(id));
@@ -514,11 +487,11 @@ final class PodmanEngine implements Engine {
       return Set.of();
     }
     String listed =
-        must(
+        podman.must(
             "ps",
             "--all",
-            "--filter=label=" + JOURNAL_LABEL + "=" + home.journalId(),
-            "--format={{index .Labels \"" + RUN_LABEL + "\"}}");
+            "--filter=label=" + Podman.JOURNAL_LABEL + "=" + home.journalId(),
+            "--format={{index .Labels \"" + Podman.RUN_LABEL + "\"}}");
     Set<RunId> runs = new HashSet<>();
     listed.lines().filter(run -> !run.isBlank()).forEach(run -> runs.add(new RunId(run)));
     return runs;

@@ -31,8 +31,8 @@ final class PodmanSetup {
 
   static final Path SECCOMP = Path.of("/usr/share/containers/seccomp.json");
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final long FILES_MAX = 1 << 20;
-  private static final long PROCESSES_MAX = 32_768;
+  static final long FILES_MAX = 1 << 20;
+  static final long PROCESSES_MAX = 32_768;
   private static final long LEAST = 1_024;
   private static final Set<String> CONTROLLERS = Set.of("cpu", "memory", "pids");
 
@@ -234,6 +234,7 @@ final class PodmanSetup {
     for word; do
       if [ "$previous" = --bundle ]; then
         chmod 600 "$word/config.json"
+        %3$s
         if grep -q '"hooks":{"' "$word/config.json"; then
           copy='%1$s'/$id
           install -d -m 750 -g %2$s "$copy" && install -m 640 -g %2$s "$word/config.json" "$copy" || exit
@@ -243,7 +244,7 @@ final class PodmanSetup {
       previous=$word; shift; set -- "$@" "$word"
     done
     """
-        .formatted(bundles(), OWNER);
+        .formatted(bundles(), OWNER, LineBreaks.RESTORE);
   }
 
   Map<String, String> environment() {

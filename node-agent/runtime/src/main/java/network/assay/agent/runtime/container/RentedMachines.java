@@ -118,7 +118,7 @@ final class RentedMachines {
     return JsonMapper.shared()
         .readTree(answer.out())
         .valueStream()
-        .map(variable -> variable.asString().split("=", 2))
+        .map(variable -> LineBreaks.decode(variable.asString()).split("=", 2))
         .filter(parts -> parts.length == 2 && ContainerRules.isEnvName(parts[0]))
         .filter(parts -> !SESSION_VARIABLES.contains(parts[0]))
         .collect(Collectors.toMap(parts -> parts[0], parts -> parts[1], (_, later) -> later));
@@ -137,22 +137,20 @@ final class RentedMachines {
   }
 
   private static String id(RunFolder folder) throws IOException {
-    return Files.readString(folder.engineId()).strip();
+    return ServiceContainer.mainId(folder);
   }
 
   /** It calls runc itself: podman would take longer, and copy every byte once more. */
   private static List<String> sshd(Path tools, RunFolder folder) throws IOException {
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                "runc",
-                "exec",
-                "--user=0:0",
-                "--cwd=/",
-                "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
-                "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
-                "--env=LD_LIBRARY_PATH=" + RentalTools.INSIDE + "/lib",
-                "--env=LD_PRELOAD="));
+    List<String> words = new ArrayList<>(ServiceContainer.exec(folder));
+    words.addAll(
+        List.of(
+            "--user=0:0",
+            "--cwd=/",
+            "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
+            "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
+            "--env=LD_LIBRARY_PATH=" + RentalTools.INSIDE + "/lib",
+            "--env=LD_PRELOAD="));
     // An image with another user starts without capabilities.
     for (String capability : WritableRoot.CAPABILITIES.split(",", -1)) {
       words.add("--cap=CAP_" + capability);

@@ -128,6 +128,26 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("engine-id");
   }
 
+  /** The id of the main service, if the first container is only a holder. */
+  Path mainId() {
+    return path.resolve("service-main");
+  }
+
+  /** Exists once a {@link ServiceSupervisor} can take over. */
+  Path supervised() {
+    return path.resolve("supervised");
+  }
+
+  /** Holds a {@link ServicesEnd}. */
+  Path servicesEnd() {
+    return path.resolve("services-end");
+  }
+
+  /** The state with which runc starts health checks and logins. */
+  Path execRoot() {
+    return path.resolve("runc");
+  }
+
   /** The identifiers of its GPUs, one on each line, if the engine chose them. */
   Path assignedGpus() {
     return path.resolve("gpus");

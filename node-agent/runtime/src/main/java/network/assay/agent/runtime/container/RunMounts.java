@@ -68,9 +68,11 @@ final class RunMounts {
   private static String hosts(ContainerSpec spec) {
     ContainerSetup setup = spec.options().setup();
     String names =
-        Stream.concat(
+        Stream.of(
                 Stream.of("localhost", HOSTNAME, setup.name()),
-                setup.services().stream().map(ContainerSetup.Service::name))
+                setup.services().stream().map(ContainerSetup.Service::name),
+                setup.options().values().stream().flatMap(options -> options.hosts().stream()))
+            .flatMap(each -> each)
             .distinct()
             .collect(Collectors.joining(" "));
     String egress =

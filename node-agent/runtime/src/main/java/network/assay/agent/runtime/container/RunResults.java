@@ -44,6 +44,12 @@ final class RunResults {
     boolean succeeded = reason == EndReason.EXITED && ended.exitCode() == 0;
     String detail = EndMessages.of(reason, ended.exitCode(), spec.limits());
     List<String> limitsHit = limitsHit(spec, folder, ended.counters(), diskFull);
+    String failure = ServicesEnd.read(folder).map(ServicesEnd::failure).orElse("");
+    if (!failure.isEmpty()) {
+      detail = reason == EndReason.EXITED ? failure : detail;
+      // Unlike the detail, these notes reach the consumer of a sealed job or a rental.
+      limitsHit.add("The job ended because " + failure + ".");
+    }
     limitsHit.addAll(network.limitsHit());
     // It is no failure, or a job that kept its pipe open would be refunded.
     if (!logEnded) {

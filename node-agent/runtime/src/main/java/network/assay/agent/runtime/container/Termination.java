@@ -24,9 +24,11 @@ final class Termination {
   private static final long SIGTSTP = 1L << 19;
 
   /**
-   * Their end would hang up the terminals of the others. The lent sshd is named after its loader.
+   * Their end would hang up the terminals of the others. The lent sshd is named after its loader. A
+   * waiting runc holds the services together.
    */
-  private static final Pattern TERMINAL = Pattern.compile("(?i)loader|sshd.*|tmux.*|screen");
+  private static final Pattern TERMINAL =
+      Pattern.compile("(?i)loader|sshd.*|tmux.*|screen|runc:.*");
 
   private Termination() {}
 

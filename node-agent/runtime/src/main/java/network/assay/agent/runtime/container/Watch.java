@@ -42,6 +42,16 @@ final class Watch {
 
   Engine.State.Ended untilEnd(Engine engine, RunFolder folder, ContainerSpec spec)
       throws SandboxException, IOException, InterruptedException {
+    Engine.Supervision services = engine.supervise(spec, folder);
+    try {
+      return poll(engine, folder, spec);
+    } finally {
+      services.finish();
+    }
+  }
+
+  private Engine.State.Ended poll(Engine engine, RunFolder folder, ContainerSpec spec)
+      throws SandboxException, IOException, InterruptedException {
     long thoroughNs = System.nanoTime() + THOROUGH_NS;
     long killedNs = 0;
     while (true) {
@@ -61,7 +71,7 @@ final class Watch {
       Disk.noteIfFull(folder);
       if (stopped(folder, spec) && System.nanoTime() - killedNs > KILL_AGAIN_NS) {
         if (killedNs == 0 && spec.options().has(ContainerFeature.RENTAL)) {
-          Termination.request(engine.pid(folder).orElse(0));
+          Termination.request(engine.commandPid(folder));
         }
         killedNs = System.nanoTime();
         engine.kill(folder);
@@ -82,6 +92,9 @@ final class Watch {
   private boolean stopped(RunFolder folder, ContainerSpec spec) throws IOException {
     if (StateFiles.read(folder.stopped()).isPresent()) {
       return true;
+    }
+    if (Files.exists(folder.servicesEnd())) {
+      return false; // It ended in time, and its supervisor kills the rest.
     }
     Optional<EndReason> reason = Optional.empty();
     ContainerLimits limits = spec.limits();

@@ -59,6 +59,11 @@ class Debian13Test {
     assertPasses(RentalHostTest.class);
   }
 
+  @Test
+  void servicesWork() throws Exception {
+    assertPasses(ServicesHostTest.class);
+  }
+
   private void assertPasses(Class<?> tests) throws Exception {
     String console =
         Commands.must(

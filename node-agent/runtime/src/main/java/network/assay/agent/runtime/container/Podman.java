@@ -1,0 +1,80 @@
+package network.assay.agent.runtime.container;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import network.assay.agent.execute.container.SandboxException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Calls podman on the agent's own store. */
+record Podman(ContainerHome home, PodmanSetup setup) {
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
+  static final String JOURNAL_LABEL = "network.assay.journal";
+  static final String RUN_LABEL = "network.assay.run";
+
+  Commands.Answer run(String... words) throws SandboxException, InterruptedException {
+    return Commands.run(setup.environment(), TIMEOUT, setup.command(List.of(words)));
+  }
+
+  String must(String... words) throws SandboxException, InterruptedException {
+    return output(words[0], run(words));
+  }
+
+  static String output(String what, Commands.Answer answer) throws SandboxException {
+    if (!answer.ok()) {
+      throw new SandboxException(
+          "podman " + what + " failed with " + answer.exitCode() + ": " + answer.complaint());
+    }
+    return answer.out().strip();
+  }
+
+  List<String> identity(RunFolder folder, String suffix) {
+    return List.of(
+        "--name=" + name(folder) + suffix,
+        "--label=" + JOURNAL_LABEL + "=" + home.journalId(),
+        "--label=" + RUN_LABEL + "=" + folder.run());
+  }
+
+  String name(RunFolder folder) {
+    return "assay-" + home.journalId() + "-" + folder.run();
+  }
+
+  String inspect(String id, String format) throws SandboxException, InterruptedException {
+    return must("inspect", "--type=container", "--format=" + format, id);
+  }
+
+  Path upper(String id) throws SandboxException, InterruptedException {
+    return Path.of(inspect(id, "{{.GraphDriver.Data.UpperDir}}"));
+  }
+
+  long pid(String id) throws SandboxException, InterruptedException {
+    return Long.parseLong(inspect(id, "{{.State.Pid}}"));
+  }
+
+  Optional<String> seed(VolumeSeeds seeds, String id)
+      throws SandboxException, IOException, InterruptedException {
+    return seeds.empty().isEmpty() ? Optional.empty() : seeds.copy(upper(id));
+  }
+
+  /** Unlike podman, runc also kills a container that has not started. */
+  void kill(String id) throws SandboxException, InterruptedException {
+    Commands.Answer _ = Commands.run(Map.of(), TIMEOUT, List.of("runc", "kill", id, "KILL"));
+  }
+
+  /** Read from the store, because podman shows no health check for an image in OCI format. */
+  JsonNode imageConfig(String image) throws IOException {
+    String name =
+        "="
+            + Base64.getEncoder()
+                .encodeToString(("sha256:" + image).getBytes(StandardCharsets.UTF_8));
+    Path file = home.state().resolve("podman/overlay-images").resolve(image).resolve(name);
+    return JsonMapper.shared().readTree(Files.readAllBytes(file)).path("config");
+  }
+}

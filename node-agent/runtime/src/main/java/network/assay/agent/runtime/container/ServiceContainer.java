@@ -1,0 +1,121 @@
+package network.assay.agent.runtime.container;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.IntStream;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.cgroup.CgroupCounters;
+import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ServiceOptions;
+
+/**
+ * The container of one service of a job.
+ *
+ * @param number its place in the setup; the main service comes last
+ */
+record ServiceContainer(Podman podman, ContainerSpec job, RunFolder folder, int number) {
+  private static final Path RUNC_ROOT = Path.of("/run/runc");
+
+  /** All but the job's first container. */
+  static List<ServiceContainer> all(Podman podman, ContainerSpec job, RunFolder folder) {
+    int count =
+        job.options().setup().services().size() + (PodmanServices.areSupervised(job) ? 1 : 0);
+    return IntStream.range(0, count)
+        .mapToObj(number -> new ServiceContainer(podman, job, folder, number))
+        .toList();
+  }
+
+  static String mainId(RunFolder folder) throws IOException {
+    return Files.readString(Files.exists(folder.mainId()) ? folder.mainId() : folder.engineId())
+        .strip();
+  }
+
+  /** The start of a command that runs a further process in a service, within the job's limits. */
+  static List<String> exec(RunFolder folder) {
+    return Files.exists(folder.mainId())
+        ? List.of("runc", "--root=" + folder.execRoot(), "exec")
+        : List.of("runc", "exec");
+  }
+
+  private ContainerSetup setup() {
+    return job.options().setup();
+  }
+
+  boolean isMain() {
+    return number == setup().services().size();
+  }
+
+  String name() {
+    return isMain() ? setup().name() : setup().services().get(number).name();
+  }
+
+  ContainerSpec spec() {
+    return isMain() ? job : job.of(setup().services().get(number));
+  }
+
+  List<ContainerSetup.Mount> mounts() {
+    return isMain() ? setup().mounts() : setup().services().get(number).mounts();
+  }
+
+  ServiceOptions options() {
+    return setup().optionsOf(name());
+  }
+
+  Path idFile() {
+    return isMain() ? folder.mainId() : folder.path().resolve("service-" + number);
+  }
+
+  Path restartsFile() {
+    return folder.path().resolve("restarts-" + number);
+  }
+
+  String id() throws IOException {
+    return Files.readString(idFile()).strip();
+  }
+
+  /** Sets it up without running its program. Podman prints its id to the log. */
+  Commands.Answer init() throws SandboxException, IOException, InterruptedException {
+    List<String> init = podman.setup().command(List.of("init", id()));
+    return Commands.run(podman.setup().environment(), Podman.TIMEOUT, Logs.joined(folder, init));
+  }
+
+  void start(long jobPid) throws SandboxException, IOException, InterruptedException {
+    join(jobPid);
+    if (!PodmanServices.areSupervised(job) || !Files.exists(folder.stopped())) {
+      String _ = podman.must("start", id());
+    }
+  }
+
+  /** Moves it into the job's control group, which limits and counts all services together. */
+  void join(long jobPid) throws SandboxException, IOException, InterruptedException {
+    String jobGroup = "libpod-" + Files.readString(folder.engineId()).strip();
+    long pid = podman.pid(id());
+    String ownGroup = "libpod-" + id();
+    boolean isOurs =
+        CgroupCounters.groups(pid).stream()
+            .anyMatch(group -> group.endsWith(ownGroup) || group.endsWith(jobGroup));
+    List<Path> groups = CgroupCounters.groups(jobPid);
+    if (!isOurs || groups.stream().noneMatch(group -> group.endsWith(jobGroup))) {
+      throw new SandboxException("The service " + name() + " or its job has ended.");
+    }
+    for (Path group : groups) {
+      Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
+    }
+    if (PodmanServices.areSupervised(job)) {
+      redirectExec(jobGroup);
+    }
+  }
+
+  /** runc puts further processes into the group that its state names, so it gets a changed copy. */
+  private void redirectExec(String jobGroup) throws IOException {
+    String state = Files.readString(RUNC_ROOT.resolve(id()).resolve("state.json"));
+    Path copy = Files.createDirectories(folder.execRoot().resolve(id()));
+    Files.setPosixFilePermissions(folder.execRoot(), PosixFilePermissions.fromString("rwx------"));
+    StateFiles.write(copy.resolve("state.json"), state.replace("libpod-" + id(), jobGroup));
+  }
+}
