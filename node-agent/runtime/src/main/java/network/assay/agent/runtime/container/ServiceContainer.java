@@ -12,6 +12,8 @@ import network.assay.agent.runtime.cgroup.CgroupCounters;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ServiceOptions;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The container of one service of a job.
@@ -38,8 +40,14 @@ record ServiceContainer(Podman podman, ContainerSpec job, RunFolder folder, int 
   /** The start of a command that runs a further process in a service, within the job's limits. */
   static List<String> exec(RunFolder folder) {
     return Files.exists(folder.mainId())
-        ? List.of("runc", "--root=" + folder.execRoot(), "exec")
+        ? List.of(
+            "nsenter", "--net=" + network(folder), "runc", "--root=" + folder.execRoot(), "exec")
         : List.of("runc", "exec");
+  }
+
+  /** A link to the holder's namespace. No service outlives the holder. */
+  private static Path network(RunFolder folder) {
+    return folder.path().resolve("holder-net");
   }
 
   private ContainerSetup setup() {
@@ -107,15 +115,25 @@ record ServiceContainer(Podman podman, ContainerSpec job, RunFolder folder, int 
       Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
     }
     if (PodmanServices.areSupervised(job)) {
+      if (!Files.isSymbolicLink(network(folder))) {
+        Files.createSymbolicLink(network(folder), Path.of("/proc/" + jobPid + "/ns/net"));
+      }
       redirectExec(jobGroup);
     }
   }
 
-  /** runc puts further processes into the group that its state names, so it gets a changed copy. */
+  /**
+   * runc puts further processes into the group that its state names, so it gets a changed copy. The
+   * copy has no network namespace, which runc cannot enter from the service's user namespace.
+   */
   private void redirectExec(String jobGroup) throws IOException {
     String state = Files.readString(RUNC_ROOT.resolve(id()).resolve("state.json"));
     Path copy = Files.createDirectories(folder.execRoot().resolve(id()));
     Files.setPosixFilePermissions(folder.execRoot(), PosixFilePermissions.fromString("rwx------"));
-    StateFiles.write(copy.resolve("state.json"), state.replace("libpod-" + id(), jobGroup));
+    JsonNode changed = JsonMapper.shared().readTree(state.replace("libpod-" + id(), jobGroup));
+    changed
+        .withArray("/config/namespaces")
+        .removeIf(each -> each.path("type").asString("").equals("NEWNET"));
+    StateFiles.write(copy.resolve("state.json"), changed.toString());
   }
 }

@@ -32,11 +32,14 @@ import network.assay.agent.execute.container.VolumeAccess;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A rental on this machine's podman, OpenSSH, nftables and restic, without a network's roles. */
 @Tag("integration")
@@ -88,10 +91,12 @@ class RentalHostTest {
     }
   }
 
-  @Test
-  void aRenterLogsInUsesTheGpuAndKeepsTheVolume() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRenterLogsInUsesTheGpuAndKeepsTheVolume(boolean waitsForAService) throws Exception {
     try (StandInGpu gpu = new StandInGpu()) {
-      ContainerSpec spec = rental("", "sleep 3600").withDevices(List.of(gpu.name));
+      ContainerSpec plain = rental("", "sleep 3600").withDevices(List.of(gpu.name));
+      ContainerSpec spec = waitsForAService ? waiting(plain) : plain;
       FutureTask<ContainerOutcome> running = new FutureTask<>(() -> run(spec));
       Thread runner = Thread.ofPlatform().start(running);
       try {
@@ -99,7 +104,7 @@ class RentalHostTest {
             .atMost(TIMEOUT)
             .until(() -> running.isDone() || sandbox.shell(spec.run()).isPresent());
         assertThat(running.isDone() ? running.get() : null).as("an early end").isNull();
-        use(sandbox.shell(spec.run()).orElseThrow());
+        use(sandbox.shell(spec.run()).orElseThrow(), waitsForAService ? "KEY=a\nb\n" : "ASSAY_IN=");
       } finally {
         sandbox.end(spec.run());
         runner.join();
@@ -109,6 +114,22 @@ class RentalHostTest {
       assertThat(save(spec)).isEmpty();
     }
     assertRestored("grep work /workspace/b");
+  }
+
+  /** Its main service waits for another that never completes. */
+  private ContainerSpec waiting(ContainerSpec rental) {
+    ServiceOptions main =
+        ServicesHostTest.options(
+            """
+            {"env":{"KEY":"a\\nb"}, "user":"1000", "restart":"ALWAYS",
+             "dependsOn":[{"service":"helper","condition":"COMPLETED","required":true}]}
+            """);
+    RunOptions old = rental.options();
+    List<ContainerSetup.Service> helper = withService("sleep", "3600").options().setup().services();
+    ContainerSetup setup =
+        new ContainerSetup(
+            "main", workspace(), helper, old.setup().sshKeys(), KEY, 3600, Map.of("main", main));
+    return rental.withOptions(new RunOptions(old.features(), Map.of(), setup, old.volume()));
   }
 
   private Optional<String> save(ContainerSpec spec) throws InterruptedException {
@@ -138,7 +159,7 @@ class RentalHostTest {
             .formatted(file));
   }
 
-  private void use(Sandbox.Shell server) throws Exception {
+  private void use(Sandbox.Shell server, String variable) throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofPlatform().daemon().start(() -> forward(listener, server));
       Files.writeString(folder.resolve("known"), "rental " + server.hostKey() + "\n");
@@ -157,6 +178,7 @@ class RentalHostTest {
               .formatted(listener.getLocalPort()));
       assertThat(shell("ssh -F config rental 'cat /usr/lib/libcard.so; env'"))
           .startsWith("driver\n")
+          .contains(variable)
           .doesNotContain("LD_LIBRARY_PATH", "NSS_WRAPPER");
       assertThat(shell("ssh -F config -tt rental 'test -t 0 && exit 7'; echo $?")).endsWith("7\n");
       shell("echo work >a; scp -F config a rental:/workspace/a");

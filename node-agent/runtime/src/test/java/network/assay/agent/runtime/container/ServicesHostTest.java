@@ -87,11 +87,14 @@ class ServicesHostTest {
   }
 
   @Test
-  void aHealthCheckRunsInTheJobsControlGroup() throws Exception {
+  void aHealthCheckRunsInTheJobsControlGroupAndNetwork() throws Exception {
+    String place =
+        "(grep -E 'pids|memory|^0.*libpod' /proc/self/cgroup | grep -o 'libpod.*' | busybox uniq;"
+            + " busybox readlink /proc/self/ns/net)";
     ContainerSpec spec =
         job(
-            "sleep 2; cat /proc/self/cgroup >/v/up; sleep 999",
-            check("grep -E 'pids|memory|^0' /proc/self/cgroup | grep -Fvf /v/up; test $? = 1"),
+            "sleep 2; " + place + " >/v/up; sleep 999",
+            check(place + " | busybox cmp - /v/up"),
             "cat /v/up",
             after("HEALTHY", true));
     assertThat(succeed(spec)).contains("libpod-");
@@ -160,6 +163,19 @@ class ServicesHostTest {
         .until(() -> Files.exists(home.state().resolve("ended").resolve(helper)));
     sandbox = Sandboxes.byName("podman", home);
     assertThat(succeed(spec)).isEqualTo("waiting\ndone\n");
+  }
+
+  @Test
+  void theImagesOwnHealthCheckCounts() throws Exception {
+    image =
+        TestImage.busybox(
+            folder.resolve("images/checked"),
+            """
+            ,"Healthcheck":{"Test":["CMD","test","-e","/v/up"],"Interval":500000000,"Retries":99}
+            """);
+    assertThat(
+            succeed(job("sleep 2; touch /v/up; sleep 999", "{}", "ls /v", after("HEALTHY", true))))
+        .isEqualTo("up\n");
   }
 
   private Thread untilWaiting(ContainerSpec spec, FutureTask<ContainerOutcome> running) {
