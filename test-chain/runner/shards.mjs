@@ -34,7 +34,7 @@ export const SHARDS = {
   },
   rentals: {
     about: "a renter's mishaps, and rentals with the testnet's windows",
-    classes: /\.(RentalCases|TestnetRentals)Test/,
+    classes: /\.(RentalCases|TestnetRentals|ComposeFiles)Test/,
   },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },

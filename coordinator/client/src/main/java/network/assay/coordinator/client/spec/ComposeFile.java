@@ -1,12 +1,7 @@
 package network.assay.coordinator.client.spec;
 
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.ProtocolException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -15,110 +10,76 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Translates one service of a Compose file. */
 final class ComposeFile {
-  private static final Set<String> TOP_LEVEL =
-      Set.of("services", "version", "name", "volumes", "networks", "configs", "secrets");
-  private static final Set<String> CARRIED =
-      Set.of(
-          ("image command entrypoint environment working_dir ports expose cpus mem_limit"
-                  + " mem_reservation shm_size gpus runtime deploy restart platform network_mode volumes depends_on")
-              .split(" "));
-
-  /** These change nothing in what a single job computes. */
-  private static final Set<String> IGNORED =
-      Set.of(
-          ("build container_name hostname labels logging init tty stdin_open pull_policy ipc"
-                  + " healthcheck networks profiles")
-              .split(" "));
-
-  private static final Map<String, String> HINTS =
-      Map.of(
-          "env_file", "use --env or --secret",
-          "secrets", "use --secret");
-  private static final Pattern VARIABLE =
-      Pattern.compile("\\$(?:\\$|\\{(\\w+)[^}]*}|([A-Za-z_]\\w*))");
 
   private final ForeignService job = new ForeignService();
 
-  private final String name;
+  private ComposeFile() {}
 
-  private ComposeFile(String name) {
-    this.name = name;
+  static ForeignService translate(ComposeProject project, String name) {
+    JsonNode service = literal(project.services().path(name));
+    ComposeFile compose = new ComposeFile();
+    ForeignService job = compose.job;
+    ComposeKeys.check(project.tree(), service, job);
+    compose.image(name, service);
+    compose.carry(service);
+    if (!project.resolved()) {
+      job.at("environment").environment(service.path("environment"));
+    }
+    new ComposeMounts(project, name, job).carry(service);
+    try {
+      job.startWith(new ComposeStart(project, name, service, job).options());
+    } catch (ProtocolException e) {
+      job.refuse(String.valueOf(e.getMessage()));
+    }
+    if (project.resolved() || service.has("secrets")) {
+      job.seal();
+    }
+    project.notes().forEach(job::note);
+    return job.at("");
   }
 
-  static ForeignService translate(JsonNode file, String name) {
-    JsonNode service = file.path("services").path(name);
-    ComposeFile compose = new ComposeFile(name);
-    compose.job.refuseOthers(file, "", TOP_LEVEL, Map.of());
-    ObjectNode used = JsonNodeFactory.instance.objectNode();
-    service.properties().forEach(field -> used.set(field.getKey(), field.getValue()));
-    used.remove(IGNORED);
-    compose.job.refuseOthers(used, "", CARRIED, HINTS);
-    compose.carry(compose.literal(used.retain(CARRIED)));
-    return compose.job;
+  private void image(String name, JsonNode service) {
+    JsonNode build = service.path("build");
+    if (service.hasNonNull("image") || build.isMissingNode()) {
+      job.at("image").image(service);
+    } else {
+      job.at("build")
+          .refuse(
+              "a service without an image (add `image: REGISTRY/%s`, and run `docker compose build %s && docker compose push %s`)"
+                  .formatted(name, name, name));
+    }
+    if (!build.isMissingNode()) {
+      job.note("Nothing is built: " + name + " runs the image in its registry.");
+    }
   }
 
   private void carry(JsonNode service) {
-    job.image(service);
-    job.command(service.path("entrypoint"), service.path("command"));
-    job.environment(service.path("environment"));
+    job.at("command").command(service.path("entrypoint"), service.path("command"));
+    if (service.hasNonNull("entrypoint") && !job.spec().has("command")) {
+      job.at("entrypoint").refuse("an empty entrypoint without a command (add one)");
+    }
     if (service.hasNonNull("working_dir")) {
       job.spec().set("workingDirectory", service.get("working_dir"));
     }
+    job.at("ports");
     service.path("ports").forEach(this::port);
     service.path("expose").forEach(port -> job.listens().add(port.asString("").split("/", 2)[0]));
-    service.path("volumes").forEach(this::volume);
     job.dependsOn(service.path("depends_on"));
-    if (!service.path("depends_on").findValuesAsString("condition").stream()
-        .allMatch("service_started"::equals)) {
-      job.note(
-          "depends_on sets only the order of starting: a service must retry until another is ready.");
-    }
-    if (service.path("network_mode").asString("").equals("none")) {
+    ComposeKeys.strings(service.path("links"))
+        .forEach(link -> job.dependencies().add(link.split(":", 2)[0]));
+    String network = service.path("network_mode").asString("");
+    if (network.equals("none")) {
       job.offline();
+    } else if (network.equals("host")) {
+      job.note(
+          "network_mode: host means the job's own network. Only ports under `ports` are public.");
     }
+    if (service.has("stop_grace_period")) {
+      job.note("The provider decides how long a stop may take, not stop_grace_period.");
+    }
+    job.at("");
     resources(service);
     gpus(service);
-    if (!service.path("restart").asString("no").matches("no|false")) {
-      job.note("The restart policy is ignored: a job runs once.");
-    }
-    only(service, "platform", "linux/amd64");
-    only(service, "network_mode", "none|bridge");
-    only(service, "runtime", "nvidia|runc");
-    only(service.path("deploy"), "replicas", "1");
-    job.refuseOthers(service.path("deploy"), "deploy.", Set.of("resources", "replicas"), Map.of());
-  }
-
-  /** Takes {@code [SOURCE:]TARGET[:MODE]}, or the long form. */
-  private void volume(JsonNode volume) {
-    if (volume.isObject()) {
-      only(volume, "type", "volume|bind");
-      volume(
-          volume.path("source").asString(""),
-          volume.path("target").asString(""),
-          volume.path("read_only").asBoolean(false));
-      return;
-    }
-    String[] parts = volume.asString("").split(":", 3);
-    if (parts.length > 1) {
-      volume(parts[0], parts[1], parts.length == 3 && parts[2].matches("(.*,)?ro(,.*)?"));
-    } else {
-      volume("", parts[0], false);
-    }
-  }
-
-  private void volume(String source, String target, boolean readOnly) {
-    if (source.matches("[./~].*")) {
-      job.mountLocal(source, target, readOnly);
-      return;
-    }
-    String volume = source.isEmpty() ? name + target.replaceAll("[^A-Za-z0-9]", "-") : source;
-    job.mount(ContainerSetup.Source.VOLUME, volume, target, readOnly);
-  }
-
-  private void only(JsonNode parent, String field, String allowed) {
-    if (parent.has(field) && !parent.path(field).asString("").matches(allowed)) {
-      job.refuse(field + ": " + parent.path(field).asString(""));
-    }
   }
 
   /** Takes {@code [[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]}, or the long form. */
@@ -142,11 +103,13 @@ final class ComposeFile {
     long shared = bytes(service.path("shm_size"));
     long memory = limit > 0 ? limit : Math.max(least, RunnableSpec.MEMORY + shared);
     job.resources().put("memory", memory);
+    if (limit == 0) {
+      job.withoutMemoryLimit();
+    }
   }
 
-  /** Compose's {@code 2gb} is binary. */
   private long bytes(JsonNode size) {
-    return job.bytes(size.asString("").toLowerCase(Locale.ROOT).replaceFirst("([kmgt])b$", "$1"));
+    return ComposeKeys.bytes(job, size);
   }
 
   private void gpus(JsonNode service) {
@@ -177,29 +140,19 @@ final class ComposeFile {
         .orElse(MissingNode.getInstance());
   }
 
-  /** Unescapes {@code $$}. Variables are refused, because a specification is public. */
-  private JsonNode literal(JsonNode node) {
+  /** Unescapes {@code $$}. */
+  static JsonNode literal(JsonNode node) {
     if (node instanceof ObjectNode object) {
       ObjectNode copy = object.objectNode();
       object.properties().forEach(field -> copy.set(field.getKey(), literal(field.getValue())));
       return copy;
     }
     if (node instanceof ArrayNode array) {
-      return array.arrayNode().addAll(array.valueStream().map(this::literal).toList());
+      return array.arrayNode().addAll(array.valueStream().map(ComposeFile::literal).toList());
     }
     if (!node.isString()) {
       return node;
     }
-    String text =
-        VARIABLE
-            .matcher(node.asString())
-            .replaceAll(found -> {
-              String variable = found.group(1) == null ? found.group(2) : found.group(1);
-              if (variable != null) {
-                job.refuse("$" + variable + " (write its value, or use --secret)");
-              }
-              return Matcher.quoteReplacement(variable == null ? "$" : found.group());
-            });
-    return JsonNodeFactory.instance.stringNode(text);
+    return JsonNodeFactory.instance.stringNode(node.asString().replace("$$", "$"));
   }
 }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -20,7 +21,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Collects one service of a Compose file or an Akash SDL as a job specification. */
 final class ForeignService {
   private final ObjectNode spec = JsonNodeFactory.instance.objectNode();
-  private final Set<String> refused = new LinkedHashSet<>();
+  private final Set<Refusal> refused = new LinkedHashSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<Integer> ports = new TreeSet<>();
   private final Set<String> listens = new TreeSet<>();
@@ -28,6 +29,13 @@ final class ForeignService {
   private final List<ContainerSetup.Mount> mounts = new ArrayList<>();
   private final Map<String, String> localPaths = new LinkedHashMap<>();
   private boolean online = true;
+  private boolean sealed;
+  private boolean memoryLimited = true;
+  private ServiceOptions options = ServiceOptions.NONE;
+  private String key = "";
+
+  /** A setting that cannot be carried over. Its key may be empty. */
+  record Refusal(String key, String text) {}
 
   /** These files have no time limit and no price, so the command line supplies both. */
   ForeignService() {
@@ -46,7 +54,7 @@ final class ForeignService {
   }
 
   /** The settings that cannot be carried over. */
-  List<String> refused() {
+  List<Refusal> refused() {
     return List.copyOf(refused);
   }
 
@@ -80,6 +88,45 @@ final class ForeignService {
     return online;
   }
 
+  /** Names the key to which the following refusals belong. */
+  ForeignService at(String current) {
+    key = current;
+    return this;
+  }
+
+  ServiceOptions options() {
+    return options;
+  }
+
+  void startWith(ServiceOptions given) {
+    options = given;
+  }
+
+  boolean isSealed() {
+    return sealed;
+  }
+
+  void seal() {
+    sealed = true;
+  }
+
+  boolean isMemoryLimited() {
+    return memoryLimited;
+  }
+
+  void withoutMemoryLimit() {
+    memoryLimited = false;
+  }
+
+  /** Returns the command, and leaves a placeholder in the public specification. */
+  List<String> hideCommand() {
+    List<String> words = CommandWords.of(spec.path("command")).orElseThrow();
+    if (!words.isEmpty()) {
+      spec.putArray("command").add("sealed-command");
+    }
+    return words;
+  }
+
   void offline() {
     online = false;
   }
@@ -97,27 +144,31 @@ final class ForeignService {
       mounts.add(
           new ContainerSetup.Mount(source, name, target.replaceFirst("(.)/+$", "$1"), readOnly));
     } catch (ProtocolException _) {
-      refuse("the volume " + name + " at " + target);
+      refuse(
+          "the volume "
+              + name
+              + " at "
+              + target
+              + " (use a name of at most 63 characters, and a path outside /assay, /proc, /sys and /dev)");
     }
   }
 
-  /** Mounts a path that is relative to the file. Nothing outside the file's folder is sent. */
+  /** Mounts a path that is relative to the file. */
   void mountLocal(String path, String target, boolean readOnly) {
     List<String> parts =
         Stream.of(path.split("/", -1)).filter(part -> !part.matches("\\.?")).toList();
-    if (!path.startsWith(".") || parts.contains("..") || path.indexOf(0) >= 0) {
-      refuse("the host path " + path + " (use a path below the file's folder, or --input)");
-      return;
-    }
     String name =
         String.join("-", parts).replaceAll("[^A-Za-z0-9._-]", "_").replaceFirst("^[._-]+", "");
     name = name.isEmpty() ? "project" : name;
-    localPaths.put(name, parts.isEmpty() ? "." : String.join("/", parts));
+    String relative = parts.isEmpty() ? "." : String.join("/", parts);
+    if (!localPaths.computeIfAbsent(name, _ -> relative).equals(relative)) {
+      refuse("two local paths with the name " + name + " (rename one)");
+    }
     mount(ContainerSetup.Source.INPUT, name, target, readOnly);
   }
 
   void refuse(String setting) {
-    refused.add(setting.replaceAll("\\p{Cntrl}", "?"));
+    refused.add(new Refusal(key, setting));
   }
 
   void note(String sentence) {

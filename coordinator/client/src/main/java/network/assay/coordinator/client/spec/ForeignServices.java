@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -71,13 +72,39 @@ final class ForeignServices {
       if (!others.isEmpty()) {
         main.note("The services share one device, and the job ends when " + mainName + " does.");
       }
-      ContainerSetup setup = new ContainerSetup(mainName, main.mounts(), others, List.of(), "", 0);
+      order.add(mainName);
+      ContainerSetup setup =
+          new ContainerSetup(mainName, main.mounts(), others, List.of(), "", 0, options(order));
       return new ServiceGroup(
-          setup, localPaths, services.values().stream().anyMatch(ForeignService::isOnline));
+          setup,
+          localPaths,
+          services.values().stream().anyMatch(ForeignService::isOnline),
+          services.values().stream().anyMatch(ForeignService::isSealed),
+          services.values().stream().allMatch(ForeignService::isMemoryLimited));
     } catch (ProtocolException e) {
       main.refuse("its services (" + e.getMessage() + ")");
       return ServiceGroup.NONE;
     }
+  }
+
+  private Map<String, ServiceOptions> options(Set<String> order) {
+    Map<String, ServiceOptions> all = new TreeMap<>();
+    for (String name : order) {
+      ServiceOptions options = Objects.requireNonNull(services.get(name)).options();
+      if (!options.dependsOn().stream().allMatch(other -> all.containsKey(other.service()))) {
+        main.refuse("a cycle in depends_on at " + name + " (remove one dependency)");
+      }
+      all.put(
+          name,
+          name.equals(mainName)
+              ? options
+              : ServiceGroup.changed(options, List.of(), options.restart()));
+    }
+    if (main.options().restart() == ServiceOptions.Restart.ALWAYS) {
+      main.note("A job runs " + mainName + " once. Only a rental restarts it whenever it ends.");
+    }
+    all.values().removeIf(ServiceOptions.NONE::equals);
+    return all;
   }
 
   private void visit(String name, Set<String> visited, Set<String> order) {
@@ -91,11 +118,15 @@ final class ForeignServices {
   private void add(ForeignService other, Map<String, String> localPaths) {
     for (String port : other.listens()) {
       if (!main.listens().add(port)) {
-        main.refuse("two services on the port " + port + " (they share one address)");
+        main.refuse(
+            "two services on the port "
+                + port
+                + " (they share one address; move one to another port)");
       }
     }
     if (other.isOnline() != main.isOnline()) {
-      main.refuse("network_mode: none for only some services");
+      main.refuse(
+          "network_mode: none, or an internal network, for only some services (use it for all or none)");
     }
     other.servedPorts().forEach(port -> main.serve(Integer.toString(port), "tcp"));
     other.notes().forEach(main::note);
@@ -136,7 +167,9 @@ final class ForeignServices {
     return new ContainerSetup.Service(
         name,
         spec.path("image").asString(),
-        CommandWords.of(spec.path("command")).orElseThrow(),
+        from.options().argv().isEmpty()
+            ? CommandWords.of(spec.path("command")).orElseThrow()
+            : from.options().argv(),
         spec.path("keepEntrypoint").asBoolean(false),
         env,
         spec.path("workingDirectory").asString(""),

@@ -11,6 +11,7 @@ import java.util.List;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.coordinator.client.FakeCoordinator;
 import network.assay.coordinator.client.ReportedInputs;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
@@ -32,6 +33,8 @@ class JobFileTest {
       verification: {grade: accepted}
       price: {max: 0.50}
       """;
+  private static final ProjectFolder FOLDER =
+      new ProjectFolder(Path.of("/project"), ComposeOptions.NONE);
   private static final String COMPOSE = "services:\n  app:\n    image: a/b\n";
   private static final String SDL =
       """
@@ -66,7 +69,7 @@ class JobFileTest {
       """;
 
   private static JobFile parse(String text) {
-    return JobFile.of(SpecText.parse(text.getBytes(UTF_8)));
+    return JobFile.of(SpecText.parse(text.getBytes(UTF_8)), FOLDER);
   }
 
   private static RunnableSpec runnable(JobFile file) {
@@ -110,7 +113,7 @@ class JobFileTest {
   @ValueSource(strings = {"UTF-8", "UTF-16", "x-UTF-16LE-BOM", "windows-1252"})
   void valuesStayAsTypedInEveryEncoding(String encoding) {
     byte[] saved = SPEC.replace("\n", "\r\n").getBytes(Charset.forName(encoding));
-    ContainerJob job = job(JobFile.of(SpecText.parse(saved)));
+    ContainerJob job = job(JobFile.of(SpecText.parse(saved), FOLDER));
     assertThat(job.env().toString())
         .isEqualTo("{DEBUG=true, ID=010, NONE=, PYTHON=3.10, RATE=1e-4}");
     assertThat(job.argv()).containsExactly("python", "-c", "print(\"café\")", "a \"b\"", "c d", "");
@@ -254,9 +257,9 @@ class JobFileTest {
           '    volumes: [data:/a/../proc]'    | the volume data at /a/../proc
           '    privileged: true'              | privileged
           '  db: {image: c/d, pid: host}'     | pid
-          '    environment: ["T=${TOKEN}"]'   | $TOKEN
-          '    environment: [TOKEN]'          | TOKEN without a value
-          '    environment: {TOKEN: }'        | TOKEN without a value
+          '    cap_add: [SYS_ADMIN]'          | service app, cap_add, line 4
+          '    depends_on: [db]'              | db, which does not start
+          '  db: {build: .}'                  | docker compose push db
           '    ports: [53:53/udp]'            | 53/udp
           '    deploy: {replicas: 2}'         | replicas: 2
           '    working_dir: work'             | an absolute path
@@ -298,7 +301,9 @@ class JobFileTest {
         .extracting("cpuMillis", "memoryBytes")
         .containsExactly(4_000, 3L << 30);
     assertThat(job(file).gpus()).isEqualTo(2);
-    assertThat(file.notes()).anyMatch(note -> note.contains("only the order"));
+    assertThat(ServiceGroup.of(file.services()).setup().optionsOf("web").dependsOn())
+        .containsExactly(
+            new ServiceOptions.Dependency("model", ServiceOptions.Condition.HEALTHY, true));
   }
 
   @Test

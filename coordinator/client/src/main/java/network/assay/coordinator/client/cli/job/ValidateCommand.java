@@ -12,11 +12,13 @@ import java.util.stream.Collectors;
 import network.assay.contracts.protocol.content.ContentHasher;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.request.ComposeFlags;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cli.request.ImageChoice;
 import network.assay.coordinator.client.spec.JobFile;
 import network.assay.coordinator.client.spec.RunnableSpec;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -31,6 +33,7 @@ import tools.jackson.databind.JsonNode;
         "Check a job specification, Compose file or Akash SDL offline. See docs/buy/job-spec.md.")
 final class ValidateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
+  @Mixin private ComposeFlags compose = new ComposeFlags();
 
   @Parameters(paramLabel = "FILE", description = "The file, in YAML or JSON.")
   private Path file = Path.of("");
@@ -49,13 +52,14 @@ final class ValidateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JobFile job = JobFile.read(file);
+    JobFile job = compose.read(file, System.getenv(), _ -> false, this::say);
     boolean valid = job.problems().isEmpty();
     Map<String, Object> out = new LinkedHashMap<>();
     out.put("file", file.toString());
     out.put("valid", valid);
     out.put("problems", job.problems());
     if (valid) {
+      out.put("notes", job.notes());
       job.notes().forEach(this::say);
       image(job.spec().path("image").asString(""), out);
       inputs(job.spec(), out);

@@ -24,6 +24,7 @@ import network.assay.coordinator.client.SealWish;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Dollars;
 import network.assay.coordinator.client.cli.options.Traffic;
+import network.assay.coordinator.client.cli.request.ComposeFlags;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cli.request.ContainerRequest;
 import network.assay.coordinator.client.cli.request.HardwareOptions;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
 /** {@code assay rent}. */
 @Command(
@@ -75,6 +77,7 @@ public final class RentCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private ContainerOptions container = new ContainerOptions();
+  @Mixin private ComposeFlags compose = new ComposeFlags();
   @Mixin private HardwareOptions hardware = new HardwareOptions();
 
   @Parameters(
@@ -187,6 +190,7 @@ public final class RentCommand implements Callable<Integer> {
   }
 
   private Machine fromImage() {
+    compose.requireUnused();
     String reference =
         container
             .image()
@@ -196,17 +200,13 @@ public final class RentCommand implements Callable<Integer> {
                     "NO_IMAGE", "Give --image IMAGE, or a Compose file or Akash SDL."));
     ImageChoice image = ImageChoice.of(reference, this::say);
     HardwareWish wish = hardware.toRentalWish();
-    int gpus = wish.cards();
     ContainerJob job = ContainerOptions.defaultJob(image, words.isEmpty() ? IDLE : words);
-    ContainerJob sized =
-        gpus == 0
-            ? sized(job, 1_000, GIB, 2 * GIB)
-            : sized(job, 4_000 * gpus, 16 * GIB * gpus, 40 * GIB * gpus);
+    ContainerJob sized = withDefaultSize(job, wish.cards());
     return new Machine(sized, image, new ServiceFiles(ContainerSetup.NONE, Map.of()), wish);
   }
 
   private Machine fromFile(Path path) {
-    JobFile file = JobFile.read(path);
+    JobFile file = compose.read(path, System.getenv(), options::isPrivate, this::say);
     if (!file.problems().isEmpty() || !file.translated()) {
       throw new ConsumerException(
           "BAD_SPECIFICATION",
@@ -226,16 +226,26 @@ public final class RentCommand implements Callable<Integer> {
     // A rental's ports are reached through ssh -L, so they need no public port and no password.
     ContainerJob job = runnable.container().orElseThrow().withServe(List.of());
     ContainerJob.Limits limits = job.limits();
-    HardwareWish asked = hardware.toRentalWish();
+    HardwareWish wish = HardwareOptions.over(runnable.hardware(), hardware.toRentalWish());
+    ContainerJob.Limits usual = withDefaultSize(job, wish.cards()).limits();
+    JsonNode resources = file.spec().path("resources");
     return new Machine(
         sized(
             job,
-            limits.cpuMillis(),
-            limits.memoryBytes(),
-            file.spec().at("/resources/disk").asLong(2 * GIB)),
+            resources.has("cpu") ? limits.cpuMillis() : usual.cpuMillis(),
+            group.memoryLimited()
+                ? limits.memoryBytes()
+                : Math.max(limits.memoryBytes(), usual.memoryBytes()),
+            resources.path("disk").asLong(usual.diskBytes())),
         image,
         ServiceFiles.of(group, path, images, this::say),
-        HardwareOptions.over(runnable.hardware(), asked));
+        wish);
+  }
+
+  private static ContainerJob withDefaultSize(ContainerJob job, int gpus) {
+    return gpus == 0
+        ? sized(job, 1_000, GIB, 2 * GIB)
+        : sized(job, 4_000 * gpus, 16 * GIB * gpus, 40 * GIB * gpus);
   }
 
   private static ContainerJob sized(ContainerJob job, int cpuMillis, long memory, long disk) {
@@ -275,6 +285,7 @@ public final class RentCommand implements Callable<Integer> {
             ContainerFeature.RENTAL)) {
       job = job.with(feature);
     }
+    say(ContainerOptions.describeLimits(job));
     Map<String, Path> files = new LinkedHashMap<>(machine.services().inputs());
     files.putAll(container.inputs());
     ContainerSetup setup = setup(machine.services().setup(), store.publicKey(), volumeKey);
@@ -296,7 +307,13 @@ public final class RentCommand implements Callable<Integer> {
     }
     long intervalS = Math.min(RentalTerms.TIME_MAX_S, RunnableSpec.timeMs(snapshotEvery) / 1_000);
     return new ContainerSetup(
-        given.name(), mounts, given.services(), List.of(sshKey), volumeKey, (int) intervalS);
+        given.name(),
+        mounts,
+        given.services(),
+        List.of(sshKey),
+        volumeKey,
+        (int) intervalS,
+        given.options());
   }
 
   private void say(String sentence) {

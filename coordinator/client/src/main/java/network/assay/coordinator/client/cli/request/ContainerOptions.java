@@ -256,10 +256,11 @@ public final class ContainerOptions {
   }
 
   /** For files of other networks, where a container has no limits unless it sets them. */
-  static String describeLimits(ContainerJob job) {
+  public static String describeLimits(ContainerJob job) {
     ContainerJob.Limits limits = job.limits();
-    return "The job has %s CPU, %s of memory, %s of disk and %d s. Use --cpu, --memory, --disk and --time to change its limits."
+    return "The %s has %s CPU, %s of memory, %s of disk and %d s. Use --cpu, --memory, --disk and --time to change its limits."
         .formatted(
+            job.has(ContainerFeature.RENTAL) ? "machine" : "job",
             BigDecimal.valueOf(limits.cpuMillis(), 3).stripTrailingZeros().toPlainString(),
             Inputs.size(limits.memoryBytes()),
             Inputs.size(limits.diskBytes()),

@@ -68,6 +68,7 @@ public record ContainerRequest(
     InputFiles input = InputFiles.of(files, inline);
     ContainerJob needs = with(job, ContainerFeature.SECRETS, !secrets.isEmpty());
     needs = with(needs, ContainerFeature.WRITABLE_ROOT, hasSetup);
+    needs = with(needs, ContainerFeature.SERVICE_OPTIONS, !setup.options().isEmpty());
     needs = with(needs, ContainerFeature.IMAGE_FORMATS, image.needsFormats());
     needs = with(needs, ContainerFeature.FILE_NAMES, FilePackage.needsFileNames(input.input()));
     JobRequest request = JobRequest.ofContainer(needs, input, price);

@@ -24,6 +24,7 @@ import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.KnownModels;
 import network.assay.coordinator.client.ReplicaWish;
+import network.assay.coordinator.client.SealWish;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Dollars;
 import network.assay.coordinator.client.cli.options.Traffic;
@@ -43,6 +44,7 @@ public final class RequestOptions {
   private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
 
   @Spec private CommandSpec command = CommandSpec.create();
+  @Mixin private ComposeFlags compose = new ComposeFlags();
   @Mixin private TextOptions text = new TextOptions();
   @Mixin private ContainerOptions container = new ContainerOptions();
 
@@ -62,6 +64,9 @@ public final class RequestOptions {
   private List<String> otherImages = new ArrayList<>();
 
   private Traffic traffic = Traffic.DEFAULT;
+
+  /** The variables that a Compose file may use. A program gets none. */
+  private Map<String, String> shell = Map.of();
 
   @Option(
       names = "--model",
@@ -138,6 +143,7 @@ public final class RequestOptions {
 
   public Work toWork(ClientOptions options) {
     traffic = options.traffic();
+    shell = System.getenv();
     return toWork(
         Optional.ofNullable(System.getenv("ASSAY_IMAGE")),
         options::proposedImage,
@@ -168,6 +174,9 @@ public final class RequestOptions {
     Optional<String> image = container.image();
     if (image.isEmpty() && text.file().isEmpty() && isCommand()) {
       image = Optional.of(usual.orElseGet(() -> agreedImage(proposed.get(), agrees)));
+    }
+    if (image.isPresent() || text.file().isPresent()) {
+      compose.requireUnused();
     }
     ContainerRequest packer = new ContainerRequest(container, isPrivate, this::say);
     Work work = image.map(given -> fromCommand(given, packer)).orElseGet(() -> fromFile(packer));
@@ -287,7 +296,7 @@ public final class RequestOptions {
           "MISSING_OPTION",
           "Give something to run: a specification, --text FILE, or --image IMAGE.");
     }
-    JobFile file = JobFile.read(Path.of(words.getFirst()));
+    JobFile file = compose.read(Path.of(words.getFirst()), shell, packer.isPrivate(), this::say);
     if (!file.problems().isEmpty()) {
       throw new ConsumerException(
           "BAD_SPECIFICATION", file.problems().getFirst().text(words.getFirst()));
@@ -365,11 +374,11 @@ public final class RequestOptions {
     ContainerJob job = applyTo(spec.container().orElseThrow(), declares);
     Map<String, Path> files = new LinkedHashMap<>(services.inputs());
     files.putAll(file.translated() ? container.inputs() : spec.files());
+    Optional<SealWish> reader =
+        seal.toWish(spec.sealInputs())
+            .or(() -> group.sealed() ? Optional.of(SealWish.TO_DEVICE) : Optional.empty());
     Function<BigInteger, JobRequest> at =
-        price ->
-            packer
-                .pack(job, image, files, seal.toWish(spec.sealInputs()), services.needed(), price)
-                .on(wish(spec));
+        price -> packer.pack(job, image, files, reader, services.needed(), price).on(wish(spec));
     if (file.translated()) {
       file.notes().forEach(this::say);
       say(ContainerOptions.describeLimits(job));

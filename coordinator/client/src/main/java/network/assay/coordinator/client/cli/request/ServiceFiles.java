@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.ContainerSetup.Service;
+import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
 
@@ -78,9 +80,19 @@ public record ServiceFiles(ContainerSetup setup, Map<String, Path> inputs) {
     return images;
   }
 
-  /** The setup that is sent: none if the job is a single container without mounts. */
+  /** A job's setup: none for a single container without mounts or options. */
   ContainerSetup needed() {
-    return setup.mounts().isEmpty() && setup.services().isEmpty() ? ContainerSetup.NONE : setup;
+    Map<String, ServiceOptions> options = new TreeMap<>(setup.options());
+    ServiceOptions main = setup.optionsOf(setup.name());
+    if (main.restart() == ServiceOptions.Restart.ALWAYS) {
+      // A job ends with its main service.
+      options.put(setup.name(), ServiceGroup.changed(main, main.argv(), ServiceOptions.Restart.NO));
+      options.values().removeIf(ServiceOptions.NONE::equals);
+    }
+    return setup.mounts().isEmpty() && setup.services().isEmpty() && options.isEmpty()
+        ? ContainerSetup.NONE
+        : new ContainerSetup(
+            setup.name(), setup.mounts(), setup.services(), List.of(), "", 0, options);
   }
 
   private static Mount placed(Mount mount, Set<String> sent) {
@@ -93,8 +105,10 @@ public record ServiceFiles(ContainerSetup setup, Map<String, Path> inputs) {
     if (!Files.isDirectory(path)) {
       return Files.exists(path);
     }
-    try (Stream<Path> all = Files.walk(path)) {
-      return all.anyMatch(Files::isRegularFile);
+    try (Stream<Path> all = Files.walk(path.resolve("."))) {
+      // Hidden files, such as .gitkeep, are not sent.
+      return all.filter(Files::isRegularFile)
+          .anyMatch(file -> !("/" + path.relativize(file)).contains("/."));
     } catch (IOException e) {
       throw ConsumerException.unreadable(path, e);
     }

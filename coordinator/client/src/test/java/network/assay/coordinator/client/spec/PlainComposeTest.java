@@ -1,0 +1,86 @@
+package network.assay.coordinator.client.spec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ServiceOptions;
+import network.assay.coordinator.client.spec.internal.ServiceGroup;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compose files that need no Docker Compose. */
+class PlainComposeTest {
+  @TempDir private Path folder;
+
+  private Path write(String name, String text) throws IOException {
+    Path file = folder.resolve("project").resolve(name);
+    Files.createDirectories(folder.resolve("project"));
+    return Files.writeString(file, text);
+  }
+
+  private static ContainerSetup setup(JobFile file) {
+    assertThat(file.problems()).isEmpty();
+    return ServiceGroup.of(file.services()).setup();
+  }
+
+  private JobFile read(String services, boolean outside, String... profiles) throws IOException {
+    return JobFile.read(
+        write("compose.yaml", "services:\n" + services.indent(2)),
+        new ComposeOptions(
+            List.of(), List.of(profiles), List.of(), outside, Map.of(), _ -> false, _ -> {}));
+  }
+
+  @Test
+  void aProfilesServiceStartsOnlyWhenAskedFor() throws IOException {
+    String services = "a: {image: a}\nb: {image: b, profiles: [tools]}";
+    assertThat(setup(read(services, false)).services()).isEmpty();
+    assertThat(setup(read(services, false, "tools")).services()).hasSize(1);
+  }
+
+  @Test
+  void settingsWithoutEffectNeedNoNewerAgent() throws IOException {
+    String services =
+        "a: {image: a, depends_on: [b], shm_size: 1g}\nb: {image: b, container_name: b, healthcheck: {test: $X}}";
+    assertThat(setup(read(services, false)).options()).isEmpty();
+  }
+
+  @Test
+  void anAwaitedServiceKeepsItsCheckNamesAndPolicy() throws IOException {
+    String services =
+        """
+        a: {image: a, depends_on: {b: {condition: service_healthy}}}
+        b: {image: b, hostname: db, restart: "on-failure:3", healthcheck: {test: ok $$X, interval: 1m30s}}
+        """;
+    assertThat(setup(read(services, false)).optionsOf("b"))
+        .extracting("hosts", "restartsMax", "health")
+        .containsExactly(
+            List.of("db"),
+            3,
+            new ServiceOptions.Health(List.of("CMD-SHELL", "ok $X"), 90_000, 0, 0, 0, 0));
+  }
+
+  @Test
+  void aLinkOutOfTheFolderNeedsTheOption() throws IOException {
+    Path outside = write("../data", "x");
+    Files.createSymbolicLink(folder.resolve("project/link"), outside);
+    String services = "a: {image: a, volumes: ['./link:/data']}";
+    assertThat(read(services, false).problems().toString()).contains("--allow-outside");
+    assertThat(setup(read(services, true)).mounts()).hasSize(1);
+  }
+
+  @Test
+  void filesOutsideTheFolderAreNotExtendedOrIncluded() throws IOException {
+    assertThat(
+            read("a: {x-base: &b {file: ../b.yaml}, extends: {<<: *b, service: b}}", false)
+                .problems()
+                .toString())
+        .contains("service a, extends", "--allow-outside");
+    assertThat(JobFile.read(write("c.yaml", "include: [../b.yaml]")).problems().toString())
+        .contains("--allow-outside");
+  }
+}
