@@ -1,6 +1,7 @@
 package network.assay.testchain.acceptance.rentals;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,10 @@ class ComposeFilesTest {
     if (project.equals("order")) {
       words.add("--with-image=fetch=" + image);
     }
+    if (project.equals("env-file")) {
+      // The list of inputs says whether the job is sealed.
+      words.add("--input=file=" + words.getFirst());
+    }
     return words.toArray(String[]::new);
   }
 
@@ -93,6 +98,9 @@ class ComposeFilesTest {
     Ran ran = market.run(words(job.project())).succeeded();
     assertThat(ran.result().resolve(job.output())).hasContent(job.content());
     assertThat(ran.notes()).doesNotContain("anyone can read");
+    if (job.project().equals("env-file")) {
+      assertThat(ran.notes()).contains("They are sealed to its device.");
+    }
   }
 
   @Test
