@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** The shared Compose files give the results that Docker Compose gives. */
 @Tag("integration")
@@ -56,6 +58,11 @@ class ComposeFilesTest {
             images,
             Files.createDirectories(folder.resolve("served")),
             new ContainerMarket.Provider("host", 1 << 20, UnaryOperator.identity()));
+    // Like a provider made by agent init, it serves no ports.
+    Path config = market.devnet.layout().agentConfig("host");
+    JsonNode settings = JsonMapper.shared().readTree(config);
+    settings.withObject("/containers").remove("serve");
+    Files.writeString(config, settings.toString());
     market.devnet.startAgent("host");
     market.awaitRentals(1);
   }
