@@ -95,18 +95,12 @@ record PodmanOptions(
                 "--http-proxy=false",
                 "--pull=never",
                 "--image-volume=ignore",
-                "--cap-drop=all",
                 "--security-opt=seccomp=" + PodmanSetup.SECCOMP,
                 "--systemd=false",
                 "--sdnotify=ignore",
                 "--no-healthcheck",
                 "--stop-timeout=0"));
-    // Programs such as sudo gain privileges only within the user namespace.
-    words.addAll(
-        spec.options().has(ContainerFeature.WRITABLE_ROOT)
-            ? List.of("--cap-add=" + WritableRoot.CAPABILITIES)
-            : List.of(
-                "--read-only", "--read-only-tmpfs=false", "--security-opt=no-new-privileges"));
+    words.addAll(privileges());
     words.addAll(limits());
     words.addAll(serviceOptions());
     String chosen = service.user().isEmpty() ? user : service.user().split(":", -1)[0];
@@ -124,6 +118,22 @@ record PodmanOptions(
     words.add(image);
     words.addAll(argv);
     return words;
+  }
+
+  /** Programs such as sudo gain privileges only within the user namespace. */
+  private List<String> privileges() {
+    if (!spec.options().has(ContainerFeature.WRITABLE_ROOT)) {
+      return List.of(
+          "--cap-drop=all",
+          "--read-only",
+          "--read-only-tmpfs=false",
+          "--security-opt=no-new-privileges");
+    }
+    // Podman gives added capabilities to any user, but the same ones as configured defaults only to
+    // root.
+    return service.user().isEmpty()
+        ? List.of("--cap-drop=all", "--cap-add=" + WritableRoot.CAPABILITIES)
+        : List.of();
   }
 
   private List<String> serviceOptions() throws IOException {

@@ -172,12 +172,14 @@ final class PodmanSetup {
     return """
     [containers]
     default_ulimits = ["nofile=%d:%d", "nproc=%d:%d"]
+    default_capabilities = ["%s"]
     log_driver = "k8s-file"
     [engine]
     cgroup_manager = "cgroupfs"
     events_logger = "none"
     """
-        .formatted(files, files, processes, processes);
+        .formatted(
+            files, files, processes, processes, WritableRoot.CAPABILITIES.replace(",", "\", \""));
   }
 
   /** What this process, and so its children, may have at most. */

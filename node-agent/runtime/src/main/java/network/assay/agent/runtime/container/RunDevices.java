@@ -13,8 +13,9 @@ import network.assay.agent.runtime.files.StateFiles;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A run's devices as one device in a CDI file of version 0.5.0, which exists while the run starts.
- * Podman ignores a file that is newer than its CDI library, and cannot be given another folder.
+ * A run's devices as one device in a CDI file of version 0.5.0, which exists while services may
+ * start. Podman ignores a file that is newer than its CDI library, and cannot be given another
+ * folder.
  */
 record RunDevices(ContainerHome home, RunId run) {
   static final String KIND = "network.assay/run";

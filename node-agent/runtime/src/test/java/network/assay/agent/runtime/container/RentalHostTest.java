@@ -96,7 +96,7 @@ class RentalHostTest {
   void aRenterLogsInUsesTheGpuAndKeepsTheVolume(boolean waitsForAService) throws Exception {
     try (StandInGpu gpu = new StandInGpu()) {
       ContainerSpec plain = rental("", "sleep 3600").withDevices(List.of(gpu.name));
-      ContainerSpec spec = waitsForAService ? waiting(plain) : plain;
+      ContainerSpec spec = waitsForAService ? waiting(plain, "sleep", "3600") : plain;
       FutureTask<ContainerOutcome> running = new FutureTask<>(() -> run(spec));
       Thread runner = Thread.ofPlatform().start(running);
       try {
@@ -116,8 +116,34 @@ class RentalHostTest {
     assertRestored("grep work /workspace/b");
   }
 
-  /** Its main service waits for another that never completes. */
-  private ContainerSpec waiting(ContainerSpec rental) {
+  @Test
+  void aRestartedRentalKeepsItsGpuAndSavesWhenStopped() throws Exception {
+    String script =
+        """
+        cd /workspace; test -e first || { touch first; exit 0; }
+        trap 'cat /usr/lib/libcard.so >>bye; exit' TERM; echo >>ready; sleep 3600 & wait
+        """;
+    try (StandInGpu gpu = new StandInGpu()) {
+      ContainerSpec spec = waiting(rental("", script).withDevices(List.of(gpu.name)), "true");
+      Path work = RunFolder.of(home.runs(), spec.run()).volumes().resolve("work");
+      FutureTask<ContainerOutcome> running = new FutureTask<>(() -> run(spec));
+      Thread.ofPlatform().start(running);
+      try {
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> running.isDone() || Files.exists(work.resolve("ready")));
+      } finally {
+        sandbox.end(spec.run());
+      }
+      String log = Files.readString(RunFolder.of(home.runs(), spec.run()).log());
+      assertThat(running.get().reason()).as(log).isEqualTo(EndReason.ENDED);
+      assertThat(work.resolve("bye")).hasContent("driver");
+      assertThat(work.resolve("ready")).hasSize(1);
+    }
+  }
+
+  /** Its main service waits until another has completed. */
+  private ContainerSpec waiting(ContainerSpec rental, String... helperArgv) {
     ServiceOptions main =
         ServicesHostTest.options(
             """
@@ -125,7 +151,7 @@ class RentalHostTest {
              "dependsOn":[{"service":"helper","condition":"COMPLETED","required":true}]}
             """);
     RunOptions old = rental.options();
-    List<ContainerSetup.Service> helper = withService("sleep", "3600").options().setup().services();
+    List<ContainerSetup.Service> helper = withService(helperArgv).options().setup().services();
     ContainerSetup setup =
         new ContainerSetup(
             "main", workspace(), helper, old.setup().sshKeys(), KEY, 3600, Map.of("main", main));

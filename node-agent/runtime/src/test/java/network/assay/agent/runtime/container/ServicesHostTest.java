@@ -67,7 +67,8 @@ class ServicesHostTest {
         job(
             "echo other=$KEY.",
             "{}",
-            "echo id=$(id -u) files=$(ulimit -n) \"$KEY\"; touch /x; cat /etc/hosts /proc/mounts",
+            "echo id=$(id -u) files=$(ulimit -n) \"$KEY\"; touch /x; cat /etc/hosts /proc/mounts; grep Cap /proc/self/status"
+                + "; touch /assay/out/a /v/a /scratch/a",
 """
 {"user":"1000:1000", "env":{"KEY":"a\\nb"}, "readOnly":true, "hosts":["alias"],
  "shmBytes":1048576, "tmpfs":[{"target":"/scratch","options":["size=2m"]}],
@@ -81,6 +82,8 @@ class ServicesHostTest {
             "id=1000 files=500 a\nb",
             "Read-only",
             "alias",
+            "CapBnd:\t00000000a00405fb",
+            "CapEff:\t0000000000000000",
             "rtprio of main is lowered to 0")
         .containsPattern("/scratch .*size=2048k")
         .containsPattern("/dev/shm .*size=1024k");

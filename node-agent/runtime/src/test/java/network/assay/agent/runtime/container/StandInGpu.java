@@ -22,7 +22,7 @@ final class StandInGpu implements AutoCloseable {
       set -e
       bundle=$(sed -E 's/.*"bundle":"([^"]*)".*/\\1/')
       root=$(sed -E 's/.*"root":[{]"path":"([^"]*)".*/\\1/' "$bundle/config.json")
-      ln -s libcard.so.1 "$root/usr/lib/libcard.so"
+      ln -sf libcard.so.1 "$root/usr/lib/libcard.so"
       """;
 
   private final String id = "card" + UUID.randomUUID().toString().substring(0, 8);
