@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.spec;
 
+import java.util.List;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ProtocolException;
 import tools.jackson.databind.JsonNode;
@@ -22,6 +23,7 @@ final class ComposeFile {
     ComposeKeys.check(project.tree(), service, job);
     compose.image(name, service);
     compose.carry(service);
+    compose.addresses(project, service);
     if (!project.resolved()) {
       job.at("environment").environment(service.path("environment"));
     }
@@ -57,6 +59,13 @@ final class ComposeFile {
     job.at("command").command(service.path("entrypoint"), service.path("command"));
     if (service.hasNonNull("entrypoint") && !job.spec().has("command")) {
       job.at("entrypoint").refuse("an empty entrypoint without a command (add one)");
+    } else if (service.hasNonNull("command")
+        && CommandWords.of(service.path("command")).isPresent()
+        && !job.spec().has("command")) {
+      job.refuse("an empty command, as the image's CMD would run (name the program in entrypoint)");
+    }
+    if (service.hasNonNull("hostname")) {
+      job.note("hostname does not change the machine's own name.");
     }
     if (service.hasNonNull("working_dir")) {
       job.spec().set("workingDirectory", service.get("working_dir"));
@@ -70,6 +79,8 @@ final class ComposeFile {
     String network = service.path("network_mode").asString("");
     if (network.equals("none")) {
       job.offline();
+    } else if (network.startsWith("service:")) {
+      job.dependencies().add(network.substring("service:".length()));
     } else if (network.equals("host")) {
       job.note(
           "network_mode: host means the job's own network. Only ports under `ports` are public.");
@@ -93,10 +104,27 @@ final class ComposeFile {
         parts[0].substring(parts[0].lastIndexOf(':') + 1), parts.length == 2 ? parts[1] : "tcp");
   }
 
+  private void addresses(ComposeProject project, JsonNode service) {
+    for (String key : List.of("ipv4_address", "ipv6_address")) {
+      for (String address : service.path("networks").findValuesAsString(key)) {
+        if (project.mentions(address)) {
+          job.at("networks")
+              .refuse("the fixed address " + address + " (use the service's name instead)");
+        } else {
+          job.note("The fixed address " + address + " is not kept. Services share one address.");
+        }
+      }
+    }
+  }
+
   private void resources(JsonNode service) {
     JsonNode limits = service.at("/deploy/resources/limits");
     JsonNode reserved = service.at("/deploy/resources/reservations");
     job.cpu(first(limits.path("cpus"), service.path("cpus"), reserved.path("cpus")));
+    if (first(limits.path("cpus"), service.path("cpus")).isMissingNode()) {
+      job.withoutCpuLimit();
+    }
+    job.limitProcesses(first(limits.path("pids"), service.path("pids_limit")).asString("0"));
     long limit = bytes(first(limits.path("memory"), service.path("mem_limit")));
     long least = bytes(first(reserved.path("memory"), service.path("mem_reservation")));
     // Shared memory counts against the memory that is bought.

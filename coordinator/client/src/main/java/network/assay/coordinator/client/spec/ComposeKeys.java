@@ -18,7 +18,7 @@ final class ComposeKeys {
           image command entrypoint environment working_dir ports expose cpus mem_limit mem_reservation
           shm_size gpus runtime deploy restart platform network_mode volumes depends_on healthcheck user
           tmpfs ulimits read_only container_name hostname networks links extra_hosts secrets configs
-          scale privileged ipc stop_signal stop_grace_period\
+          pids_limit scale privileged ipc stop_signal stop_grace_period\
           """);
 
   /** These concern building, display or scheduling, and not what a job computes. */
@@ -32,7 +32,6 @@ final class ComposeKeys {
   private static final Map<String, String> HINTS =
       Map.of(
           "devices", "remove it, and ask for NVIDIA GPUs with gpus",
-          "pids_limit", "remove it, and use --processes",
           "memswap_limit", "remove it, and use mem_limit",
           "cpuset", "replace it with cpus",
           "volumes_from", "share a named volume instead",
@@ -70,10 +69,12 @@ final class ComposeKeys {
         deploy,
         "resources replicas restart_policy mode labels placement update_config rollback_config");
     known(job, deploy.path("resources"), "limits reservations");
-    known(job, deploy.at("/resources/limits"), "cpus memory");
+    known(job, deploy.at("/resources/limits"), "cpus memory pids");
     known(job, deploy.at("/resources/reservations"), "cpus memory devices");
     JsonNode networks = service.path("networks");
-    networks.forEach(network -> known(job.at("networks"), network, "aliases priority gw_priority"));
+    networks.forEach(network ->
+        known(
+            job.at("networks"), network, "aliases priority gw_priority ipv4_address ipv6_address"));
     List<String> joined =
         networks.isObject() ? List.copyOf(networks.propertyNames()) : strings(networks);
     if ((joined.isEmpty() ? List.of("default") : joined)

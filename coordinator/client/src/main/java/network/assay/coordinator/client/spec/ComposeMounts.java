@@ -24,8 +24,9 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
     String[] parts = volume.asString("").split(":", 3);
     List<String> modes = parts.length == 3 ? List.of(parts[2].split(",", -1)) : List.of();
     if (modes.contains("nocopy")) {
-      job.refuse("nocopy (not supported; remove it)");
-    } else if (parts.length == 1) {
+      noteCopy(parts[1]);
+    }
+    if (parts.length == 1) {
       named("", parts[0], false);
     } else if (parts[0].matches("[./~].*")) {
       local(parts[0], parts[1], modes.contains("ro"));
@@ -37,11 +38,13 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
   private void longForm(JsonNode volume) {
     ComposeKeys.only(job, volume, "type", "volume|bind|tmpfs");
     ComposeKeys.known(job, volume.path("volume"), "labels nocopy");
-    ComposeKeys.only(job, volume.path("volume"), "nocopy", "false");
     String type = volume.path("type").asString("");
     String source = volume.path("source").asString("");
     String target = volume.path("target").asString("");
     boolean readOnly = volume.path("read_only").asBoolean(false);
+    if (volume.at("/volume/nocopy").asBoolean(false)) {
+      noteCopy(target);
+    }
     if (type.equals("bind") || source.matches("[./~].*")) {
       local(source, target, readOnly);
     } else if (!type.equals("tmpfs")) {
@@ -71,6 +74,10 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
     if (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)) {
       job.refuse("the host path " + source + " (a socket or device cannot be sent; remove it)");
     } else if (folder.allows(path)) {
+      if (folder.isHidden(path) && Files.exists(path)) {
+        job.seal();
+        job.note(source + " is hidden and may hold secrets, so the job is sealed.");
+      }
       job.mountLocal(folder.path().relativize(path).toString(), target, readOnly);
     } else if (path.startsWith(caches) && !readOnly) {
       job.note(
@@ -95,5 +102,10 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
       return;
     }
     local(file, target.startsWith("/") ? target : parent + target, true);
+  }
+
+  private void noteCopy(String target) {
+    job.note(
+        "nocopy has no effect: the volume at " + target + " may start with the image's files.");
   }
 }

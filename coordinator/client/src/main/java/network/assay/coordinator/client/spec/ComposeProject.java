@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -98,25 +97,34 @@ record ComposeProject(
       folder.require(envFiles.getFirst(), ".env");
     }
     envFiles.addAll(sources.envFiles());
-    Map<String, String> shell = new HashMap<>(options.shell());
-    shell.keySet().removeIf(ComposeVariables::isWithheld);
-    shell.put("PWD", folder.path().toString());
-
-    ComposeTool tool = ComposeTool.find(options.progress());
-    JsonNode active = tool.config(words, shell, ComposeTool.KEEP_ENV_FILES).path("services");
-    JsonNode written = tool.config(words, shell, "--no-interpolate").path("services");
-    ComposeVariables variables = new ComposeVariables();
-    for (String name : active.propertyNames()) {
-      variables.addService(name, written.path(name));
-      envFiles.addAll(envFiles(name, active.path(name), written.path(name), folder));
-    }
+    ComposeVariables variables = new ComposeVariables(sources.variables());
     for (Path env : envFiles) {
       variables.addEnvFile(env);
     }
-    JsonNode tree = ordered(tool.config(words, shell), sources.order());
+
+    ComposeTool tool = ComposeTool.find(options.progress());
+    Map<String, String> shell = variables.visible(folder);
+    JsonNode written = tool.config(words, shell, "--no-interpolate").tree();
+    JsonNode active = tool.config(words, shell, ComposeTool.KEEP_ENV_FILES).tree().path("services");
+    variables.addMountedFiles(written);
+    for (String name : active.propertyNames()) {
+      JsonNode service = written.path("services").path(name);
+      variables.addService(name, service);
+      for (Path env : envFiles(name, active.path(name), service, folder)) {
+        variables.addEnvFile(env);
+      }
+    }
+    ComposeTool.Config config = tool.config(words, variables.visible(folder));
+    JsonNode tree = ordered(config.tree(), sources.order());
     variables.requireNoWallet(tree.path("services"));
-    return new ComposeProject(
-        tree, folder, true, sources::line, variables.notes(options.shell().keySet()));
+    List<String> notes = new ArrayList<>(variables.notes(options.shell().keySet()));
+    if (!config.unset().isEmpty()) {
+      notes.add(
+          "These variables are not set, and so are empty: "
+              + String.join(", ", config.unset())
+              + ".");
+    }
+    return new ComposeProject(tree, folder, true, sources::line, notes);
   }
 
   private static List<Path> envFiles(
@@ -173,13 +181,14 @@ record ComposeProject(
         .anyMatch(condition -> !condition.equals("service_started"));
   }
 
-  /** Whether a command or a variable names this host. */
+  /** Whether a command, a health check or a variable names this host. */
   boolean mentions(String host) {
     Pattern word = Pattern.compile("(?<![\\w.-])" + Pattern.quote(host) + "(?![\\w.-])");
     return services()
         .valueStream()
-        .flatMap(service -> Stream.of("command", "entrypoint", "environment").map(service::path))
-        .anyMatch(value -> word.matcher(value.toString()).find());
+        .flatMap(service ->
+            Stream.of("command", "entrypoint", "environment", "healthcheck").map(service::path))
+        .anyMatch(value -> word.matcher(value.toString().replaceAll("\\\\[nrt]", " ")).find());
   }
 
   @Override

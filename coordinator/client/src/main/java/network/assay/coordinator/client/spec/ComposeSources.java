@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -24,14 +24,19 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** Reads what Compose's output omits: the order of services, their lines, and the files used. */
 final class ComposeSources {
   private static final int FILES_MAX = 64;
+  private static final Pattern PLAIN_TAG =
+      Pattern.compile(
+          "!reset|!override|tag:yaml\\.org,2002:(str|int|float|bool|null|map|seq|merge)");
 
   private final ProjectFolder folder;
   private final Set<Path> files = new HashSet<>();
   private final Set<Path> envFiles = new HashSet<>();
+  private final Set<String> variables = new HashSet<>();
   private final Set<String> order = new LinkedHashSet<>();
   private final Map<String, Integer> lines = new HashMap<>();
 
@@ -46,6 +51,11 @@ final class ComposeSources {
   /** The env files of included projects. */
   Set<Path> envFiles() {
     return envFiles;
+  }
+
+  /** The variables that the files refer to anywhere. */
+  Set<String> variables() {
+    return variables;
   }
 
   /** The line in the first file, or 0. */
@@ -65,6 +75,7 @@ final class ComposeSources {
     LoadSettings settings = LoadSettings.builder().setMaxAliasesForCollections(500).build();
     try {
       for (Node document : new Compose(settings).composeAllFromString(ProjectFolder.text(file))) {
+        scan(file, document, Collections.newSetFromMap(new IdentityHashMap<>()));
         services(fields(fields(document).get("services")), base, isFirst);
         for (Node entry : items(fields(document).get("include"))) {
           include(entry, base);
@@ -79,6 +90,29 @@ final class ComposeSources {
     }
   }
 
+  /** Compose decodes tags such as !!binary, which would hide a key or a path from these checks. */
+  private void scan(Path file, Node node, Set<Node> seen) {
+    if (!seen.add(node)) {
+      return;
+    }
+    // The parser itself tags a value such as ${NAME}.
+    if (!node.getTag().equals(Tag.ENV_TAG)
+        && !PLAIN_TAG.matcher(node.getTag().getValue()).matches()) {
+      throw ComposeTool.problem(
+          "%s, line %d: use only plain YAML tags, !reset and !override."
+              .formatted(file, node.getStartMark().orElseThrow().getLine() + 1));
+    }
+    variables.addAll(ComposeVariables.in(text(node)));
+    if (node instanceof MappingNode map) {
+      for (NodeTuple field : map.getValue()) {
+        scan(file, field.getKeyNode(), seen);
+        scan(file, field.getValueNode(), seen);
+      }
+    } else if (node instanceof SequenceNode list) {
+      list.getValue().forEach(item -> scan(file, item, seen));
+    }
+  }
+
   private void services(Map<String, Node> services, Path base, boolean isFirst) throws IOException {
     order.addAll(services.keySet());
     for (Map.Entry<String, Node> service : services.entrySet()) {
@@ -90,6 +124,10 @@ final class ComposeSources {
                     "/services/" + service.getKey() + "/" + text(key),
                     key.getStartMark().orElseThrow().getLine() + 1));
       }
+      paths(
+          fields(service.getValue()).get("label_file"),
+          base,
+          "service " + service.getKey() + ", label_file");
       Node extended = fields(fields(service.getValue()).get("extends")).get("file");
       for (Path file : paths(extended, base, "service " + service.getKey() + ", extends")) {
         read(file, Objects.requireNonNullElse(file.getParent(), base));
@@ -140,7 +178,10 @@ final class ComposeSources {
   }
 
   private static List<Node> items(@Nullable Node node) {
-    return node instanceof SequenceNode list ? list.getValue() : Stream.ofNullable(node).toList();
+    if (node == null) {
+      return List.of();
+    }
+    return node instanceof SequenceNode list ? list.getValue() : List.of(node);
   }
 
   private static String text(Node node) {

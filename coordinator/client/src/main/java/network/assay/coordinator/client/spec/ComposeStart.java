@@ -144,9 +144,10 @@ record ComposeStart(ComposeProject project, String name, JsonNode service, Forei
         .forEach(network -> hosts.addAll(ComposeKeys.strings(network.path("aliases"))));
     ComposeKeys.strings(service.path("links"))
         .forEach(link -> hosts.add(link.substring(link.indexOf(':') + 1)));
-    hosts.removeIf(host ->
-        project.services().has(host)
-            || (project.services().size() == 1 && !project.mentions(host)));
+    // A single service's names are not resolved, so they may still hold variables.
+    hosts.removeIf(host -> project.services().has(host) || host.contains("$"));
+    hosts.stream().filter(host -> !project.mentions(host)).forEach(job.spareHosts()::add);
+    hosts.removeAll(job.spareHosts());
     JsonNode extra = service.path("extra_hosts");
     List<String> entries =
         extra.isObject()

@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
@@ -29,6 +30,11 @@ record ComposeTool(List<String> program) {
   private static final int OUTPUT_MAX = 1 << 20;
   private static final Duration TIME_MAX = Duration.ofSeconds(30);
   private static final Duration INSTALL_MAX = Duration.ofMinutes(10);
+
+  private static final Pattern UNSET = Pattern.compile("(\\w+)\\\\?\" variable is not set");
+
+  /** A project, and the variables that Compose took as empty. */
+  record Config(JsonNode tree, List<String> unset) {}
 
   private record Answer(boolean succeeded, String out, String errors) {}
 
@@ -88,7 +94,7 @@ record ComposeTool(List<String> program) {
   }
 
   /** The project as JSON. Compose sees no variables but the given ones. */
-  JsonNode config(List<String> project, Map<String, String> variables, String... flags)
+  Config config(List<String> project, Map<String, String> variables, String... flags)
       throws IOException {
     List<String> words = new ArrayList<>(project);
     words.addAll(List.of("config", "--format", "json"));
@@ -98,7 +104,15 @@ record ComposeTool(List<String> program) {
       throw problem("Docker Compose refuses the file: " + reason(answer));
     }
     try {
-      return JsonMapper.shared().readTree(answer.out());
+      return new Config(
+          JsonMapper.shared().readTree(answer.out()),
+          UNSET
+              .matcher(answer.errors())
+              .results()
+              .map(found -> found.group(1))
+              .distinct()
+              .sorted()
+              .toList());
     } catch (JacksonException _) {
       throw problem("Docker Compose did not answer in JSON. Update it.");
     }

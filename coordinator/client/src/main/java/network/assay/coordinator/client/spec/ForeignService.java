@@ -28,6 +28,9 @@ final class ForeignService {
   private final Set<String> dependencies = new LinkedHashSet<>();
   private final List<ContainerSetup.Mount> mounts = new ArrayList<>();
   private final Map<String, String> localPaths = new LinkedHashMap<>();
+  private final Set<String> spareHosts = new TreeSet<>();
+  private boolean cpuLimited = true;
+  private int processes;
   private boolean online = true;
   private boolean sealed;
   private boolean memoryLimited = true;
@@ -116,6 +119,32 @@ final class ForeignService {
 
   void withoutMemoryLimit() {
     memoryLimited = false;
+  }
+
+  boolean isCpuLimited() {
+    return cpuLimited;
+  }
+
+  void withoutCpuLimit() {
+    cpuLimited = false;
+  }
+
+  /** Its process limit, or 0. */
+  int processes() {
+    return processes;
+  }
+
+  void limitProcesses(String count) {
+    if (count.matches("-1|[0-9]{1,7}")) {
+      processes = Math.max(0, Integer.parseInt(count));
+    } else {
+      refuse("the process limit " + count);
+    }
+  }
+
+  /** Its further host names that no setting mentions. */
+  Set<String> spareHosts() {
+    return spareHosts;
   }
 
   /** Returns the command, and leaves a placeholder in the public specification. */

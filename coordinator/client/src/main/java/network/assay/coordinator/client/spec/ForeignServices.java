@@ -73,6 +73,7 @@ final class ForeignServices {
         main.note("The services share one device, and the job ends when " + mainName + " does.");
       }
       order.add(mainName);
+      addSpareHosts();
       ContainerSetup setup =
           new ContainerSetup(mainName, main.mounts(), others, List.of(), "", 0, options(order));
       return new ServiceGroup(
@@ -80,11 +81,48 @@ final class ForeignServices {
           localPaths,
           services.values().stream().anyMatch(ForeignService::isOnline),
           services.values().stream().anyMatch(ForeignService::isSealed),
-          services.values().stream().allMatch(ForeignService::isMemoryLimited));
+          services.values().stream().allMatch(ForeignService::isMemoryLimited),
+          services.values().stream().allMatch(ForeignService::isCpuLimited),
+          processes());
     } catch (ProtocolException e) {
       main.refuse("its services (" + e.getMessage() + ")");
       return ServiceGroup.NONE;
     }
+  }
+
+  /** The services share one limit, so one service's limit must not bind the others. */
+  private int processes() {
+    int sum = services.values().stream().mapToInt(ForeignService::processes).sum();
+    if (sum > 0 && services.values().stream().anyMatch(each -> each.processes() == 0)) {
+      main.note("Only some services limit their processes, so the default or --processes applies.");
+      return 0;
+    }
+    return sum;
+  }
+
+  /** Host names need a newer agent. A mounted file may use those that no setting mentions. */
+  private void addSpareHosts() {
+    boolean sends =
+        services.values().stream()
+            .anyMatch(each -> !each.localPaths().isEmpty() || needsOptions(each));
+    for (ForeignService each : services.values()) {
+      if (sends) {
+        each.startWith(ServiceGroup.withHosts(each.options(), each.spareHosts()));
+      } else {
+        each.spareHosts()
+            .forEach(host ->
+                main.note("The host name " + host + " is not set, as no setting mentions it."));
+      }
+    }
+  }
+
+  private boolean needsOptions(ForeignService service) {
+    ServiceOptions options = service.options();
+    if (service.equals(main) && options.restart() == ServiceOptions.Restart.ALWAYS) {
+      // A job drops this policy.
+      options = ServiceGroup.changed(options, options.argv(), ServiceOptions.Restart.NO);
+    }
+    return !options.equals(ServiceOptions.NONE);
   }
 
   private Map<String, ServiceOptions> options(Set<String> order) {

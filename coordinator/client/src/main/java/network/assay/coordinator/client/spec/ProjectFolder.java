@@ -4,13 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.text.SavedText;
 import network.assay.coordinator.client.ConsumerException;
 
 /** The folder of a Compose file, which bounds what the file may read and send. */
 record ProjectFolder(Path path, ComposeOptions options) {
   static final String OUTSIDE =
-      "is outside the file's folder: move it there, or add --allow-outside";
+      "is outside the file's folder, or hidden in your home folder: move it, or add --allow-outside";
 
   static ProjectFolder of(Path file, ComposeOptions options) throws IOException {
     return new ProjectFolder(
@@ -19,9 +20,28 @@ record ProjectFolder(Path path, ComposeOptions options) {
 
   /** Follows symbolic links. */
   boolean allows(Path file) {
+    return options.allowOutside() || (real(file).startsWith(path) && !isHiddenInHome(real(file)));
+  }
+
+  /** Whether the path from this folder to the file, or to its link's target, has a hidden part. */
+  boolean isHidden(Path file) {
+    return Stream.of(file, real(file))
+        .flatMap(each -> Stream.of(path.relativize(each).toString().split("/", -1)))
+        .anyMatch(part -> part.startsWith(".") && !part.equals(".."));
+  }
+
+  /** A project in the home folder owns its .env, but not ~/.ssh or ~/.cache. */
+  private boolean isHiddenInHome(Path file) {
+    Path home = real(home());
+    return home.startsWith(path)
+        && file.startsWith(home)
+        && home.relativize(file).toString().startsWith(".")
+        && !file.equals(path.resolve(".env"));
+  }
+
+  private static Path real(Path file) {
     try {
-      return options.allowOutside()
-          || (Files.exists(file) ? file.toRealPath() : file.normalize()).startsWith(path);
+      return Files.exists(file) ? file.toRealPath() : file.normalize();
     } catch (IOException e) {
       throw ConsumerException.unreadable(file, e);
     }

@@ -32,7 +32,13 @@ class PlainComposeTest {
     return JobFile.read(
         write("compose.yaml", "services:\n" + services.indent(2)),
         new ComposeOptions(
-            List.of(), List.of(profiles), List.of(), outside, Map.of(), _ -> false, _ -> {}));
+            List.of(),
+            List.of(profiles),
+            List.of(),
+            outside,
+            Map.of("HOME", folder.resolve("project").toString()),
+            _ -> false,
+            _ -> {}));
   }
 
   @Test
@@ -82,5 +88,67 @@ class PlainComposeTest {
         .contains("service a, extends", "--allow-outside");
     assertThat(JobFile.read(write("c.yaml", "include: [../b.yaml]")).problems().toString())
         .contains("--allow-outside");
+  }
+
+  @Test
+  void tagsAndLabelFilesCannotReachOutside() throws IOException {
+    assertThat(
+            read("a: {image: $A, !!binary ZXh0ZW5kcw==: {file: ../b}}", false)
+                .problems()
+                .toString())
+        .contains("plain YAML tags");
+    assertThat(read("a: {image: $A, label_file: ../b}", false).problems().toString())
+        .contains("label_file", "--allow-outside");
+  }
+
+  @Test
+  void hiddenSourcesAreSealedOrKeptAtHome() throws IOException {
+    write(".env", "A=1");
+    JobFile file = read("a: {image: a, volumes: ['./.env:/e', '~/.cache/x:/c']}", false);
+    assertThat(ServiceGroup.of(file.services()).sealed()).isTrue();
+    assertThat(ServiceGroup.of(file.services()).localPaths().values()).containsExactly(".env");
+    String keys = "a: {image: a, volumes: ['~/.ssh:/s']}";
+    assertThat(read(keys, false).problems().toString()).contains("--allow-outside");
+    assertThat(setup(read(keys, true)).mounts()).hasSize(1);
+  }
+
+  @Test
+  void limitsCountOnlyIfEveryServiceHasThem() throws IOException {
+    String first = "a: {image: a, deploy: {resources: {limits: {cpus: 1, pids: 90}}}}\n";
+    assertThat(ServiceGroup.of(read(first + "b: {image: b}", false).services()))
+        .extracting("cpuLimited", "processes")
+        .containsExactly(false, 0);
+    assertThat(
+            ServiceGroup.of(
+                read(first + "b: {image: b, cpus: 1, pids_limit: 10}", false).services()))
+        .extracting("cpuLimited", "processes")
+        .containsExactly(true, 100);
+  }
+
+  @Test
+  void aSharedNetworkIsADependency() throws IOException {
+    assertThat(setup(read("a: {image: a}\nb: {image: b, network_mode: 'service:a'}", false)).name())
+        .isEqualTo("b");
+  }
+
+  @Test
+  void namesAndAddressesMatterOnlyIfMentioned() throws IOException {
+    String first =
+        "a: {image: a, hostname: db, volumes: ['v:/v:nocopy'], networks: {n: {ipv4_address: 192.0.2.5}}}\n";
+    JobFile file = read(first + "b: {image: b}", false);
+    assertThat(setup(file).options()).isEmpty();
+    assertThat(file.notes().toString())
+        .contains("db is not set", "nocopy", "192.0.2.5", "own name");
+    assertThat(setup(read(first + "b: {image: b, command: db}", false)).optionsOf("a").hosts())
+        .containsExactly("db");
+    assertThat(read(first + "b: {image: b, command: 192.0.2.5}", false).problems().toString())
+        .contains("fixed address");
+  }
+
+  @Test
+  void anEmptyCommandNeedsAnEntrypoint() throws IOException {
+    assertThat(read("a: {image: a, command: []}", false).problems().toString())
+        .contains("empty command");
+    assertThat(read("a: {image: a, command: [], entrypoint: go}", false).problems()).isEmpty();
   }
 }

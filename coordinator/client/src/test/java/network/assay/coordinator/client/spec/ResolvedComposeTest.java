@@ -86,6 +86,7 @@ class ResolvedComposeTest {
           environment: [ASSAY_KEY]  | wallet's key
           command: [$ASSAY_KEY]     | wallet's key
           env_file: indirect        | wallet's key
+          environment: ["${N:-TOKEN}"] | cannot be computed
           env_file: wallet          | holds your keys
           env_file: ../outside      | --allow-outside
           env_file: broken          | check its syntax
@@ -99,5 +100,13 @@ class ResolvedComposeTest {
     assertThat(read("a: {image: a, " + setting + "}").problems().toString())
         .contains(message)
         .doesNotContain("s3cret");
+  }
+
+  @Test
+  void variablesAreFollowedThroughEnvFiles() throws IOException {
+    write(".env", "# $UNUSED\nA=\"x\n#${TOKEN}\"\nB=$TAG\nC=${B}");
+    JobFile file = read("a: {image: 'a:$C', command: [$A, $MISSING]}");
+    assertThat(file.notes().toString())
+        .contains("sent: TAG, TOKEN.", "TAG (a.image)", "empty: MISSING.");
   }
 }

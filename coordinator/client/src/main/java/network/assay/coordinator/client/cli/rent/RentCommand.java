@@ -216,6 +216,12 @@ public final class RentCommand implements Callable<Integer> {
     }
     file.notes().forEach(this::say);
     ServiceGroup group = ServiceGroup.of(file.services());
+    if (!group.online()) {
+      throw new ConsumerException(
+          "INVALID_SPEC",
+          "A rental always has outgoing traffic. Remove network_mode: none and internal networks.");
+    }
+    container.defaultProcesses(group.processes());
     Map<String, String> images = ServiceFiles.images(otherImages, group);
     ImageChoice image =
         ImageChoice.of(
@@ -232,7 +238,9 @@ public final class RentCommand implements Callable<Integer> {
     return new Machine(
         sized(
             job,
-            resources.has("cpu") ? limits.cpuMillis() : usual.cpuMillis(),
+            group.cpuLimited() && resources.has("cpu")
+                ? limits.cpuMillis()
+                : Math.max(limits.cpuMillis(), usual.cpuMillis()),
             group.memoryLimited()
                 ? limits.memoryBytes()
                 : Math.max(limits.memoryBytes(), usual.memoryBytes()),

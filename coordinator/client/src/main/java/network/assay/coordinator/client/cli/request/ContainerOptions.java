@@ -121,6 +121,13 @@ public final class ContainerOptions {
           "Require a writable root with Docker's usual capabilities. Default: where it is offered.")
   private boolean root;
 
+  /** Takes a file's process limit, unless it is 0 or --processes is given. */
+  public void defaultProcesses(int count) {
+    if (processes == null && count > 0) {
+      processes = count;
+    }
+  }
+
   public SandboxDefaults wish(boolean online) {
     return new SandboxDefaults(online, processes == null, files == null);
   }

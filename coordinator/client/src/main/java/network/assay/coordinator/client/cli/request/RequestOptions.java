@@ -362,6 +362,7 @@ public final class RequestOptions {
 
   private Work fromContainerFile(JobFile file, ContainerRequest packer) {
     ServiceGroup group = ServiceGroup.of(file.services());
+    container.defaultProcesses(group.processes());
     Map<String, String> images = ServiceFiles.images(otherImages, group);
     ImageChoice image =
         ImageChoice.of(

@@ -2,6 +2,8 @@ package network.assay.coordinator.client.spec.internal;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 import tools.jackson.databind.JsonNode;
@@ -15,15 +17,19 @@ import tools.jackson.databind.json.JsonMapper;
  * @param online whether its services expect outgoing traffic
  * @param sealed whether its setup or its files may hold secrets
  * @param memoryLimited whether the file limits the memory of every service
+ * @param cpuLimited whether the file limits the cores of every service
+ * @param processes the process limit of all services together, or 0
  */
 public record ServiceGroup(
     ContainerSetup setup,
     Map<String, String> localPaths,
     boolean online,
     boolean sealed,
-    boolean memoryLimited) {
+    boolean memoryLimited,
+    boolean cpuLimited,
+    int processes) {
   public static final ServiceGroup NONE =
-      new ServiceGroup(ContainerSetup.NONE, Map.of(), false, false, true);
+      new ServiceGroup(ContainerSetup.NONE, Map.of(), false, false, true, true, 0);
 
   public static ServiceGroup of(JsonNode json) {
     return JsonMapper.shared().treeToValue(json, ServiceGroup.class);
@@ -49,5 +55,22 @@ public record ServiceGroup(
 
   public JsonNode toJson() {
     return JsonMapper.shared().valueToTree(this);
+  }
+
+  /** A copy of the options with further host names. */
+  public static ServiceOptions withHosts(ServiceOptions given, Set<String> more) {
+    return new ServiceOptions(
+        given.argv(),
+        given.env(),
+        given.user(),
+        given.tmpfs(),
+        given.shmBytes(),
+        given.ulimits(),
+        given.readOnly(),
+        Stream.concat(given.hosts().stream(), more.stream()).distinct().sorted().toList(),
+        given.dependsOn(),
+        given.health(),
+        given.restart(),
+        given.restartsMax());
   }
 }
