@@ -80,23 +80,31 @@ final class HealthCheck {
     return status;
   }
 
-  void poll() throws IOException {
+  void poll() {
     long waitedMs = clock.elapsedMs() - lastMs;
     if (check == null) {
       long pauseMs = Math.max(INTERVAL_MIN_MS, inStartPeriod() ? startIntervalMs : intervalMs);
       if (status != Status.NONE && waitedMs >= pauseMs) {
-        check =
-            new ProcessBuilder(Commands.inUtf8(command))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        check.getOutputStream().close();
+        begin();
         lastMs = clock.elapsedMs();
       }
     } else if (!check.isAlive() || waitedMs > timeoutMs) {
       count(!check.isAlive() && check.exitValue() == 0);
       cancel();
       lastMs = clock.elapsedMs();
+    }
+  }
+
+  private void begin() {
+    try {
+      check =
+          new ProcessBuilder(Commands.inUtf8(command))
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      check.getOutputStream().close();
+    } catch (IOException _) {
+      count(false);
     }
   }
 

@@ -3,16 +3,17 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,9 +32,6 @@ final class ServiceSupervisor implements Engine.Supervision {
   private final Optional<ProcessHandle> holder;
   private final Map<String, SupervisedService> services = new LinkedHashMap<>();
 
-  /** As in Compose, a condition that was met once stays met. */
-  private final Set<ServiceOptions.Dependency> settled = new HashSet<>();
-
   private final Thread thread = Thread.ofPlatform().daemon().name("services").unstarted(this::run);
   private volatile boolean closed;
 
@@ -49,12 +47,20 @@ final class ServiceSupervisor implements Engine.Supervision {
       throws SandboxException, IOException, InterruptedException {
     ServiceSupervisor supervisor = new ServiceSupervisor(podman, folder, holderPid);
     for (ServiceContainer container : ServiceContainer.all(podman, spec, folder)) {
-      SupervisedService service = new SupervisedService(container);
+      SupervisedService service =
+          new SupervisedService(container, isAwaited(spec, container.name()));
       supervisor.services.put(container.name(), service);
       supervisor.endIfDone(service);
     }
     supervisor.thread.start();
     return supervisor;
+  }
+
+  private static boolean isAwaited(ContainerSpec spec, String name) {
+    return spec.options().setup().options().values().stream()
+        .flatMap(options -> options.dependsOn().stream())
+        .anyMatch(each ->
+            each.service().equals(name) && each.condition() == ServiceOptions.Condition.HEALTHY);
   }
 
   private boolean isActive() {
@@ -85,13 +91,16 @@ final class ServiceSupervisor implements Engine.Supervision {
     }
   }
 
-  /** A job can break its own next start, so such a failure must not earn it a refund. */
+  /** A job can break its own next start, so only a failure before its first is refunded. */
   private void advanceOrFail(SupervisedService service) throws IOException, InterruptedException {
     try {
       advance(service);
     } catch (SandboxException | IOException | JacksonException e) {
       if (!isStopping()) {
         LOG.warn("A service of run {} failed: {}", folder.run(), e.getMessage());
+        if (services.values().stream().noneMatch(SupervisedService::hasStarted)) {
+          StateFiles.write(folder.stopped(), EndReason.KILLED.name());
+        }
         fail(service.container().name(), "could not be started or checked");
       }
     }
@@ -133,13 +142,22 @@ final class ServiceSupervisor implements Engine.Supervision {
   }
 
   private boolean isReady(SupervisedService service) throws IOException {
-    List<ServiceOptions.Dependency> dependencies = service.container().options().dependsOn();
-    for (ServiceOptions.Dependency dependency : dependencies) {
-      if (!settled.contains(dependency) && settle(dependency)) {
-        settled.add(dependency);
+    boolean ready = true;
+    for (ServiceOptions.Dependency dependency : service.container().options().dependsOn()) {
+      // As in Compose, a condition that was met once stays met, also for a restarted agent.
+      Path met =
+          folder
+              .path()
+              .resolve(
+                  "met-%s-%s-%s"
+                      .formatted(
+                          dependency.condition(), dependency.required(), dependency.service()));
+      if (!Files.exists(met) && settle(dependency)) {
+        StateFiles.write(met, "");
       }
+      ready &= Files.exists(met);
     }
-    return settled.containsAll(dependencies);
+    return ready;
   }
 
   /** Whether the wait for a dependency is over. A required one that has failed ends the job. */

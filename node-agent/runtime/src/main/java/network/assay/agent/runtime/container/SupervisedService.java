@@ -25,6 +25,10 @@ final class SupervisedService {
   }
 
   private final ServiceContainer container;
+
+  /** Whether another service waits for its health. Otherwise no check runs. */
+  private final boolean isAwaited;
+
   private Phase phase = Phase.WAITING;
   private Watch inPhase = Watch.begun();
   private Optional<ProcessHandle> conmon = Optional.empty();
@@ -33,9 +37,10 @@ final class SupervisedService {
   private int restarts;
   private long backoffMs;
 
-  SupervisedService(ServiceContainer container)
+  SupervisedService(ServiceContainer container, boolean isAwaited)
       throws SandboxException, IOException, InterruptedException {
     this.container = container;
+    this.isAwaited = isAwaited;
     restarts = StateFiles.read(container.restartsFile()).map(Integer::parseInt).orElse(0);
     inspect();
   }
@@ -92,12 +97,15 @@ final class SupervisedService {
   }
 
   private void running() throws SandboxException, IOException, InterruptedException {
+    enter(Phase.RUNNING);
+    if (!isAwaited) {
+      return;
+    }
     Podman podman = container.podman();
     health =
         Optional.of(
             new HealthCheck(
                 container, podman.imageConfig(podman.inspect(container.id(), "{{.Image}}"))));
-    enter(Phase.RUNNING);
   }
 
   private void ended(int code) {
