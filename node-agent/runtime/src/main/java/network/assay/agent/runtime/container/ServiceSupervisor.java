@@ -110,7 +110,15 @@ final class ServiceSupervisor implements Engine.Supervision {
       throws SandboxException, IOException, InterruptedException {
     String name = service.container().name();
     HealthCheck.Status before = service.health();
+    boolean ran = service.phase() == SupervisedService.Phase.RUNNING;
     service.poll();
+    if (ran
+        && service.phase() == SupervisedService.Phase.ENDED
+        && service.exitCode() != 0
+        && !service.container().isMain()
+        && !isStopping()) {
+      notice("the service %s has failed with exit code %d\n".formatted(name, service.exitCode()));
+    }
     endIfDone(service);
     if (isStopping()) {
       return;
