@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param dependsOn each named service comes earlier in the setup
  * @param health null for the image's own check
  * @param restartsMax 0 for no limit
+ * @param noCopy the paths of volumes that do not get the image's files
  */
 public record ServiceOptions(
     List<String> argv,
@@ -41,7 +42,8 @@ public record ServiceOptions(
     List<Dependency> dependsOn,
     @Nullable Health health,
     Restart restart,
-    int restartsMax) {
+    int restartsMax,
+    List<String> noCopy) {
   private static final Pattern VARIABLE = Pattern.compile("\\w[\\w.-]{0,127}");
   private static final Pattern USER = Pattern.compile("(\\w[\\w.-]{0,31}(:\\w[\\w.-]{0,31})?)?");
   private static final Pattern HOST = Pattern.compile("\\w[\\w.-]{0,252}");
@@ -61,9 +63,11 @@ public record ServiceOptions(
           List.of(),
           null,
           Restart.NO,
-          0);
+          0,
+          List.of());
 
   public ServiceOptions {
+    noCopy = List.copyOf(noCopy);
     argv = atMost(WORDS_MAX, "command", argv);
     argv.forEach(word -> requireText("command", word));
     require(env.size() <= WORDS_MAX, "environment: at most " + WORDS_MAX + " variables");

@@ -23,9 +23,6 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
     }
     String[] parts = volume.asString("").split(":", 3);
     List<String> modes = parts.length == 3 ? List.of(parts[2].split(",", -1)) : List.of();
-    if (modes.contains("nocopy")) {
-      noteCopy(parts[1]);
-    }
     if (parts.length == 1) {
       named("", parts[0], false);
     } else if (parts[0].matches("[./~].*")) {
@@ -42,9 +39,6 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
     String source = volume.path("source").asString("");
     String target = volume.path("target").asString("");
     boolean readOnly = volume.path("read_only").asBoolean(false);
-    if (volume.at("/volume/nocopy").asBoolean(false)) {
-      noteCopy(target);
-    }
     if (type.equals("bind") || source.matches("[./~].*")) {
       local(source, target, readOnly);
     } else if (!type.equals("tmpfs")) {
@@ -102,10 +96,5 @@ record ComposeMounts(ComposeProject project, String name, ForeignService job) {
       return;
     }
     local(file, target.startsWith("/") ? target : parent + target, true);
-  }
-
-  private void noteCopy(String target) {
-    job.note(
-        "nocopy has no effect: the volume at " + target + " may start with the image's files.");
   }
 }

@@ -67,7 +67,21 @@ record ComposeStart(ComposeProject project, String name, JsonNode service, Forei
         project.hasConditions() ? dependencies : List.of(),
         health,
         restart,
-        restart == Restart.ON_FAILURE ? Math.clamp(attempts, 0, Integer.MAX_VALUE) : 0);
+        restart == Restart.ON_FAILURE ? Math.clamp(attempts, 0, Integer.MAX_VALUE) : 0,
+        uncopied());
+  }
+
+  private List<String> uncopied() {
+    return service
+        .path("volumes")
+        .valueStream()
+        .filter(each ->
+            each.at("/volume/nocopy").asBoolean(false)
+                || each.asString("").matches("[^:]*:[^:]*:(.*,)?nocopy(,.*)?"))
+        .map(each ->
+            each.isObject() ? each.path("target").asString("") : each.asString().split(":", 3)[1])
+        .map(target -> target.replaceFirst("(.)/+$", "$1"))
+        .toList();
   }
 
   private Map<String, String> environment() {

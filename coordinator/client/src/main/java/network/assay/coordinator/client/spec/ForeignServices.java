@@ -72,6 +72,7 @@ final class ForeignServices {
       if (!others.isEmpty()) {
         main.note("The services share one device, and the job ends when " + mainName + " does.");
       }
+      order.forEach(this::noteIfIndependent);
       order.add(mainName);
       addSpareHosts();
       ContainerSetup setup =
@@ -87,6 +88,15 @@ final class ForeignServices {
     } catch (ProtocolException e) {
       main.refuse("its services (" + e.getMessage() + ")");
       return ServiceGroup.NONE;
+    }
+  }
+
+  /** Compose would wait for such a service, which may be the one that does the work. */
+  private void noteIfIndependent(String name) {
+    if (services.values().stream().noneMatch(each -> each.dependencies().contains(name))) {
+      main.note(
+          "Warning: %1$s is killed when %2$s ends. To end with %1$s instead, let it depend on %2$s."
+              .formatted(name, mainName));
     }
   }
 

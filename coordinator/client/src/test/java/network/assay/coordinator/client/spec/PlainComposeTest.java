@@ -134,11 +134,10 @@ class PlainComposeTest {
   @Test
   void namesAndAddressesMatterOnlyIfMentioned() throws IOException {
     String first =
-        "a: {image: a, hostname: db, volumes: ['v:/v:nocopy'], networks: {n: {ipv4_address: 192.0.2.5}}}\n";
+        "a: {image: a, hostname: db, volumes: ['v:/v'], networks: {n: {ipv4_address: 192.0.2.5}}}\n";
     JobFile file = read(first + "b: {image: b}", false);
     assertThat(setup(file).options()).isEmpty();
-    assertThat(file.notes().toString())
-        .contains("db is not set", "nocopy", "192.0.2.5", "own name");
+    assertThat(file.notes().toString()).contains("db is not set", "192.0.2.5", "own name");
     assertThat(setup(read(first + "b: {image: b, command: db}", false)).optionsOf("a").hosts())
         .containsExactly("db");
     assertThat(read(first + "b: {image: b, command: 192.0.2.5}", false).problems().toString())
@@ -150,5 +149,13 @@ class PlainComposeTest {
     assertThat(read("a: {image: a, command: []}", false).problems().toString())
         .contains("empty command");
     assertThat(read("a: {image: a, command: [], entrypoint: go}", false).problems()).isEmpty();
+  }
+
+  @Test
+  void aVolumeWithoutTheImagesFilesAndAServiceThatMayBeCutOffAreNamed() throws IOException {
+    JobFile file = read("a: {image: a, volumes: ['v:/v/:ro,nocopy']}\nb: {image: b}", false);
+
+    assertThat(setup(file).optionsOf("a").noCopy()).containsExactly("/v");
+    assertThat(file.notes().toString()).contains("b is killed when a ends");
   }
 }

@@ -219,7 +219,8 @@ final class PodmanEngine implements Engine {
     VolumeSeeds seeds =
         VolumeSeeds.of(
             folder,
-            PodmanServices.areSupervised(spec) ? List.of() : spec.options().setup().mounts());
+            PodmanServices.areSupervised(spec) ? List.of() : spec.options().setup().mounts(),
+            List.of());
     int announced = id.length() + 1;
     Commands.Answer answer =
         Commands.run(

@@ -84,7 +84,7 @@ record PodmanServices(Podman podman, ContainerSpec spec, RunFolder folder, long 
 
   private Optional<String> prepare(ServiceContainer service, Image image)
       throws SandboxException, IOException, InterruptedException, InitException {
-    VolumeSeeds seeds = VolumeSeeds.of(folder, service.mounts());
+    VolumeSeeds seeds = VolumeSeeds.of(folder, service.mounts(), service.options().noCopy());
     PodmanOptions options =
         new PodmanOptions(podman.setup(), service.spec(), folder, service.options());
     List<String> words = new ArrayList<>(List.of("create"));

@@ -19,11 +19,12 @@ record VolumeSeeds(RunFolder folder, List<ContainerSetup.Mount> empty) {
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   /** Call it before the container is initialized, which creates mount points in the volumes. */
-  static VolumeSeeds of(RunFolder folder, List<ContainerSetup.Mount> mounts) {
+  static VolumeSeeds of(RunFolder folder, List<ContainerSetup.Mount> mounts, List<String> noCopy) {
     return new VolumeSeeds(
         folder,
         mounts.stream()
             .filter(mount -> mount.source() == ContainerSetup.Source.VOLUME)
+            .filter(mount -> !noCopy.contains(mount.target()))
             .filter(mount -> !hasFiles(folder.volumes().resolve(mount.name())))
             .toList());
   }

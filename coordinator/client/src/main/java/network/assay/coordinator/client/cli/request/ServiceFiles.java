@@ -43,7 +43,9 @@ public record ServiceFiles(ContainerSetup setup, Map<String, Path> inputs) {
           Path path = folder.resolve(relative);
           if (hasFiles(path)) {
             inputs.put(name, path);
-            say.accept("%s is sent, and is read-only in the job.".formatted(relative));
+            say.accept(
+                "%s is sent, and is read-only in the job. For output, mount an empty folder."
+                    .formatted(relative));
           } else {
             say.accept(
                 "What the job writes to %s is in its result, as %s.".formatted(relative, name));

@@ -50,7 +50,8 @@ public record ServiceGroup(
         given.dependsOn(),
         given.health(),
         restart,
-        given.restartsMax());
+        given.restartsMax(),
+        given.noCopy());
   }
 
   public JsonNode toJson() {
@@ -71,6 +72,7 @@ public record ServiceGroup(
         given.dependsOn(),
         given.health(),
         given.restart(),
-        given.restartsMax());
+        given.restartsMax(),
+        given.noCopy());
   }
 }
