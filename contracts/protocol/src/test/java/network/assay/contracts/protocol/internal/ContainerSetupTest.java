@@ -78,7 +78,7 @@ class ContainerSetupTest {
           "ulimits":[{"name":"nofile","soft":1,"hard":2}], "readOnly":true, "hosts":["alias"],
           "dependsOn":[{"service":"db","condition":"HEALTHY","required":true}],
           "health":{"test":["CMD","hunter2"], "intervalMs":0, "timeoutMs":0, "startPeriodMs":0,
-            "startIntervalMs":0, "retries":0}, "restart":"NO", "restartsMax":0}},
+            "startIntervalMs":0, "retries":0}, "restart":"NO", "restartsMax":0, "noCopy": []}},
         """;
     String valid = "{" + options + json().substring(1);
     assertThat(parse(valid).options()).containsOnlyKeys("web");
