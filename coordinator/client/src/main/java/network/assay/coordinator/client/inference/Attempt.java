@@ -54,6 +54,8 @@ record Attempt(
     Optional<RequestCodec> codec = purchase.codec(offer);
     codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
     BigInteger costMax = purchase.costMax(offer);
+    // A key that cannot pay must not open a session.
+    client.receipts().ledger().require(purchase.key(), offer.name(), offer.model(), costMax);
     Function<BigInteger, PaidSession> draft = deposit -> client.sessions().draft(offer, deposit);
     Budget.Reservation reservation =
         client.budget().reserve(offer, costMax, devices, purchase.isCheapest(offer), draft);
@@ -75,6 +77,7 @@ record Attempt(
                   codec,
                   purchase.turn(reservation.session()),
                   nowS());
+          holdForKey(exchange);
           purchase.signed().add(offer.device(), exchange);
           return send(exchange);
         });
@@ -101,6 +104,17 @@ record Attempt(
       client.budget().finish(reservation);
     }
     throw client.budget().insufficient(costMax);
+  }
+
+  private void holdForKey(Exchange exchange) {
+    try {
+      client
+          .receipts()
+          .hold(purchase.key(), exchange.id(), offer, exchange.reservation().amountMax());
+    } catch (RuntimeException e) {
+      client.budget().charge(exchange.reservation(), BigInteger.ZERO);
+      throw e;
+    }
   }
 
   private long nowS() {

@@ -29,6 +29,8 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.keys.internal.KeyLedger;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
@@ -131,22 +133,22 @@ public final class InferenceClient implements AutoCloseable {
    * @throws RequestRefused with an HTTP status, a code and a message for the user
    */
   public Completion complete(ApiRequest request, Consumer<ObjectNode> listener) {
-    return buy(request, caller(listener));
+    return buy(request, caller(listener, NamedKey.OWNER));
   }
 
   /** The tokens that the model would read for a request. Counting costs nothing. */
   public long inputTokens(ApiRequest request) {
     try {
-      return new Purchase(parts, request, caller(_ -> {})).inputTokens();
+      return new Purchase(parts, request, caller(_ -> {}, NamedKey.OWNER)).inputTokens();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Errors.stopping();
     }
   }
 
-  private Purchase.Caller caller(Consumer<ObjectNode> listener) {
+  Purchase.Caller caller(Consumer<ObjectNode> listener, String key) {
     return new Purchase.Caller(
-        listener, () -> {}, () -> false, this::warnOfIgnored, this::warnOfCut);
+        listener, () -> {}, () -> false, this::warnOfIgnored, this::warnOfCut, key);
   }
 
   /**
@@ -180,6 +182,10 @@ public final class InferenceClient implements AutoCloseable {
           .accept(safe + " Add \"truncate\": false to have such requests refused.");
     }
     return safe;
+  }
+
+  KeyLedger ledger() {
+    return parts.receipts().ledger();
   }
 
   Budget budget() {
@@ -267,6 +273,7 @@ public final class InferenceClient implements AutoCloseable {
     long priceMax = Long.MAX_VALUE;
     InferenceTier tier = InferenceTier.FULL;
     boolean privateImages;
+    boolean receiptText = true;
     int waitingMax = 1_024;
     int requestsMax = 4_096;
     int bufferedBytesMax = 64_000_000;
@@ -337,6 +344,12 @@ public final class InferenceClient implements AutoCloseable {
      */
     public Builder keepReceipts(Duration time) {
       receiptAgeMax = Optional.of(time);
+      return this;
+    }
+
+    /** Whether stored receipts hold the prompt and the answer. By default they do. */
+    public Builder receiptText(boolean kept) {
+      receiptText = kept;
       return this;
     }
 

@@ -23,12 +23,14 @@ final class ProxyCall implements ApiCall {
   private final Reply reply;
   private final byte[] body;
   private final boolean audit;
+  private final String key;
   private final Set<String> ignored = new LinkedHashSet<>();
   private final StringJoiner receipts = new StringJoiner(", ");
   private BigInteger cost = BigInteger.ZERO;
   private @Nullable Fields request;
 
-  ProxyCall(InferenceClient client, Reply reply, byte[] body, boolean audit) {
+  ProxyCall(InferenceClient client, Reply reply, byte[] body, boolean audit, String key) {
+    this.key = key;
     this.client = client;
     this.reply = reply;
     this.body = body;
@@ -68,7 +70,7 @@ final class ProxyCall implements ApiCall {
         client.buy(
             new ApiRequest(route, json, audit, Optional.empty()),
             new Purchase.Caller(
-                chunks, reply::expectEvents, reply::isGone, this::ignore, this::reportCut));
+                chunks, reply::expectEvents, reply::isGone, this::ignore, this::reportCut, key));
     cost = cost.add(completion.receipt().cost());
     reply.header("Assay-Receipt", receipts.add(completion.receipt().id().hex()).toString());
     reply.header("Assay-Cost", cost.toString());

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.client.inference.internal.RequestImages;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.coordinator.client.text.JsonLines;
@@ -227,7 +228,9 @@ public final class ProxyServer implements AutoCloseable {
         if (!isPreflight()) {
           route
               .action()
-              .accept(new ProxyCall(client, reply, body.getBytes(), asksForAudit() || auditAll));
+              .accept(
+                  new ProxyCall(
+                      client, reply, body.getBytes(), asksForAudit() || auditAll, NamedKey.OWNER));
         }
       } catch (RuntimeException e) {
         RequestRefused refused =

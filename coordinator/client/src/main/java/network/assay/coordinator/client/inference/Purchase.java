@@ -2,6 +2,7 @@ package network.assay.coordinator.client.inference;
 
 import java.math.BigInteger;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.oracle.inference.conversation.internal.Conversations;
@@ -65,13 +67,15 @@ final class Purchase {
    * @param onStream called once it is known that the response will be a stream
    * @param ignored receives the fields that are removed from the request
    * @param cut receives a sentence if the model did not read all of an input
+   * @param key the name of the API key that pays
    */
   record Caller(
       Consumer<ObjectNode> listener,
       Runnable onStream,
       BooleanSupplier gone,
       Consumer<String> ignored,
-      Consumer<String> cut) {}
+      Consumer<String> cut,
+      String key) {}
 
   private final Context client;
   private final ApiRequest request;
@@ -257,9 +261,14 @@ final class Purchase {
     return offer.cache().filter(_ -> client.settings().enclaveRules.isEmpty());
   }
 
-  /** One client has one wallet, so its address need not tell holders apart. */
-  private static Conversations.Holder holder(ModelOffer offer) {
-    return new Conversations.Holder(Address.ZERO, offer.target());
+  /** Each key is a holder of its own, so that no discount reveals another key's prompt. */
+  private Conversations.Holder holder(ModelOffer offer) {
+    byte[] hash = Keccak.hashUtf8(key()).toArray();
+    return new Conversations.Holder(Address.of(Arrays.copyOf(hash, Address.SIZE)), offer.target());
+  }
+
+  String key() {
+    return caller.key;
   }
 
   /** Starts the request's turn in a session, if its offer has a discount. */

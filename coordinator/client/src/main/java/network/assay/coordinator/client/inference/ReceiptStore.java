@@ -20,6 +20,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
+import network.assay.coordinator.client.keys.internal.KeyLedger;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 
@@ -27,6 +29,10 @@ import tools.jackson.databind.JsonNode;
 final class ReceiptStore {
   private static final Duration DELAY_MIN = Duration.ofSeconds(5);
   private static final Duration AGE_MAX = Duration.ofDays(2);
+
+  /** A failed request that has no receipt after this time no longer counts against its key. */
+  private static final Duration HOLD_MAX = Duration.ofHours(1);
+
   private static final int BATCH_MAX = 500;
   private static final int BATCHES_PER_PASS = 20;
 
@@ -38,6 +44,7 @@ final class ReceiptStore {
   private record Pending(Instant since, Instant due, Consumer<BigInteger> onCost) {}
 
   private final MarketApi api;
+  private final KeyLedger ledger;
   private final InferenceClient.Builder settings;
   private final DataFolder.Section receipts;
 
@@ -49,12 +56,44 @@ final class ReceiptStore {
   ReceiptStore(MarketApi api, InferenceClient.Builder settings, DataFolder data)
       throws IOException {
     this.api = api;
+    this.ledger = new KeyLedger(settings.folder, settings.clock);
     this.settings = settings;
     this.receipts = data.section("receipts");
     this.markers = data.section("pending");
     for (Bytes32 id : markers.ids()) {
       pending.put(id, new Pending(markers.modified(id), Instant.EPOCH, _ -> {}));
     }
+  }
+
+  KeyLedger ledger() {
+    return ledger;
+  }
+
+  /**
+   * Counts a request against its key. The owner needs the ledger only for what a receipt without
+   * text lacks.
+   */
+  void hold(String key, Bytes32 id, ModelOffer offer, BigInteger amountMax) {
+    if (key.equals(NamedKey.OWNER) && settings.receiptText) {
+      return;
+    }
+    // The marker comes first, so that no crash leaves a hold that nothing resolves.
+    begin(id);
+    try {
+      ledger.hold(key, id, offer.name(), offer.model(), amountMax);
+    } catch (RequestRefused refused) {
+      expect(id, _ -> {});
+      throw refused;
+    }
+  }
+
+  private static InferenceReceipt withoutText(InferenceReceipt receipt) {
+    return InferenceReceipt.delivered(
+        receipt.domain(),
+        receipt.session(),
+        receipt.request(),
+        receipt.response(),
+        receipt.countersignature());
   }
 
   Path folder() {
@@ -78,7 +117,9 @@ final class ReceiptStore {
   /** Stores the receipt of a delivered response. A full disk does not lose the paid answer. */
   void add(InferenceReceipt receipt) {
     try {
-      receipts.write(receipt.id(), receipt.toJson());
+      ledger.settle(receipt);
+      receipts.write(
+          receipt.id(), (settings.receiptText ? receipt : withoutText(receipt)).toJson());
     } catch (IOException e) {
       settings.warnings.accept("The receipt " + receipt.id() + " cannot be stored: " + e);
     }
@@ -115,6 +156,9 @@ final class ReceiptStore {
                         was.since(),
                         now.plus(DELAY_MIN).plus(Duration.between(was.since(), now).dividedBy(2)),
                         was.onCost()));
+        if (next != null && next.since().plus(HOLD_MAX).isBefore(now)) {
+          ledger.release(id);
+        }
         if (next != null && next.since().plus(AGE_MAX).isBefore(now)) {
           forget(id);
         }
@@ -198,6 +242,7 @@ final class ReceiptStore {
     if (!merged.id().equals(id) || !problems.isEmpty()) {
       throw Errors.invalidResponse("The coordinator's receipt for " + id + " is not valid.");
     }
+    ledger.settle(merged);
     receipts.stage(id, merged.toJson());
     Pending waiting = pending.get(id);
     if (ours.isEmpty() && waiting != null) {

@@ -1,0 +1,168 @@
+package network.assay.coordinator.client.keys.internal;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
+import network.assay.contracts.service.Amounts;
+import network.assay.coordinator.client.keys.internal.LedgerLog.Line;
+import network.assay.oracle.inference.workload.RequestRefused;
+
+/**
+ * Keeps each key within its limit. A request's signed maximum is on disk before the request is
+ * sent, and counts until its receipt gives the cost. Thread-safe.
+ */
+public final class KeyLedger {
+  /** A key's current period. {@code held} is for requests whose cost is not known yet. */
+  public record Balance(NamedKey key, BigInteger spent, BigInteger held) {
+    public BigInteger left() {
+      return key.limit().subtract(spent).subtract(held).max(BigInteger.ZERO);
+    }
+  }
+
+  private record KeyDay(String key, LocalDate day) {}
+
+  private final NamedKeys keys;
+  private final LedgerLog log;
+  private final InstantSource clock;
+  private final Map<String, Line> unsettled = new HashMap<>();
+  private final Map<KeyDay, BigInteger> spent = new HashMap<>();
+  private final Map<KeyDay, BigInteger> held = new HashMap<>();
+
+  public KeyLedger(Path proxyFolder, InstantSource clock) throws IOException {
+    this.keys = new NamedKeys(proxyFolder);
+    this.log = new LedgerLog(proxyFolder);
+    this.clock = clock;
+    log.read(today().minusMonths(1), this::apply);
+  }
+
+  public NamedKeys keys() {
+    return keys;
+  }
+
+  public LocalDate today() {
+    return LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
+  }
+
+  public synchronized Balance balance(NamedKey key) {
+    LocalDate from = key.per().firstDay(today());
+    return new Balance(key, sum(spent, key.name(), from), sum(held, key.name(), from));
+  }
+
+  /** What a key has spent since a day of this month or the last. */
+  public synchronized BigInteger spentSince(String key, LocalDate from) {
+    return sum(spent, key, from);
+  }
+
+  private BigInteger sum(Map<KeyDay, BigInteger> amounts, String key, LocalDate from) {
+    return from.datesUntil(today().plusDays(1))
+        .map(day -> amounts.getOrDefault(new KeyDay(key, day), BigInteger.ZERO))
+        .reduce(BigInteger.ZERO, BigInteger::add);
+  }
+
+  /** Refuses unless the key may spend this amount on this model now. */
+  public void require(String name, String model, Bytes32 modelId, BigInteger amount) {
+    if (name.equals(NamedKey.OWNER)) {
+      return;
+    }
+    NamedKey key =
+        keys.find(name)
+            .filter(found -> !found.revoked())
+            .orElseThrow(
+                () -> new RequestRefused(401, "invalid_api_key", "", "The API key is revoked."));
+    if (!key.allows(model, modelId)) {
+      throw new RequestRefused(
+          403,
+          "model_not_allowed",
+          "model",
+          "The key %s may use only %s.".formatted(name, String.join(", ", key.models())));
+    }
+    Balance balance = balance(key);
+    if (amount.compareTo(balance.left()) > 0) {
+      throw new RequestRefused(
+          402,
+          "insufficient_quota",
+          "",
+          "The key %s has %s left of its %s a %s, with %s held for open requests. This request can cost %s. Ask for fewer tokens, or for a higher limit."
+              .formatted(
+                  name,
+                  Amounts.dollars(balance.left()),
+                  Amounts.dollars(key.limit()),
+                  key.per().label(),
+                  Amounts.dollars(balance.held()),
+                  Amounts.dollars(amount)));
+    }
+  }
+
+  /** Holds a request's maximum, or refuses. */
+  public void hold(
+      String key, Bytes32 request, String model, Bytes32 modelId, BigInteger amountMax) {
+    Line line;
+    synchronized (this) {
+      line = new Line(request.hex(), key, today(), model, amountMax, false, null);
+      require(key, model, modelId, amountMax);
+      apply(line);
+    }
+    try {
+      log.append(line);
+    } catch (IOException e) {
+      apply(released(line));
+      throw new RequestRefused(
+          500, "CANNOT_STORE", "", "The request was not sent, because it cannot be recorded: " + e);
+    }
+  }
+
+  /** Replaces a hold by the cost. A second call has no effect. */
+  public void settle(InferenceReceipt receipt) throws IOException {
+    Line line;
+    synchronized (this) {
+      Line open = unsettled.get(receipt.id().hex());
+      if (open == null) {
+        return;
+      }
+      OptionalLong cached = receipt.cachedTokens();
+      line =
+          new Line(
+              open.request(),
+              open.key(),
+              open.day(),
+              open.model(),
+              receipt.cost(),
+              true,
+              cached.isPresent() ? Long.valueOf(cached.getAsLong()) : null);
+      apply(line);
+    }
+    log.append(line);
+  }
+
+  /** Frees the hold of a request that was not served. A later receipt is still counted. */
+  public synchronized void release(Bytes32 request) throws IOException {
+    Line open = unsettled.get(request.hex());
+    if (open != null && open.amount().signum() > 0) {
+      log.append(released(open));
+      apply(released(open));
+    }
+  }
+
+  private static Line released(Line open) {
+    return new Line(
+        open.request(), open.key(), open.day(), open.model(), BigInteger.ZERO, false, null);
+  }
+
+  private synchronized void apply(Line line) {
+    KeyDay day = new KeyDay(line.key(), line.day());
+    Line earlier =
+        line.settled() ? unsettled.remove(line.request()) : unsettled.put(line.request(), line);
+    if (earlier != null) {
+      held.merge(day, earlier.amount().negate(), BigInteger::add);
+    }
+    (line.settled() ? spent : held).merge(day, line.amount(), BigInteger::add);
+  }
+}

@@ -1,0 +1,41 @@
+package network.assay.coordinator.client.keys.internal;
+
+import java.math.BigInteger;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Locale;
+import network.assay.contracts.protocol.Bytes32;
+
+/**
+ * One person's or program's API key for a proxy.
+ *
+ * @param hash of the secret, which is not stored
+ * @param limit for each period, in token base units
+ * @param models the names or ids that it may buy; empty for all
+ */
+public record NamedKey(
+    String name, String hash, BigInteger limit, Reset per, List<String> models, boolean revoked) {
+  /** Stands for the proxy's owner, whom only the budget limits. No key can have this name. */
+  public static final String OWNER = "(owner)";
+
+  /** The calendar period of a limit, in UTC. */
+  public enum Reset {
+    DAY,
+    MONTH;
+
+    public LocalDate firstDay(LocalDate today) {
+      return this == DAY ? today : today.withDayOfMonth(1);
+    }
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  public boolean allows(String modelName, Bytes32 modelId) {
+    return models.isEmpty()
+        || models.stream()
+            .anyMatch(
+                each -> each.equalsIgnoreCase(modelName) || each.equalsIgnoreCase(modelId.hex()));
+  }
+}
