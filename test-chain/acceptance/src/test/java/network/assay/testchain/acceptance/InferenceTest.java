@@ -252,7 +252,7 @@ class InferenceTest extends ConsumerStories {
   void anX402DepositGetsTheDiscountToo(@TempDir Path folder) throws Exception {
     JsonNode cached = runX402Client(devnet, folder, "conversation.mjs");
 
-    assertThat(cached.path(0).asInt(-1)).isZero();
+    assertThat(cached.path(0).asInt()).isGreaterThanOrEqualTo(48);
     assertThat(cached.path(1).asInt()).isGreaterThanOrEqualTo(64);
   }
 

@@ -1,5 +1,6 @@
 package network.assay.coordinator.app.inference;
 
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.ConversationTurn;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceSession;
@@ -82,13 +84,13 @@ public final class PaidRelay {
     boolean fresh = false;
     StoredSession last = first;
     try {
-      fresh = store.issue(first.id(), now(first));
+      fresh = store.issue(first.id(), now(ask, first));
       if (fresh) {
         return attempts(
             ask,
             first,
             reply,
-            (session, hasStandby) -> relayWhenFree(repeatable(ask, session), reply, hasStandby));
+            (session, hasStandby) -> serveFirst(ask, session, reply, hasStandby));
       }
       // A repetition never starts a failover, which could charge an answered request again.
       last =
@@ -108,6 +110,17 @@ public final class PaidRelay {
         }
       }
     }
+  }
+
+  /** A deposit's next request can continue this response at the cached price. */
+  private RequestRelay.Delivery serveFirst(
+      Purchases.Ask ask, StoredSession session, Reply reply, BooleanSupplier hasStandby) {
+    RequestRelay.Delivery delivery = relayWhenFree(repeatable(ask, session), reply, hasStandby);
+    if (delivery.receipt().request().message().turn().isPresent()) {
+      BigInteger amount = delivery.receipt().response().message().amount();
+      beginTurn(ask, session).ifPresent(turn -> turn.answered(delivery.output(), amount));
+    }
+    return delivery;
   }
 
   /** Serves a further request from a deposit, with the discount for cached input. */
@@ -130,23 +143,12 @@ public final class PaidRelay {
 
   private RequestRelay.Delivery continueConversation(
       Purchases.Ask ask, StoredSession session, Reply reply, BooleanSupplier hasStandby) {
-    InferenceSession terms = session.terms();
-    var holder =
-        new Conversations.Holder(
-            terms.consumer(), new Router.Target(terms.device(), terms.model()));
-    Optional<Conversations.Turn> turn =
-        book.cache(terms)
-            .map(cache ->
-                conversations.begin(
-                    holder,
-                    session.id(),
-                    new PromptPieces(JsonMapper.shared().readTree(ask.body())),
-                    cache));
+    Optional<Conversations.Turn> turn = beginTurn(ask, session);
     Payload payload = quotes.payload(Keccak.hashUtf8(UUID.randomUUID().toString()), ask);
     try {
       RequestRelay.Delivery delivery =
           relayWhenFree(
-              sign(ask, session, payload, now(session), turn.map(Conversations.Turn::signed)),
+              sign(ask, session, payload, now(ask, session), turn.map(Conversations.Turn::signed)),
               reply,
               hasStandby);
       turn.ifPresent(each ->
@@ -156,6 +158,20 @@ public final class PaidRelay {
       turn.ifPresent(each -> each.refused(refused));
       throw refused;
     }
+  }
+
+  private Optional<Conversations.Turn> beginTurn(Purchases.Ask ask, StoredSession session) {
+    InferenceSession terms = session.terms();
+    var holder =
+        new Conversations.Holder(
+            terms.consumer(), new Router.Target(terms.device(), terms.model()));
+    return book.cache(terms)
+        .map(cache ->
+            conversations.begin(
+                holder,
+                session.id(),
+                new PromptPieces(JsonMapper.shared().readTree(ask.body())),
+                cache));
   }
 
   /** Has the rest of a payment refunded, from both of its sessions. */
@@ -204,22 +220,27 @@ public final class PaidRelay {
     book.requireUnpaused(session.terms());
   }
 
-  private SessionStore.Issued now(StoredSession session) {
+  private SessionStore.Issued now(Purchases.Ask ask, StoredSession session) {
+    Optional<Long> cachedPrice =
+        book.cache(session.terms()).filter(_ -> ask.deposit().signum() > 0).map(CacheTerms::price);
     return new SessionStore.Issued(
-        clockMs.getAsLong() / 1_000, book.rules(session.terms()).flags());
+        clockMs.getAsLong() / 1_000, book.rules(session.terms()).flags(), cachedPrice);
   }
 
   /** The same session always leads to the same request. */
   private RequestRelay.Submission repeatable(Purchases.Ask ask, StoredSession session) {
-    var _ = store.issue(session.id(), now(session));
+    var _ = store.issue(session.id(), now(ask, session));
+    SessionStore.Issued issued = store.issued(session.id()).orElseThrow();
     book.router()
         .keep(ask.shape(), new Router.Target(session.terms().device(), session.terms().model()));
     return sign(
         ask,
         session,
         quotes.payload(session.id(), ask),
-        store.issued(session.id()).orElseThrow(),
-        Optional.empty());
+        issued,
+        issued
+            .cachedPrice()
+            .map(price -> new ConversationTurn(price, Bytes32.ZERO, 0, BigInteger.ZERO)));
   }
 
   private RequestRelay.Submission sign(

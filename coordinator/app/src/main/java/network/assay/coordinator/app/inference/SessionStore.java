@@ -129,7 +129,7 @@ final class SessionStore {
         .update();
   }
 
-  record Issued(long atS, int ruleFlags) {}
+  record Issued(long atS, int ruleFlags, Optional<Long> cachedPrice) {}
 
   /**
    * Fixes the time and the rules of a purchase's request, so that a repetition signs the same one.
@@ -137,17 +137,22 @@ final class SessionStore {
    */
   boolean issue(Bytes32 id, Issued issued) {
     return jdbc.sql(
-                "UPDATE inference_sessions SET issued_at = ?, rule_flags = ? WHERE id = ? AND issued_at IS NULL")
-            .params(issued.atS(), issued.ruleFlags(), id.toArray())
+                "UPDATE inference_sessions SET issued_at = ?, rule_flags = ?, cached_price = ? WHERE id = ? AND issued_at IS NULL")
+            .param(issued.atS())
+            .param(issued.ruleFlags())
+            .param(issued.cachedPrice().orElse(null))
+            .param(id.toArray())
             .update()
         == 1;
   }
 
   Optional<Issued> issued(Bytes32 id) {
     return jdbc.sql(
-            "SELECT issued_at, rule_flags FROM inference_sessions WHERE id = ? AND issued_at IS NOT NULL")
+            "SELECT issued_at, rule_flags, cached_price FROM inference_sessions WHERE id = ? AND issued_at IS NOT NULL")
         .param(id.toArray())
-        .query((row, _) -> new Issued(row.getLong(1), row.getInt(2)))
+        .query((row, _) ->
+            new Issued(
+                row.getLong(1), row.getInt(2), Optional.ofNullable(row.getObject(3, Long.class))))
         .optional();
   }
 

@@ -118,7 +118,10 @@ final class EchoWorkload implements Workload, RequestCodec {
 
       @Override
       public ObjectNode whole(byte[] output, Usage usage) {
-        return json(new String(output, UTF_8));
+        ObjectNode answer = json(new String(output, UTF_8));
+        // An engine reports its own cache hits, whatever the price.
+        answer.putObject("usage").putObject("prompt_tokens_details").put("cached_tokens", 1);
+        return answer;
       }
 
       private ObjectNode json(String text) {

@@ -92,7 +92,27 @@ class PurchasesTest extends X402Test {
         .extracting(event -> event.path("text").asString())
         .containsExactly("one ", "two", "");
     assertThat(reply.events().getLast().at("/assay/cost").asString()).isEqualTo("6");
+    assertThat(reply.events().getLast().at("/usage/cost").decimalValue())
+        .isEqualByComparingTo("0.000006");
     assertThat(reply.fields("data")).endsWith("[DONE]");
+  }
+
+  @Test
+  void usageHasTheCostInDollarsAndNoCachedTokensAtTheFullPrice() {
+    JsonNode usage = pay(WHOLE, sign(quote(WHOLE), wallet, 1)).json().path("usage");
+    assertThat(usage.path("cost").decimalValue()).isEqualByComparingTo("0.000006");
+    assertThat(usage.at("/prompt_tokens_details/cached_tokens").asInt(-1)).isZero();
+  }
+
+  @Test
+  void theProxysRoutesNameThoseThatCanBeBought() {
+    for (String path : List.of("/v1/responses", "/v1/messages")) {
+      Reply reply = rig.post(path, Map.of("model", EchoWorkload.NAME));
+      reply.assertError(404, "NO_SUCH_PAGE");
+      assertThat(reply.error().path("message").asString())
+          .contains("assay proxy", EchoWorkload.ROUTE);
+      assertThat(reply.json().path("reason").asString()).isEqualTo("NO_SUCH_PAGE");
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
 import network.assay.contracts.protocol.inference.InferenceResponse;
@@ -104,6 +105,7 @@ final class OpenAiReply implements PaidRelay.Reply {
   private ObjectNode withReceipt(ObjectNode json, RequestRelay.Delivery delivery) {
     InferenceReceipt receipt = delivery.receipt();
     String id = receipt.id().hex();
+    addCost(json, receipt);
     json.putObject("assay")
         .put("id", id)
         .put(
@@ -114,6 +116,16 @@ final class OpenAiReply implements PaidRelay.Reply {
         .put("cost", receipt.cost().toString())
         .put("audit", receipt.audit().state().jsonName());
     return json;
+  }
+
+  /** Only a turn's cached tokens are discounted. Any other count is the engine's own report. */
+  private static void addCost(ObjectNode json, InferenceReceipt receipt) {
+    ObjectNode usage =
+        json.withObjectProperty("usage").put("cost", Units.inDollars(receipt.cost()));
+    if (receipt.request().message().turn().isEmpty()
+        && usage.get("prompt_tokens_details") instanceof ObjectNode details) {
+      details.put("cached_tokens", 0);
+    }
   }
 
   static void writeJson(HttpServletResponse response, Object body) throws IOException {

@@ -40,6 +40,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class OpenAiRoutes {
   private static final String AUDIT_HEADER = "Assay-Audit";
   private static final int USUAL_ANSWER_TOKENS = 4_096;
+  private static final Set<String> PROXY_ROUTES =
+      Set.of("/v1/responses", "/v1/messages", "/v1/completions");
 
   private final InferenceModule inference;
   private final Purchases purchases;
@@ -58,9 +60,22 @@ final class OpenAiRoutes {
    * Matches requests for manifest models. Other requests go on to the built-in models' controllers.
    */
   RouterFunction<ServerResponse> router() {
-    return request ->
-        target(request.servletRequest())
-            .map(target -> _ -> new DirectResponse((in, out) -> serve(target, in, out)));
+    return request -> {
+      if (PROXY_ROUTES.contains(request.path())) {
+        throw proxyOnly(request.path());
+      }
+      return target(request.servletRequest())
+          .map(target -> _ -> new DirectResponse((in, out) -> serve(target, in, out)));
+    };
+  }
+
+  private RequestRefused proxyOnly(String path) {
+    return new RequestRefused(
+        404,
+        "NO_SUCH_PAGE",
+        "",
+        "Only `assay proxy` serves %s. Here, x402 can buy POST %s."
+            .formatted(path, String.join(", ", new TreeSet<>(routes))));
   }
 
   private Optional<Target> target(HttpServletRequest request) {
