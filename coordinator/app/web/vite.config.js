@@ -15,6 +15,7 @@ export default defineConfig({
         page: "src/page.ts",
         buy: "src/buy.ts",
         chat: "src/chat/main.ts",
+        conversation: "src/chat/conversation.css",
         job: "src/job.ts",
         verify: "src/verify.ts",
         reclaim: "src/reclaim.ts",

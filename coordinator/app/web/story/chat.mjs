@@ -83,6 +83,29 @@ async function rejectsAForgedAnswer() {
   assert.equal(await turn.locator(".answer").textContent(), "");
 }
 
+async function testMoneyBuysAtTheCachedPrice() {
+  const guest = await browser.newPage();
+  guest.setDefaultTimeout(120_000);
+  const answered = async (index) => {
+    const facts = guest.locator("#turns > li[aria-busy=false] .facts").nth(index);
+    assert.match(await facts.textContent(), /Signature checked/);
+    return facts.locator(".cost").textContent();
+  };
+  await guest.goto(`${url}/chat`);
+  await guest.click("#start button");
+  assert.equal(await guest.locator("#say :is(.good, .bad)").textContent(), "The session is open.");
+  await guest.fill("#question", "What is the capital of France? Answer in one sentence.");
+  await guest.click("#send");
+  assert.doesNotMatch(await answered(0), /cached/);
+  await guest.fill("#question", "What is the capital of Italy? Answer in one sentence.");
+  await guest.click("#send");
+  assert.match(await answered(1), /\(\d+ cached\)/);
+  await checkPage(guest, folder, "test-money");
+  await guest.click("#close");
+  await guest.locator("#refund .note").waitFor();
+  await guest.close();
+}
+
 async function verifyPageChecksTheReceipt() {
   const verdictOn = async (text) => {
     await page.evaluate(() => sessionStorage.clear());
@@ -130,6 +153,7 @@ try {
   await page.click("#close");
   const refund = await page.getByText("was refunded to your wallet").textContent();
   assert.equal(wallet.asked.filter((method) => /sign|send/.test(method)).length, 1, "the wallet signs once");
+  await testMoneyBuysAtTheCachedPrice();
   await verifyPageChecksTheReceipt();
   await pagesLeadWithTheModels();
   process.stdout.write(JSON.stringify({ session, refund: /\$([\d.]+)/.exec(refund)[1] }));

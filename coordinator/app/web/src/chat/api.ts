@@ -9,6 +9,8 @@ export interface Offer {
   precision: string;
   contextTokens: number;
   tier?: string;
+  rules: number;
+  cachedPrice?: string;
 }
 
 export interface Listing {

@@ -1,13 +1,15 @@
 // The Chat page.
-import { one, say } from "../dom";
+import { make, one, say } from "../dom";
 import { baseUnits } from "../money";
 import { INFERENCE_OFFER } from "../protocol/inference";
 import { findWallets, type Wallet, WalletProblem, walletButtons } from "../wallets";
 import { ApiError, call, type Listing, type Offer, type Receipt, type SessionState, stream } from "./api";
+import { type Discount, nextDiscount } from "./discount";
 import { chatOffers, endSession, type Session, signSession, termsOf } from "./session";
-import { acceptReceipt, followOtherTabs, save, state } from "./state";
-import { signedText, signTurn, type Turn } from "./turn";
-import { dollars, priceWords, showTurn } from "./view";
+import { acceptReceipt, followOtherTabs, save, saveSystemPrompt, state } from "./state";
+import { fundedTestWallet } from "./test-wallet";
+import { type Prompt, signedText, signTurn, type Turn } from "./turn";
+import { dollars, elementOf, priceWords, showTurn, showTurnSoon } from "./view";
 
 const POLL_MS = 2000;
 const RECEIPT_WAIT_MS = 5 * 60_000;
@@ -22,23 +24,29 @@ const ADVICE: Record<string, string> = {
 const status = one("#say");
 const models = one<HTMLSelectElement>("#model");
 const question = one<HTMLTextAreaElement>("#question");
+const system = one<HTMLTextAreaElement>("#system");
+const hasTestMoney = document.querySelector("#test-money") !== null;
 
 let offers = new Map<string, Offer>();
 let answering: AbortController | null = null;
 
+const offerPrices = (offer: Offer): string => priceWords(INFERENCE_OFFER.parse(offer.offer), offer.cachedPrice);
+const chosenBudget = (): bigint => baseUnits(one<HTMLInputElement>("#budget").value);
+
 function show(): void {
   const { session } = state;
   const offer = offers.get(models.value);
-  one("#prices").textContent = offer ? priceWords(INFERENCE_OFFER.parse(offer.offer)) : "";
+  one("#prices").textContent = offer ? offerPrices(offer) : "";
   one("#start").hidden = session !== null || offers.size === 0;
   one("#session").hidden = session === null;
   one("#stop").hidden = answering === null;
   one("#clear").hidden = answering !== null || state.turns.length === 0;
+  one("#retry").hidden = one("#clear").hidden || session?.state !== "open";
   one<HTMLButtonElement>("#send").disabled = session?.state !== "open" || answering !== null;
   one<HTMLButtonElement>("#close").disabled = session?.state !== "open" || answering !== null;
   if (!session) return;
   one("#session-model").textContent = session.model;
-  one("#session-prices").textContent = priceWords(termsOf(session));
+  one("#session-prices").textContent = priceWords(termsOf(session), session.cachedPrice);
   one("#session-budget").textContent = dollars(termsOf(session).budget);
   one("#session-spent").textContent = dollars(session.spent);
   one("#audit-price").textContent = `(${1 + session.auditFactor} times the price)`;
@@ -64,19 +72,37 @@ function showOffers(): void {
   act("The offers cannot be loaded.", async () => void (await loadOffers()));
 }
 
+function startWithTestMoney(): void {
+  const button = one<HTMLButtonElement>("#start button");
+  button.disabled = true;
+  say(status, "wait", "Getting test money.", "This takes one block.");
+  act("The session was not opened.", async () => {
+    try {
+      await start(await fundedTestWallet(chosenBudget()));
+    } finally {
+      button.disabled = false;
+    }
+  });
+}
+
 function chooseWallet(): void {
-  const buttons = walletButtons("Open a session", (wallet) => act("The session was not opened.", () => start(wallet)));
-  if (buttons.length > 0) say(status, "wait", "Choose a wallet.", "", ...buttons);
+  const buttons = walletButtons("Open a session", (wallet) => {
+    say(status, "wait", "Look at your wallet.", "It asks for one signature, and you pay no gas.");
+    act("The session was not opened.", () => start(wallet));
+  });
+  const testMoney = hasTestMoney ? make("button", { class: "button wallet", type: "button" }, "Use test money instead") : null;
+  testMoney?.addEventListener("click", startWithTestMoney);
+  if (buttons.length > 0) say(status, "wait", "Choose a wallet.", "", ...buttons, testMoney);
+  else if (hasTestMoney) startWithTestMoney();
   else say(status, "wait", "This browser has no wallet.", "Install one that you trust and reload this page, or use ./assay proxy.");
 }
 
 async function start(wallet: Wallet): Promise<void> {
-  say(status, "wait", "Look at your wallet.", "It asks for one signature, and you pay no gas.");
   const [name, shownPrices] = [models.value, one("#prices").textContent];
   const listing = await loadOffers();
   const offer = offers.get(name);
-  const budget = baseUnits(one<HTMLInputElement>("#budget").value);
-  if (!offer || priceWords(INFERENCE_OFFER.parse(offer.offer)) !== shownPrices) throw new Error("The offer has changed. Check it and start again.");
+  const budget = chosenBudget();
+  if (!offer || offerPrices(offer) !== shownPrices) throw new Error("The offer has changed. Check it and start again.");
   if (budget < BigInt(listing.depositMin)) throw new Error(`The smallest budget is ${dollars(listing.depositMin)}.`);
   state.session = await signSession(wallet, listing, offer, budget);
   if (!save()) {
@@ -148,41 +174,61 @@ async function poll(): Promise<void> {
   setTimeout(poll, POLL_MS);
 }
 
-async function receiveAnswer(turn: Turn, body: object, signal: AbortSignal): Promise<void> {
-  const element = showTurn(turn);
+async function receiveAnswer(session: Session, turn: Turn, body: object, signal: AbortSignal): Promise<void> {
+  showTurn(turn);
   const result = await stream(body, signal, (text) => {
     turn.answer += text;
-    element.append(text);
+    showTurnSoon(turn);
   }).catch((e: unknown) => {
     if (e instanceof ApiError) throw e;
     turn.state = "interrupted";
   });
   if (!result) return;
   await acceptReceipt(turn, result.receipt);
-  turn.answer = signedText(turn, result);
+  turn.answer = signedText(session, turn, result);
   turn.output = result.output;
   turn.state = "verified";
 }
 
-async function ask(session: Session): Promise<void> {
+/** Returns the turn, and the code of the refusal if there was one. */
+async function attempt(session: Session, prompt: Prompt, discount: Discount | undefined, signal: AbortSignal): Promise<[Turn, string]> {
+  const [turn, body] = await signTurn(session, prompt, discount);
+  state.turns = [...prompt.earlier, turn];
+  save();
+  if (question.value === turn.question) question.value = "";
+  let code = "";
+  await receiveAnswer(session, turn, body, signal).catch((e: Error) => {
+    code = (e instanceof ApiError && e.code) || "";
+    Object.assign(turn, { state: "failed", problem: ADVICE[code] ?? e.message, answer: "" });
+    question.value ||= turn.question;
+  });
+  save();
+  showTurn(turn);
+  return [turn, code];
+}
+
+async function ask(session: Session, text: string): Promise<void> {
   answering = new AbortController();
   const { signal } = answering;
   try {
     show();
-    const [turn, body] = await signTurn(session, state.turns, question.value, one<HTMLInputElement>("#audit").checked);
-    state.turns.push(turn);
-    save();
-    question.value = "";
-    await receiveAnswer(turn, body, signal).catch((e: Error) => {
-      const advice = (e instanceof ApiError && ADVICE[e.code ?? ""]) || "";
-      Object.assign(turn, { state: "failed", problem: advice || e.message, answer: "" });
-      question.value ||= turn.question;
-    });
-    save();
-    showTurn(turn);
+    const prompt = { system: state.system, earlier: state.turns, question: text, audit: one<HTMLInputElement>("#audit").checked };
+    const [turn, code] = await attempt(session, prompt, nextDiscount(session, state.turns), signal);
+    if (code === "NOT_CACHED") {
+      elementOf(turn)?.remove();
+      await attempt(session, prompt, nextDiscount(session, []), signal);
+    }
   } finally {
     answering = null;
   }
+}
+
+async function retry(session: Session): Promise<void> {
+  const last = state.turns.at(-1);
+  if (!last) return;
+  last.replaced = true;
+  showTurn(last);
+  await ask(session, last.question);
 }
 
 function on(selector: string, type: string, handler: (session: Session | null) => void): void {
@@ -194,7 +240,9 @@ function on(selector: string, type: string, handler: (session: Session | null) =
 
 on("#model", "change", show);
 on("#start", "submit", chooseWallet);
-on("#ask", "submit", (session) => session && act("The message was not sent.", () => ask(session)));
+on("#ask", "submit", (session) => session && act("The message was not sent.", () => ask(session, question.value)));
+on("#retry", "click", (session) => session && act("The message was not sent.", () => retry(session)));
+on("#system", "input", () => saveSystemPrompt(system.value));
 on("#stop", "click", () => answering?.abort());
 on("#close", "click", (session) => session && act("The session was not closed.", async () => applySessionState(session, await endSession(session))));
 on("#clear", "click", () => {
@@ -209,6 +257,8 @@ question.addEventListener("keydown", (event) => {
   one("#send").click();
 });
 
+system.value = state.system;
+one<HTMLDetailsElement>("#instructions").open = state.system !== "";
 findWallets();
 followOtherTabs(show);
 state.turns.forEach(showTurn);

@@ -10,6 +10,9 @@ import { call, type Listing, type Offer, type SessionState } from "./api";
 
 const LANE_EIP3009 = "1";
 const LIFE_MAX_S = 4 * 3600;
+const CHAT_KINDS = ["chat", "checkpoint", "vision-checkpoint"];
+const RULES_VERSION_MAX = 4;
+const FULL_TIER = 1;
 const PAYMENT_VALID_S = 600;
 
 /** What survives a reload. The key can spend only this session's budget, at this device. */
@@ -19,7 +22,11 @@ export interface Session {
   domain: Domain;
   model: string;
   contextTokens: number;
-  /** Whether requests name the full tier, which the device offered. */
+  /** The rules version and the tier that the device offered. */
+  ruleFlags?: number;
+  cachedPrice?: string;
+  isCheckpoint?: boolean;
+  /** Sessions that earlier releases stored have this instead of `ruleFlags`. */
   full?: boolean;
   auditFactor: number;
   noticeS: number;
@@ -38,11 +45,13 @@ export const randomHex = (bytes: number): Hex => toHex(crypto.getRandomValues(ne
 
 const domainOf = (listing: Listing): Domain => assayDomain(readNetwork().chainId, listing.market);
 
+const ruleFlags = ({ rules, tier }: Offer): number => (Math.min(rules, RULES_VERSION_MAX) << 4) | (tier === "full" ? FULL_TIER << 2 : 0);
+
 /** The cheapest chat offer of each model, among those that their device signed. */
 export async function chatOffers(listing: Listing): Promise<Map<string, Offer>> {
   const offers = new Map<string, Offer>();
   for (const offer of listing.offers) {
-    if (offer.kind !== "chat" || offers.has(offer.name)) continue;
+    if (!CHAT_KINDS.includes(offer.kind) || offers.has(offer.name)) continue;
     const terms = INFERENCE_OFFER.parse(offer.offer);
     const signer = await signerOf(INFERENCE_OFFER.digest(terms, domainOf(listing)), offer.signature);
     if (signer === terms.device) offers.set(offer.name, offer);
@@ -76,7 +85,13 @@ export async function signSession(wallet: Wallet, listing: Listing, offer: Offer
   const signature = await signTyped(wallet, consumer, PAYMENT.typedData(transfer, network.token), "Nothing was paid.");
   const payment = { session: INFERENCE_SESSION.words(terms), ...validity, signature };
   const { auditFactor, noticeS } = listing;
-  const sold = { model: offer.name, contextTokens: offer.contextTokens, full: offer.tier === "full" };
+  const sold = {
+    model: offer.name,
+    contextTokens: offer.contextTokens,
+    ruleFlags: ruleFlags(offer),
+    cachedPrice: offer.cachedPrice ?? undefined,
+    isCheckpoint: offer.kind !== "chat",
+  };
   return { id, key, domain, ...sold, auditFactor, noticeS, payment, state: "opening", spent: "0" };
 }
 

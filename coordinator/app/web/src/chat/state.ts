@@ -8,12 +8,14 @@ import { checkReceipt, costOf, type Turn } from "./turn";
 const SESSION = "assay:chat:session";
 const ENDED = "assay:chat:ended";
 const TURNS = "assay:chat:turns";
+const SYSTEM = "assay:chat:system";
 
 /** `ended` holds the sessions whose refund has not arrived yet. */
-export const state: { session: Session | null; ended: Session[]; turns: Turn[] } = {
+export const state: { session: Session | null; ended: Session[]; turns: Turn[]; system: string } = {
   session: JSON.parse(recall("localStorage", SESSION) ?? "null"),
   ended: JSON.parse(recall("localStorage", ENDED) ?? "[]"),
   turns: JSON.parse(recall("localStorage", TURNS) ?? "[]"),
+  system: recall("localStorage", SYSTEM) ?? "",
 };
 
 for (const turn of state.turns) if (turn.state === "streaming") turn.state = "interrupted";
@@ -24,6 +26,11 @@ export function save(): boolean {
   store("localStorage", ENDED, JSON.stringify(state.ended));
   store("localStorage", TURNS, JSON.stringify(state.turns));
   return stored;
+}
+
+export function saveSystemPrompt(text: string): void {
+  state.system = text;
+  store("localStorage", SYSTEM, text);
 }
 
 /** Checks a receipt and keeps it. The first one of a turn adds its cost to the session. */

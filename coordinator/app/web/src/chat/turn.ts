@@ -1,9 +1,23 @@
 // One question and its answer: the signed request, and the checks of what the device signed.
 import { fromBase64, type Hex, hash, toBytes, toHex, utf8 } from "../protocol/bytes";
-import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION } from "../protocol/inference";
+import { AUDIT_FLAG, amountOf, FULL_TIER_FLAGS, INFERENCE_REQUEST, INFERENCE_RESPONSE, INFERENCE_SESSION, INFERENCE_TURN } from "../protocol/inference";
 import { type Domain, signerOf } from "../protocol/structs";
+import { agreesWithStream, answerOf, parseOutput, partsOf } from "./answer";
 import type { Receipt, Result } from "./api";
+import type { Discount } from "./discount";
 import { randomHex, type Session, signDigest, termsOf } from "./session";
+
+/** A checkpoint's answer could otherwise fill its context, and reserve more than a usual budget. */
+const CHECKPOINT_TOKENS_MAX = 4096;
+const WRONG_CHARGE = "The provider's charge is not the agreed price.";
+
+/** What the user asks. */
+export interface Prompt {
+  system: string;
+  earlier: Turn[];
+  question: string;
+  audit: boolean;
+}
 
 export interface Turn {
   id: Hex;
@@ -13,6 +27,9 @@ export interface Turn {
   /** An interrupted answer was stopped or cut off, so its text could not be checked. */
   state: "streaming" | "verified" | "interrupted" | "failed";
   problem?: string;
+  /** After a retry, the model no longer sees this turn. It is kept for its receipt. */
+  replaced?: boolean;
+  discount?: Discount;
   askedAtMs: number;
   domain: Domain;
   /** The canonical words of session and request. */
@@ -26,14 +43,19 @@ export interface Turn {
 
 const toBase64 = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
 
-function requestBody(model: string, earlier: Turn[], question: string): string {
+const requestType = (discount?: Discount): typeof INFERENCE_REQUEST => (discount ? INFERENCE_TURN : INFERENCE_REQUEST) as typeof INFERENCE_REQUEST;
+
+function requestBody(session: Session, { system, earlier, question }: Prompt): string {
   const messages = earlier
-    .filter((turn) => turn.state !== "failed" && turn.answer !== "")
+    .filter((turn) => turn.state !== "failed" && !turn.replaced && partsOf(turn.answer).content !== "")
     .flatMap((turn) => [
       { role: "user", content: turn.question },
-      { role: "assistant", content: turn.answer },
+      { role: "assistant", content: partsOf(turn.answer).content },
     ]);
-  return JSON.stringify({ model, messages: [...messages, { role: "user", content: question }], temperature: 0.7, stream: true });
+  if (system.trim() !== "") messages.unshift({ role: "system", content: system });
+  messages.push({ role: "user", content: question });
+  const limit = session.isCheckpoint ? { max_tokens: CHECKPOINT_TOKENS_MAX } : {};
+  return JSON.stringify({ model: session.model, messages, ...limit, temperature: 0.7, stream: true });
 }
 
 /** The price of a full context, or the rest of the budget if that is less. */
@@ -46,20 +68,22 @@ function amountMax(session: Session, audit: boolean): bigint {
 }
 
 /** A new turn, and the signed body that asks for its answer. */
-export async function signTurn(session: Session, earlier: Turn[], question: string, audit: boolean): Promise<[Turn, object]> {
-  const bytes = new Uint8Array([...toBytes(randomHex(32)), ...utf8(requestBody(session.model, earlier, question))]);
+export async function signTurn(session: Session, prompt: Prompt, discount?: Discount): Promise<[Turn, object]> {
+  const { question, audit } = prompt;
+  const bytes = new Uint8Array([...toBytes(randomHex(32)), ...utf8(requestBody(session, prompt))]);
   const askedAtMs = Date.now();
   const message = {
     session: session.id,
     payloadHash: hash(toHex(bytes)),
     amountMax: String(amountMax(session, audit)),
-    flags: String((audit ? AUDIT_FLAG : 0) | (session.full ? FULL_TIER_FLAGS : 0)),
+    flags: String((audit ? AUDIT_FLAG : 0) | (session.ruleFlags ?? (session.full ? FULL_TIER_FLAGS : 0))),
     issuedAt: String(Math.floor(askedAtMs / 1000)),
+    ...discount,
   };
-  const id = INFERENCE_REQUEST.digest(message, session.domain);
-  const sent = { request: INFERENCE_REQUEST.words(message), payload: toBase64(bytes) };
+  const id = requestType(discount).digest(message, session.domain);
+  const sent = { request: requestType(discount).words(message), payload: toBase64(bytes) };
   const origin = { sessionId: session.id, domain: session.domain, session: session.payment.session };
-  const turn: Turn = { id, question, answer: "", state: "streaming", askedAtMs, ...origin, ...sent };
+  const turn: Turn = { id, question, answer: "", state: "streaming", askedAtMs, discount, ...origin, ...sent };
   return [turn, { ...sent, signature: await signDigest(session, id) }];
 }
 
@@ -68,26 +92,37 @@ export function costOf(receipt: Receipt): bigint {
   return BigInt(amount) + BigInt(auditFee);
 }
 
-/** Throws unless the session's device signed this response to this request, for the right amount. */
+/** The input tokens at the cached price. Without a discount, the output's count changes no price. */
+export const cachedTokens = (turn: Turn, output = turn.output): bigint => BigInt(turn.discount && output ? (parseOutput(output).cached ?? 0) : 0);
+
+function priceOf(turn: Turn, receipt: Receipt, cached: bigint): bigint {
+  const { inputTokens, outputTokens } = INFERENCE_RESPONSE.parse(receipt.response);
+  return amountOf(INFERENCE_SESSION.parse(turn.session), BigInt(inputTokens), BigInt(outputTokens), cached, turn.discount?.cachedPrice);
+}
+
+/** Throws unless the session's device signed this response to this request, for a possible amount. */
 export async function checkReceipt(turn: Turn, receipt: Receipt): Promise<void> {
   const terms = INFERENCE_SESSION.parse(turn.session);
-  const request = INFERENCE_REQUEST.parse(turn.request);
+  const request = requestType(turn.discount).parse(turn.request);
   const response = INFERENCE_RESPONSE.parse(receipt.response);
   const signer = await signerOf(INFERENCE_RESPONSE.digest(response, turn.domain), receipt.responseSignature);
   if (signer !== terms.device || response.request !== turn.id) throw new Error("The provider did not sign this answer.");
-  const amount = amountOf(terms, BigInt(response.inputTokens), BigInt(response.outputTokens));
+  const amount = BigInt(response.amount);
+  const isPossible = priceOf(turn, receipt, BigInt(response.inputTokens)) <= amount && amount <= priceOf(turn, receipt, 0n);
   const unaskedFee = (Number(request.flags) & AUDIT_FLAG) === 0 && response.auditFee !== "0";
-  if (BigInt(response.amount) !== amount || unaskedFee || costOf(receipt) > BigInt(request.amountMax)) {
-    throw new Error("The provider's charge is not the agreed price.");
+  if (!isPossible || unaskedFee || costOf(receipt) > BigInt(request.amountMax)) {
+    throw new Error(WRONG_CHARGE);
   }
 }
 
-/** The text that the receipt commits to. Throws unless the streamed text is its beginning. */
-export function signedText(turn: Turn, { receipt, output }: Result): string {
-  const bytes = fromBase64(output);
+/** The text that the receipt commits to. Throws unless the stream and the exact charge agree with the output. */
+export function signedText(session: Session, turn: Turn, { receipt, output }: Result): string {
+  const { outputHash, amount } = INFERENCE_RESPONSE.parse(receipt.response);
   const salt = toHex(fromBase64(turn.payload).subarray(0, 32));
-  const isSigned = hash(salt, toHex(bytes)) === INFERENCE_RESPONSE.parse(receipt.response).outputHash;
-  const text: unknown = isSigned && JSON.parse(new TextDecoder().decode(bytes)).text;
-  if (typeof text !== "string" || !text.startsWith(turn.answer)) throw new Error("The text differs from the answer that the provider signed.");
-  return text;
+  const signed = hash(salt, toHex(fromBase64(output))) === outputHash ? parseOutput(output) : undefined;
+  if (typeof signed?.text !== "string" || !agreesWithStream(signed, turn.answer, session.isCheckpoint ?? false)) {
+    throw new Error("The text differs from the answer that the provider signed.");
+  }
+  if (BigInt(amount) !== priceOf(turn, receipt, cachedTokens(turn, output))) throw new Error(WRONG_CHARGE);
+  return answerOf(signed);
 }

@@ -1,9 +1,14 @@
-// Shows the conversation. Text from the model is only ever set as text.
+// Shows the conversation. Text from the model is set as text, or goes through markdown.ts.
 import { make, one } from "../dom";
 import { money } from "../money";
 import { INFERENCE_RESPONSE, type Prices } from "../protocol/inference";
+import { parseOutput, partsOf } from "./answer";
 import type { AuditState, Receipt } from "./api";
-import { costOf, type Turn } from "./turn";
+import { renderMarkdown } from "./markdown";
+import { cachedTokens, costOf, type Turn } from "./turn";
+
+const COPIED_MS = 2000;
+const RENDER_MS = 50;
 
 const AUDIT_WORDS: Record<AuditState, [kind: string, words: string]> = {
   pending: ["wait", "Not audited yet"],
@@ -16,8 +21,10 @@ const AUDIT_WORDS: Record<AuditState, [kind: string, words: string]> = {
 
 export const dollars = (units: bigint | string): string => money(BigInt(units));
 
-export const priceWords = ({ inputPrice, outputPrice }: Prices): string =>
-  `${dollars(inputPrice)} per million input tokens, ${dollars(outputPrice)} per million output tokens.`;
+export function priceWords({ inputPrice, outputPrice }: Prices, cachedPrice?: string): string {
+  const cached = cachedPrice ? ` (${dollars(cachedPrice)} if cached)` : "";
+  return `${dollars(inputPrice)} per million input tokens${cached}, ${dollars(outputPrice)} per million output tokens.`;
+}
 
 const tag = (kind: string, words: string): HTMLElement => make("span", { class: `tag ${kind}` }, words);
 
@@ -28,27 +35,67 @@ function receiptLink(turn: Turn, receipt: Receipt): HTMLElement {
 }
 
 function facts(turn: Turn): HTMLElement[] {
-  const notes = {
+  const notes: HTMLElement[] = {
     streaming: [],
     verified: [tag("good", "Signature checked")],
     interrupted: [tag("wait", "Stopped early, so the text is not checked")],
     failed: [tag("bad", turn.problem ?? "")],
   }[turn.state];
+  if (turn.replaced) notes.push(tag("", "Replaced by a retry"));
   if (!turn.receipt) return notes;
   const { inputTokens, outputTokens } = INFERENCE_RESPONSE.parse(turn.receipt.response);
-  const cost = make("span", { class: "cost" }, `${dollars(costOf(turn.receipt))} for ${inputTokens} input and ${outputTokens} output tokens`);
+  if (turn.output && parseOutput(turn.output).finish === "length") notes.push(tag("wait", `Cut off at the limit of ${outputTokens} tokens`));
+  const cached = cachedTokens(turn) > 0n ? ` (${cachedTokens(turn)} cached)` : "";
+  const cost = make("span", { class: "cost" }, `${dollars(costOf(turn.receipt))} for ${inputTokens} input${cached} and ${outputTokens} output tokens`);
   const { state, unrefunded } = turn.receipt.audit;
   const audit = unrefunded ? tag("bad", "Audited: it failed, but was not refunded") : tag(...(AUDIT_WORDS[state] ?? AUDIT_WORDS.pending));
   return [...notes, audit, cost, receiptLink(turn, turn.receipt)];
 }
 
-/** Adds or updates a turn, and returns the element of its answer. */
-export function showTurn(turn: Turn): HTMLElement {
-  const answer = make("p", { class: "answer" }, turn.answer);
-  const attributes = { id: `turn-${turn.id}`, "aria-busy": String(turn.state === "streaming") };
-  const item = make("li", attributes, make("p", { class: "question" }, turn.question), answer, make("p", { class: "facts" }, ...facts(turn)));
-  const old = document.getElementById(attributes.id);
+function copyButton(label: string, text: string): HTMLElement {
+  const button = make("button", { class: "button", type: "button" }, label);
+  button.addEventListener("click", async () => {
+    try {
+      await navigator.clipboard.writeText(text);
+      button.textContent = "Copied";
+    } catch {
+      button.textContent = "The browser refused to copy";
+    }
+    setTimeout(() => button.replaceChildren(label), COPIED_MS);
+  });
+  return button;
+}
+
+export const elementOf = (turn: Turn): HTMLElement | null => document.getElementById(`turn-${turn.id}`);
+
+/** Adds or updates a turn. */
+export function showTurn(turn: Turn): void {
+  const old = elementOf(turn);
+  const isStreaming = turn.state === "streaming";
+  const { reasoning, content } = partsOf(turn.answer);
+  const thoughts = make("details", { class: "reasoning" }, make("summary", {}, "Reasoning"), make("p", {}, reasoning.trim()));
+  thoughts.open = isStreaming || (old?.ariaBusy === "false" && old.querySelector("details[open]") !== null);
+  const answer = make("div", { class: "answer" });
+  renderMarkdown(answer, content);
+  const notes = make("p", { class: "facts" }, ...facts(turn));
+  if (!isStreaming && content !== "") {
+    for (const code of answer.querySelectorAll("pre")) code.after(copyButton("Copy the code", code.textContent ?? ""));
+    notes.append(copyButton("Copy", content));
+  }
+  const attributes = { id: `turn-${turn.id}`, class: turn.replaced ? "replaced" : "", "aria-busy": String(isStreaming) };
+  const item = make("li", attributes, make("p", { class: "question" }, turn.question), reasoning.trim() ? thoughts : null, answer, notes);
   if (old) old.replaceWith(item);
   else one("#turns").append(item);
-  return answer;
+}
+
+const outdated = new Set<Turn>();
+
+/** Each update parses the whole answer, so tokens that arrive close together share one. */
+export function showTurnSoon(turn: Turn): void {
+  if (outdated.has(turn)) return;
+  outdated.add(turn);
+  setTimeout(() => {
+    outdated.delete(turn);
+    if (turn.state === "streaming") showTurn(turn);
+  }, RENDER_MS);
 }
