@@ -97,6 +97,10 @@ final class McpStory implements AutoCloseable {
     }
     assertThat(refusal("get_price", jobWith("secret", "PATH"))).contains("secret");
     assertThat(refusal("verify_receipt", Map.of("order", "../../x"))).contains("order");
+    for (String tool : List.of("get_job", "read_log", "fetch_result", "verify_receipt")) {
+      assertThat(refusal(tool, Map.of("order", "0x" + "7".repeat(64))))
+          .contains("not made with run_job");
+    }
   }
 
   private void runsAJobToItsVerifiedReceipt() {

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.cli.mcp;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
@@ -37,17 +39,23 @@ final class AgentJobs implements AutoCloseable {
   private final ConsumerClient client;
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final Map<String, Future<JobStatus>> followed = new ConcurrentHashMap<>();
+  private final OwnOrders own;
   private BigInteger left;
 
   AgentJobs(ClientOptions options, AgentFolder folder, BigInteger budget) {
     this.options = options;
     this.folder = folder;
     this.client = options.open();
+    this.own = new OwnOrders(options.orders(), folder.root());
     this.left = budget;
   }
 
   ConsumerClient client() {
     return client;
+  }
+
+  OwnOrders own() {
+    return own;
   }
 
   ObjectNode offers() {
@@ -72,14 +80,15 @@ final class AgentJobs implements AutoCloseable {
     return withBudget().put("price", Amounts.dollars(price)).putPOJO("notices", order.notices());
   }
 
-  ObjectNode run(JsonNode job) throws InterruptedException {
+  ObjectNode run(JsonNode job) throws IOException, InterruptedException {
     AgentOrder order =
         new AgentOrder(job, Dollars.toBaseUnits(job.path("max_price").asString()), options, folder);
     order.sendFiles(client);
     ConsumerClient.Quote quote = order.quote(client);
     spend(quote.order().amount());
-    String hash = client.submit(quote).orderHash().hex();
-    return status(hash, job)
+    Bytes32 hash = client.submit(quote).orderHash();
+    own.add(hash);
+    return status(hash.hex(), job)
         .put("price", Amounts.dollars(quote.order().amount()))
         .putPOJO("notices", order.notices());
   }

@@ -101,10 +101,10 @@ record McpTools(AgentJobs jobs, AgentResults results) {
       case "list_offers" -> jobs.offers();
       case "get_price" -> jobs.price(arguments);
       case "run_job" -> jobs.run(arguments);
-      case "get_job" -> jobs.status(order, arguments);
-      case "read_log" -> results.log(order, arguments);
-      case "fetch_result" -> results.result(order);
-      case "verify_receipt" -> results.verify(order);
+      case "get_job" -> jobs.status(jobs.own().require(order), arguments);
+      case "read_log" -> results.log(jobs.own().require(order), arguments);
+      case "fetch_result" -> results.result(jobs.own().require(order));
+      case "verify_receipt" -> results.verify(jobs.own().require(order));
       default -> throw new IllegalArgumentException("There is no tool " + tool + ".");
     };
   }
