@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,6 +154,7 @@ final class DevnetCommands implements Runnable {
       more.addAll(List.of("--model", model.get()));
     }
     Process process = spawn(folder, more);
+    ServeProcess.write(folder, process.toHandle());
     DevnetState state =
         new NetworkStart(folder, spec.commandLine().getErr(), InstantSource.system())
             .await(process);
@@ -359,12 +361,22 @@ final class DevnetCommands implements Runnable {
     if (state.isPresent()) {
       sweep(state.get(), folder);
     }
+    Optional<ProcessHandle> starting = ServeProcess.find(folder);
+    if (starting.isPresent()) {
+      spec.commandLine()
+          .getErr()
+          .println("Stopping a network that was still starting. This can take a minute.");
+      List<ProcessHandle> children = starting.get().descendants().toList();
+      end(starting.get());
+      children.forEach(DevnetCommands::end);
+      endDatabases(folder);
+    }
     if (Files.isDirectory(folder.resolve("keys"))) {
       new DevnetProviders(folder).removeContainers();
       remove(folder);
       spec.commandLine().getErr().println("Deleted " + folder + ", with its chain and keys.");
     }
-    out().println(state.isPresent() ? "down" : "was not up");
+    out().println(state.isPresent() || starting.isPresent() ? "down" : "was not up");
     return 0;
   }
 
@@ -375,6 +387,15 @@ final class DevnetCommands implements Runnable {
   private static void sweep(DevnetState state, Path folder) {
     state.process().ifPresent(p -> end(p));
     state.chainProcess().ifPresent(p -> end(p));
+    endDatabases(folder);
+    try {
+      Files.deleteIfExists(DevnetState.file(folder));
+    } catch (IOException e) {
+      throw new DevnetException("cannot remove " + DevnetState.file(folder), e);
+    }
+  }
+
+  private static void endDatabases(Path folder) {
     ProcessHandle.allProcesses()
         .filter(p -> p.pid() != ProcessHandle.current().pid())
         .filter(p ->
@@ -383,11 +404,6 @@ final class DevnetCommands implements Runnable {
                 .filter(c -> c.contains("postgres") && c.contains(folder + "/"))
                 .isPresent())
         .forEach(p -> end(p));
-    try {
-      Files.deleteIfExists(DevnetState.file(folder));
-    } catch (IOException e) {
-      throw new DevnetException("cannot remove " + DevnetState.file(folder), e);
-    }
   }
 
   private static void end(ProcessHandle process) {
@@ -406,6 +422,9 @@ final class DevnetCommands implements Runnable {
       for (Path file : files.sorted(java.util.Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);
       }
+    } catch (DirectoryNotEmptyException e) {
+      throw new DevnetException(
+          "A process still writes to " + e.getFile() + ". Stop it, and delete " + folder + ".", e);
     }
   }
 }

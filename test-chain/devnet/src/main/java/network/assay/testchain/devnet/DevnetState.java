@@ -46,7 +46,7 @@ public record DevnetState(
         devnet.layout().keyFile("consumer").toString());
   }
 
-  private static long startOf(ProcessHandle process) {
+  static long startOf(ProcessHandle process) {
     return process.info().startInstant().map(java.time.Instant::toEpochMilli).orElse(0L);
   }
 
