@@ -61,6 +61,7 @@
     <!-- A module whose tests mostly start services sets this to 1: the optimising compiler costs them more than it saves. -->
     <test.jitLevel>4</test.jitLevel>
     <test.argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jitLevel}</test.argLine>
+    <commonmark.version>0.29.0</commonmark.version>
   </properties>
 
   <dependencyManagement>
@@ -139,6 +140,8 @@
       <dependency><groupId>com.github.oshi</groupId><artifactId>oshi-core</artifactId><version>${oshi.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><version>${commonmark.version}</version></dependency>
+      <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId><version>${commonmark.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 

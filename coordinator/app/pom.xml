@@ -8,6 +8,8 @@
   <description>assay coordinator: API, persistence, job following</description>
   <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel><awssdk.version>2.59.7</awssdk.version><victools.version>5.0.0</victools.version></properties>
   <dependencies>
+    <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId></dependency>
+    <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-match</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-pay</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
@@ -55,6 +57,10 @@
       <resource><directory>src/main/resources</directory></resource>
       <!-- Style sheet and scripts of the pages, built from web/ by Vite. -->
       <resource><directory>web/dist</directory><targetPath>assay/coordinator/assets</targetPath></resource>
+      <resource>
+        <directory>../../docs</directory><targetPath>assay/coordinator/manual</targetPath>
+        <includes><include>**/*.md</include><include>**/*.png</include></includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

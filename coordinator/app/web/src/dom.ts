@@ -19,7 +19,7 @@ export function one<T extends Element = HTMLElement>(selector: string): T {
 }
 
 /** Says something that a screen reader reads at once. */
-export function say(where: Element, kind: "good" | "bad" | "wait", title: string, text = "", ...more: Child[]): void {
+export function say(where: Element, kind: "good" | "bad" | "wait" | "plain", title: string, text = "", ...more: Child[]): void {
   where.replaceChildren(make("div", { class: `note ${kind}` }, make("p", {}, make("b", {}, title), text ? ` ${text}` : ""), ...more));
 }
 

@@ -1,5 +1,7 @@
 // What the Verify page says about the receipt of an inference request.
 import { make, say } from "./dom";
+import { money } from "./money";
+import { amountOf } from "./protocol/inference";
 import type { InferenceVerdict } from "./protocol/inference-receipt";
 import { describeRatio, type RatioLimits } from "./verify-ratio";
 
@@ -10,9 +12,15 @@ export const INFERENCE_MEANING: Record<string, string> = {
   price: "the charge follows from the signed prices and token counts",
   content: "the question and the answer are the signed ones",
   summary: "the readable fields repeat the signed messages",
-  audit: "every audit result is signed, and is about this response",
   ratio: "each ratio is signed by an oracle that signed a result",
 };
+
+/** Why a receipt has no audit result, by its `audit.state`. Nobody signs that field. */
+const UNAUDITED = new Map([
+  ["not_sampled", "It says that no oracle sampled this response, as is usual."],
+  ["pending", "It was saved before any audit of this response had finished."],
+  ["unclaimed", "It says that the provider never claimed its pay."],
+]);
 
 const CONFIRM = "Check it on chain with: assay verify FILE --rpc URL";
 
@@ -22,6 +30,18 @@ const isOfNetwork = (verdict: InferenceVerdict, network: DOMStringMap): boolean 
 function isSignedByOracles({ auditors }: InferenceVerdict, network: DOMStringMap): boolean {
   const oracles = (network["firstOracles"] ?? "").split(",");
   return auditors.length > 0 && auditors.every((key) => oracles.includes(key));
+}
+
+const isUnaudited = (verdict: InferenceVerdict): boolean => verdict.auditors.length === 0 && UNAUDITED.has(verdict.auditState);
+
+/** Valid signatures alone do not make a passed audit. */
+export function auditRow(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
+  const row = (kind: string, label: string, words: string) =>
+    make("li", {}, make("span", { class: `tag ${kind}` }, label), make("span", {}, make("b", { class: "mono" }, "audit"), ` ${words}`));
+  if (isUnaudited(verdict)) return row("plain", "not audited", "the receipt has no audit result");
+  if (doubt(verdict, network)) return row("wait", "not confirmed", "this page cannot confirm the result that the receipt states");
+  if (!verdict.passed) return row("wait", "unclear", "not every oracle signed that the response passed");
+  return row("good", "passed", "every audit result is signed, and is about this response");
 }
 
 /** A ratio proves nothing unless this network's oracles signed it. */
@@ -42,20 +62,44 @@ function doubt(verdict: InferenceVerdict, network: DOMStringMap): string {
   }
   if (verdict.auditState === "failed") return `The receipt reports a failed audit. ${CONFIRM}`;
   if (isSignedByOracles(verdict, network)) return "";
-  return `No oracle of this network's first committee signed it, as is usual for a response that was not audited. ${CONFIRM}`;
+  return `Its audit result is not signed by this network's first committee. ${CONFIRM}`;
 }
 
-function facts({ id, session, request, response }: InferenceVerdict): HTMLElement {
-  const pair = (name: string, value = "") => make("div", {}, make("dt", {}, name), make("dd", { class: "mono" }, value));
+const pair = (name: string, value: Node | string = "") => make("div", {}, make("dt", {}, name), make("dd", { class: "mono" }, value));
+
+function model(verdict: InferenceVerdict, network: DOMStringMap): Node | string {
+  const id = verdict.session["model"] ?? "";
+  const name = (JSON.parse(network["modelNames"] ?? "{}") as Record<string, string>)[id];
+  return name && isOfNetwork(verdict, network) ? make("a", { href: `/explorer/models/${id}`, title: id }, name) : id;
+}
+
+/** The counts and unit prices from which the charge follows. */
+function bill({ session, request, response, cachedTokens }: InferenceVerdict): HTMLElement[] {
+  const signed = (name: string) => BigInt(response[name] ?? 0);
+  const priced = (tokens: bigint | string, price: string) => `${tokens} at ${money(BigInt(price))} per million`;
+  const prices = { inputPrice: session["inputPrice"] ?? "0", outputPrice: session["outputPrice"] ?? "0" };
+  const saved = amountOf(prices, signed("inputTokens"), signed("outputTokens")) - signed("amount");
+  const cachedPrice = request["cachedPrice"];
+  return [
+    pair("Input tokens", priced(signed("inputTokens"), prices.inputPrice)),
+    pair("Of these, cached", cachedPrice === undefined ? "0" : priced(cachedTokens ?? "count not in this copy,", cachedPrice)),
+    pair("Output tokens", priced(signed("outputTokens"), prices.outputPrice)),
+    ...(saved > 0n ? [pair("Saved by caching", money(saved))] : []),
+    ...(signed("auditFee") > 0n ? [pair("Audit fee", money(signed("auditFee")))] : []),
+  ];
+}
+
+function facts(verdict: InferenceVerdict, network: DOMStringMap): HTMLElement {
+  const { id, session, request } = verdict;
   const date = new Date(Number(request["issuedAt"]) * 1000).toISOString().slice(0, 19).replace("T", " ");
   return make(
     "dl",
     { class: "terms" },
     pair("Request", id),
     pair("Date", `${date} UTC`),
-    pair("Model", session["model"]),
+    pair("Model", model(verdict, network)),
     pair("Device", session["device"]),
-    pair("Tokens", `${response["inputTokens"]} input, ${response["outputTokens"]} output`),
+    ...bill(verdict),
   );
 }
 
@@ -63,7 +107,11 @@ function facts({ id, session, request, response }: InferenceVerdict): HTMLElemen
 export function showInference(box: HTMLElement, verdict: InferenceVerdict, network: DOMStringMap): void {
   const dollars = ((Number(verdict.response["amount"]) + Number(verdict.response["auditFee"])) / 1e6).toFixed(6);
   const said = `an inference receipt with valid signatures, for $${dollars}.`;
+  if (isUnaudited(verdict) && isOfNetwork(verdict, network)) {
+    const text = `${UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
+    return say(box, "plain", `Signed, not audited: ${said}`, text, facts(verdict, network));
+  }
   const open = doubt(verdict, network);
   const audit = verdict.passed ? `It passed the re-run by ${verdict.auditors.length} of the oracles.` : "The re-run gave no clear result.";
-  say(box, open ? "wait" : "good", `${open ? "Undecided" : "Good"}: ${said}`, open || audit, ...precision(verdict, network), facts(verdict));
+  say(box, open ? "wait" : "good", `${open ? "Undecided" : "Good"}: ${said}`, open || audit, ...precision(verdict, network), facts(verdict, network));
 }

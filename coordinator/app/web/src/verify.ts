@@ -5,7 +5,7 @@ import { INFERENCE_BYTES_MAX, isInferenceReceipt, verifyInferenceReceipt } from 
 import { parseReceipt, savedTextOf, type Receipt } from "./protocol/receipt-file";
 import { verifyReceipt, type Check, type Verdict } from "./protocol/receipt";
 import { recall, store } from "./storage";
-import { INFERENCE_MEANING, showInference } from "./verify-inference";
+import { auditRow, INFERENCE_MEANING, showInference } from "./verify-inference";
 
 const KEPT = "assay:receipt";
 const paste = one<HTMLTextAreaElement>("#paste");
@@ -46,8 +46,13 @@ const MEANING: Record<string, string> = {
   "chain.report": "the chain took this very report",
 };
 
-function rows(checks: Check[]): HTMLElement {
+/** Rows that replace those of passed checks, by the check's name. */
+type Remarks = Record<string, HTMLElement>;
+
+function rows(checks: Check[], remarks: Remarks): HTMLElement {
   const items = checks.map((check) => {
+    const remark = remarks[check.name];
+    if (remark && check.passed) return remark;
     const mark = make("span", { class: `tag ${check.passed ? "good" : "bad"}` }, check.passed ? "passed" : "failed");
     const words = check.passed ? (MEANING[check.name] ?? "") : check.detail;
     return make("li", {}, mark, make("span", {}, make("b", { class: "mono" }, check.name), ` ${words}`));
@@ -77,9 +82,9 @@ function doubt({ deployment, committee }: Receipt["authenticated"], isElsewhere:
 }
 
 /** Lists the checks, and returns whether all of them passed. */
-function listChecks(checks: Check[]): boolean {
+function listChecks(checks: Check[], remarks: Remarks = {}): boolean {
   const failed = checks.find((each) => !each.passed);
-  list.replaceChildren(make("h2", {}, "Each check"), rows(checks));
+  list.replaceChildren(make("h2", {}, "Each check"), rows(checks, remarks));
   if (failed) say(box, "bad", "Rejected.", `The check “${failed.name}” failed: ${failed.detail}`);
   return !failed;
 }
@@ -87,7 +92,7 @@ function listChecks(checks: Check[]): boolean {
 async function checkInference(json: string): Promise<void> {
   try {
     const verdict = await verifyInferenceReceipt(json);
-    if (listChecks(verdict.checks)) showInference(box, verdict, network);
+    if (listChecks(verdict.checks, { audit: auditRow(verdict, network) })) showInference(box, verdict, network);
   } catch (e) {
     say(box, "bad", "This inference receipt is damaged.", (e as Error).message);
   }

@@ -71,6 +71,8 @@ export interface InferenceVerdict {
   passed: boolean;
   /** The highest that one of the auditors signed. */
   ratio: Ratio | undefined;
+  /** Undefined if only the answer could tell, and this copy has none. */
+  cachedTokens: bigint | undefined;
 }
 
 export const isInferenceReceipt = (json: string): boolean => json.includes(`"${FORMAT}"`);
@@ -122,6 +124,7 @@ export async function verifyInferenceReceipt(json: string): Promise<InferenceVer
     auditors: [...new Set(auditors.filter((key) => key !== null))],
     passed: results.length > 0 && results.every(({ values }) => values["outcome"] === PASSED),
     ratio,
+    cachedTokens: isTurn ? statedCachedTokens(file) : 0n,
   };
 }
 
@@ -173,6 +176,8 @@ function isPriced(file: ReceiptFile, session: Text, request: Text, response: Tex
   const allowed = amount + fee <= number(request, "amountMax") && amount + fee <= number(session, "budget");
   return exact && price(input) <= amount && amount <= price(0n) && feeIsAsked && allowed;
 }
+
+const statedCachedTokens = ({ output }: ReceiptFile) => (output === undefined ? undefined : cachedTokens(output));
 
 function cachedTokens(output: string): bigint {
   try {

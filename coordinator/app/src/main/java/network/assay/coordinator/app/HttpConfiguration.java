@@ -46,6 +46,7 @@ import network.assay.coordinator.app.web.BuyPage;
 import network.assay.coordinator.app.web.ChatPage;
 import network.assay.coordinator.app.web.FaucetPage;
 import network.assay.coordinator.app.web.FiguresPages;
+import network.assay.coordinator.app.web.ManualPage;
 import network.assay.coordinator.app.web.MarketPage;
 import network.assay.coordinator.app.web.OrderPage;
 import network.assay.coordinator.app.web.PageFrame;
@@ -88,6 +89,7 @@ import org.springframework.context.annotation.Import;
   ChatPage.class,
   ExplorerConfiguration.class,
   FiguresPages.class,
+  ManualPage.class,
   MarketPage.class,
   OrderPage.class,
   PageFrame.class,

@@ -37,6 +37,15 @@ public record ModelActivity(
   /** How long a device was on offer, of the time since it was first seen. */
   public record Uptime(long seenS, long knownS) {}
 
+  /** What all models together sold in a span. */
+  public static InferenceSales totalSales(Transaction tx, Span span) {
+    return tx.sql(
+            "SELECT" + InferenceRows.COLUMNS + "FROM network_windows w WHERE w.cleared_s>=?",
+            span.fromS())
+        .query((row, _) -> InferenceRows.read(row))
+        .single();
+  }
+
   /** The devices must be on offer now, because their last interval is taken as the present. */
   public static ModelActivity of(Transaction tx, Span span, Bytes32 model, List<Address> devices) {
     InferenceSales sales =

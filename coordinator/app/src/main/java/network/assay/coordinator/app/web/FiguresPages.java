@@ -37,9 +37,6 @@ public class FiguresPages {
   /** A device was on offer just now if it was seen so shortly before the newest block. */
   private static final long NOW_S = 60;
 
-  /** In token base units. */
-  private static final long CENT = 10_000;
-
   /** Spans to choose from, in days. */
   private static final Map<String, Long> SPANS = spans();
 
@@ -97,7 +94,7 @@ public class FiguresPages {
             "Device time sold",
             times,
             soldS,
-            soldS.stream().anyMatch(each -> each >= 3_600) ? 3_600 : 60,
+            timeUnitS(soldS),
             time -> PageFormats.at(time, grainS),
             PageFormats::time));
     model.addAttribute(
@@ -107,7 +104,7 @@ public class FiguresPages {
             "Paid by consumers",
             times,
             figures.steps().stream().map(step -> step.paid().longValue()).toList(),
-            CENT,
+            1,
             time -> PageFormats.at(time, grainS),
             value -> PageFormats.money(java.math.BigInteger.valueOf(value))));
     List<JobLine> jobs = desk.jobs(span, Optional.empty(), Optional.empty(), JOBS_SHOWN);
@@ -115,6 +112,15 @@ public class FiguresPages {
     model.addAttribute("plots", TelemetryPlots.of(figures));
     model.addAttribute("reports", desk.reports(span, 1));
     return "network";
+  }
+
+  /** The largest of an hour, a minute and a second that some value reaches. */
+  private static long timeUnitS(List<Long> valuesS) {
+    long longestS = valuesS.stream().max(Long::compare).orElse(0L);
+    if (longestS >= 3_600) {
+      return 3_600;
+    }
+    return longestS >= 60 ? 60 : 1;
   }
 
   @GetMapping("/nodes")

@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 /** {@code /market}: the devices on offer, with filters. It works without JavaScript. */
 @Controller
 public class MarketPage {
-  private static final int OFFERS_MAX = 10_000;
+  static final int OFFERS_MAX = 10_000;
   private static final int ROWS_MAX = 200;
 
   private final OfferService offers;
@@ -49,7 +49,7 @@ public class MarketPage {
   /** The cheapest device of each GPU model that is for rent, and how many there are. */
   public record RentalRow(MarketRow cheapest, int devices) {}
 
-  private static List<RentalRow> rentals(List<MarketRow> rows) {
+  static List<RentalRow> rentals(List<MarketRow> rows) {
     Comparator<MarketRow> byPrice = Comparator.comparing(row -> row.perHour().orElseThrow());
     return rows.stream()
         .filter(MarketRow::rents)

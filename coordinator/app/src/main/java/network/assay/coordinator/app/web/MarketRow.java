@@ -77,7 +77,7 @@ public record MarketRow(Shown shown, Optional<BigInteger> perJob, Optional<BigIn
 
   public String memory() {
     if (limit(Resource.MEMORY) == 0) {
-      return runsContainers() ? "not declared" : "no containers";
+      return runsContainers() ? "not declared" : "–";
     }
     return Resource.MEMORY.format(limit(Resource.MEMORY));
   }

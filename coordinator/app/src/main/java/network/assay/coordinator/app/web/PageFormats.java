@@ -35,6 +35,11 @@ public final class PageFormats {
     return Units.dollars(baseUnits);
   }
 
+  /** The amount with all six decimals, so that a column lines up: {@code $0.000010}. */
+  public static String moneyColumn(BigInteger baseUnits) {
+    return String.format(Locale.ENGLISH, "$%,.6f", new BigDecimal(baseUnits, 6));
+  }
+
   /** A number with its noun: {@code 1 window}, {@code 1,200 windows}. */
   public static String count(long number, String noun) {
     return number(number) + " " + noun + (number == 1 ? "" : "s");

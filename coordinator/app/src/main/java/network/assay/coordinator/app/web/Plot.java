@@ -21,10 +21,13 @@ public record Plot(
     List<Mark> marks) {
   static final int WIDTH = 720;
   static final int HEIGHT = 190;
-  private static final int LEFT = 64;
+  private static final int LEFT = 80;
   private static final int TOP = 12;
   private static final int BOTTOM = 160;
   private static final int MARKS = 5;
+
+  /** Keeps a small value visible beside a large one. */
+  private static final int COLUMN_HEIGHT_MIN = 2;
 
   /** The room that a date needs to its right. */
   private static final int MARK_WIDTH = 115;
@@ -60,7 +63,8 @@ public record Plot(
     int highest = 0;
     for (int i = 0; i < times.size(); i++) {
       int x = (int) Math.round(LEFT + i * step);
-      int height = (int) ((double) values.get(i) / top * (BOTTOM - TOP));
+      int scaled = (int) ((double) values.get(i) / top * (BOTTOM - TOP));
+      int height = values.get(i) > 0 ? Math.max(COLUMN_HEIGHT_MIN, scaled) : 0;
       String label = name.apply(times.get(i)) + ": " + value.apply(values.get(i));
       int width = Math.max(1, (int) (step - 2));
       columns.add(new Column(x, BOTTOM - height, width, height, label));
@@ -77,6 +81,11 @@ public record Plot(
     String summary =
         times.size() + " columns; the highest is " + columns.get(highest).label() + ".";
     return new Plot(id, title, summary, columns, lines, marks);
+  }
+
+  /** Whether no column has a value to draw. */
+  public boolean isBlank() {
+    return columns.stream().allMatch(column -> column.height() == 0);
   }
 
   /** The next of 2, 4, 6, 10, 20, … that is no smaller. */

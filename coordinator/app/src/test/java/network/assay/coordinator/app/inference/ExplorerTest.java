@@ -52,7 +52,9 @@ class ExplorerTest extends RigTest {
   @ParameterizedTest
   @CsvSource({
     "/explorer, No window is committed yet",
-    "/explorer/audits?show=failed, holds no such audit",
+    "/explorer/audits?show=failed, No failed audits",
+    "/explorer, Tokens sold",
+    "/market?model=absent, No model on offer matches",
     "/explorer/accounts/0x00000000000000000000000000000000000000Aa, bought nothing",
     "/network, Nothing was sold"
   })
@@ -110,9 +112,13 @@ class ExplorerTest extends RigTest {
     Reply found = search(" " + id.hex().substring(2).toUpperCase(Locale.ROOT) + " ");
 
     assertThat(found.header("location")).endsWith("/explorer/receipts/" + id);
-    assertThat(search("chatcmpl-" + id).header("location")).isEqualTo(found.header("location"));
+    for (String prefix : List.of("chatcmpl-0x", "cmpl-0x", "rerank-0x", "msg_", "resp_")) {
+      assertThat(search(prefix + id.hex().substring(2)).header("location"))
+          .as(prefix)
+          .isEqualTo(found.header("location"));
+    }
     assertThat(open("/explorer/receipts/" + id).raw().body())
-        .contains("not decided yet")
+        .contains("not decided yet", "Of these, cached", " per million")
         .doesNotContain("secret");
   }
 

@@ -58,6 +58,23 @@ class PagesTest {
   }
 
   @Test
+  void theHomePageLinksToAManualThatIsServedHere() throws Exception {
+    assertThat(get("/").body())
+        .containsSubsequence(
+            "/manual/operate/install.md",
+            "/manual/buy/README.md",
+            "Machines for rent",
+            "Run a job");
+    assertThat(get("/manual/operate/install.md").statusCode()).isEqualTo(200);
+    assertThat(get("/manual/buy/README.md").body())
+        .contains("<h2 id=\"1-create-a-wallet\">", "href=\"../trust/LIMITS.md\"");
+    assertThat(get("/manual/trust/explorer.png").headers().firstValue("content-type"))
+        .hasValue("image/png");
+    assertThat(get("/manual/absent.md").statusCode()).isEqualTo(404);
+    assertThat(get("/manual/buy/../README.md").statusCode()).isEqualTo(404);
+  }
+
+  @Test
   void theMarketListsOffersAndShowsAMalformedFilterAsText() throws Exception {
     assertThat(get("/market").body()).contains("1 of 1 device", "device 1", "0.00001");
     assertThat(get("/market?memory=1").body()).contains("No device matches");

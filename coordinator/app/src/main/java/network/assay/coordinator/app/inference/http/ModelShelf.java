@@ -3,13 +3,14 @@ package network.assay.coordinator.app.inference.http;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.math.BigInteger;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.coordinator.app.chain.Chain.ChainUnavailable;
 import network.assay.coordinator.app.inference.AuditRecords;
 import network.assay.coordinator.app.inference.DeviceOffer;
@@ -31,6 +32,9 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(ModelShelf.class);
   private static final int ROWS_MAX = 50;
 
+  /** The output price of a model that writes no tokens. */
+  static final String NO_OUTPUT = "none";
+
   private final InferenceModule inference;
 
   /** A model at one tier. A model without tiers shows its precision instead. */
@@ -45,7 +49,8 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       String tier,
       int devices,
       AuditRecords.Counts audits,
-      String request) {}
+      String request,
+      TokenPrices prices) {}
 
   ModelShelf(InferenceModule inference) {
     this.inference = inference;
@@ -64,11 +69,20 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
       @Nullable ModelAndView page) {
     try {
       if (page != null) {
-        page.addObject("sold", rows());
+        ModelSearch search =
+            new ModelSearch(parameter(request, "model"), parameter(request, "modelSort"));
+        List<Row> found = search.apply(rows());
+        page.addObject("sold", found.stream().limit(ROWS_MAX).toList());
+        page.addObject("modelCount", found.size());
+        page.addObject("isModelSearch", !search.words().isBlank());
       }
     } catch (ChainUnavailable e) {
       LOG.debug("The page is shown without models. {}", e.getMessage());
     }
+  }
+
+  private static String parameter(HttpServletRequest request, String name) {
+    return Objects.requireNonNullElse(request.getParameter(name), "");
   }
 
   private List<Row> rows() {
@@ -81,12 +95,6 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         .values()
         .stream()
         .map(this::row)
-        .sorted(
-            Comparator.comparing(Row::kind)
-                .thenComparing(Row::devices, Comparator.reverseOrder())
-                .thenComparing(Row::name)
-                .thenComparing(Row::tier))
-        .limit(ROWS_MAX)
         .toList();
   }
 
@@ -112,12 +120,13 @@ public final class ModelShelf implements WebMvcConfigurer, HandlerInterceptor {
         manifest.kind(),
         dollars(cheapest.terms().inputPrice()),
         cheapest.cache().map(cache -> dollars(cache.price())).orElse("no discount"),
-        chats ? dollars(cheapest.terms().outputPrice()) : "none",
+        chats ? dollars(cheapest.terms().outputPrice()) : NO_OUTPUT,
         offers.stream().mapToInt(OfferBook.Available::contextTokens).max().orElse(0),
-        tier == InferenceTier.NONE ? manifest.precision() : tier.label(),
+        tier == InferenceTier.NONE ? manifest.precision() : tier.label() + " tier",
         offers.size(),
         inference.auditRecords().of(id),
-        request);
+        request,
+        new TokenPrices(cheapest.terms().inputPrice(), cheapest.terms().outputPrice()));
   }
 
   private static String example(String kind, boolean chats) {

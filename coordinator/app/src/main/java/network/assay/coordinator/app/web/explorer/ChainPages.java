@@ -4,10 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.stats.InferenceSales;
 import network.assay.coordinator.app.explorer.AuditLine;
 import network.assay.coordinator.app.explorer.Earnings;
 import network.assay.coordinator.app.explorer.JobStep;
 import network.assay.coordinator.app.explorer.MarketEvent;
+import network.assay.coordinator.app.explorer.ModelActivity;
 import network.assay.coordinator.app.explorer.Spending;
 import network.assay.coordinator.app.explorer.WindowLine;
 import network.assay.coordinator.app.figures.FiguresService;
@@ -27,7 +29,7 @@ public class ChainPages {
   /** Identifies a page's query in the cache. */
   private record Key(String page, Object subject) {}
 
-  public record Overview(List<AuditLine> audits, List<WindowLine> windows) {}
+  public record Overview(InferenceSales sales, List<AuditLine> audits, List<WindowLine> windows) {}
 
   public record WindowView(WindowLine line, List<TimelineStep> steps, List<AuditLine> audits) {}
 
@@ -46,7 +48,11 @@ public class ChainPages {
         "newest",
         figures.recent(
             new Key("overview", ""),
-            (tx, _) -> new Overview(AuditLine.newest(tx), WindowLine.newest(tx))));
+            (tx, span) ->
+                new Overview(
+                    ModelActivity.totalSales(tx, span),
+                    AuditLine.newest(tx),
+                    WindowLine.newest(tx))));
     return "explorer/overview";
   }
 

@@ -83,6 +83,15 @@ public record ListedModels(List<ListedModel> listed) {
     return JsonMapper.shared().writeValueAsString(byId);
   }
 
+  /** The names by model id, for the Verify page. */
+  public String namesJson() {
+    Map<String, String> byId = new LinkedHashMap<>();
+    listed.stream()
+        .limit(LIMITS_SHOWN)
+        .forEach(model -> byId.put(model.id().hex(), name(model.id())));
+    return JsonMapper.shared().writeValueAsString(byId);
+  }
+
   /** As many models as one page shows. */
   public List<ListedModel> first() {
     return listed.stream().limit(SHOWN).toList();

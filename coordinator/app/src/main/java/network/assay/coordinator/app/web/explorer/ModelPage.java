@@ -125,7 +125,9 @@ public class ModelPage {
         available.contextTokens(),
         available.freeSlots() + " of " + terms.slots(),
         withUnit(measured.firstTokenMs(), " ms"),
-        withUnit(measured.tokensPerS(), " tokens/s"),
+        measured.tokensPerS().equals(OptionalLong.of(0))
+            ? "under 1 token/s"
+            : withUnit(measured.tokensPerS(), " tokens/s"),
         measured.requests() == 0 ? "–" : measured.errorPercent() + " %",
         PageFormats.share(uptime.seenS(), uptime.knownS()));
   }

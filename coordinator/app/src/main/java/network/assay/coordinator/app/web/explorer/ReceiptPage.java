@@ -48,6 +48,7 @@ public class ReceiptPage {
     } else {
       model.addAttribute("r", receipt.orElseThrow());
       model.addAttribute("window", trail.get().window());
+      model.addAttribute("tokens", TokenBill.of(receipt.get()));
       model.addAttribute("votes", Vote.of(receipt.get()));
       Optional<RatioReading> ratio =
           RatioReading.of(

@@ -60,9 +60,10 @@ public class SearchPage {
                 models.isEmpty() ? HttpStatus.NOT_FOUND : HttpStatus.OK));
   }
 
-  /** Takes a chat's id for its receipt's, and adds the 0x that some wallets leave out. */
+  /** Takes an answer's id for its receipt's, and adds the 0x that some wallets leave out. */
   private static String asId(String query) {
-    String lower = query.toLowerCase(Locale.ROOT).replaceFirst("^chatcmpl-", "");
+    String lower =
+        query.toLowerCase(Locale.ROOT).replaceFirst("^(chatcmpl-|cmpl-|rerank-|msg_|resp_)", "");
     return lower.matches("\\p{XDigit}{40}|\\p{XDigit}{64}") ? "0x" + lower : lower;
   }
 
