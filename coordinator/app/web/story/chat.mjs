@@ -118,6 +118,10 @@ async function verifyPageChecksTheReceipt() {
   assert.match(await verdictOn(saved), /^Good: an inference receipt.*passed the re-run/s);
   await screenshot("verify");
   const receipt = JSON.parse(saved);
+  const withoutResults = (state) => verdictOn(JSON.stringify({ ...receipt, audit: { state, results: [] } }));
+  assert.match(await withoutResults("not_sampled"), /^Signed, not audited.*cached.*per million/s);
+  assert.equal(await page.locator("#checks .tag:not(.good)").innerText(), "not audited");
+  assert.match(await withoutResults("passed"), /^Undecided/);
   const forgeries = {
     content: { output: btoa('{"text":"Lyon","finish":"stop"}') },
     summary: { cost: "1" },

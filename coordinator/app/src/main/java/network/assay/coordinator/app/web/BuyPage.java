@@ -55,9 +55,7 @@ public class BuyPage {
   @GetMapping("/")
   String page(Model model) {
     List<Shown> offers = desk.shown(MarketPage.OFFERS_MAX);
-    List<MarketRow> devices = MarketRow.of(offers);
-    model.addAttribute("rentals", MarketPage.rentals(devices));
-    model.addAttribute("deviceCount", devices.size());
+    model.addAttribute("rentals", MarketPage.rentals(MarketRow.of(offers)));
     Map<String, String> classes = new TreeMap<>();
     offers.stream()
         .filter(shown -> shown.standing().offer().unit() == Offer.FIXED)

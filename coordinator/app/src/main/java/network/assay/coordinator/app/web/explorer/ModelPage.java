@@ -126,7 +126,7 @@ public class ModelPage {
         available.freeSlots() + " of " + terms.slots(),
         withUnit(measured.firstTokenMs(), " ms"),
         measured.tokensPerS().equals(OptionalLong.of(0))
-            ? "under 1 token/s"
+            ? "under 0.5 tokens/s"
             : withUnit(measured.tokensPerS(), " tokens/s"),
         measured.requests() == 0 ? "–" : measured.errorPercent() + " %",
         PageFormats.share(uptime.seenS(), uptime.knownS()));
