@@ -2,12 +2,15 @@ package network.assay.testchain.acceptance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +42,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(1800)
 class OtherClientsTest {
   private static final Path AGENTS = Path.of("agents").toAbsolutePath();
+  private static final Path ROUTER_REQUESTS =
+      ClientRequests.FOLDER.resolveSibling("router-requests");
   private static final String FRAMEWORKS = "frameworks.txt";
 
   @TempDir static Path folder;
@@ -113,6 +118,59 @@ class OtherClientsTest {
     JsonNode results = clients.python(FRAMEWORKS, "frameworks.py");
     System.out.println(results);
     assertThat(results).hasSize(8).noneMatch(answer -> answer.asString().isBlank());
+  }
+
+  @Test
+  void openRoutersClientsReadTheCostAndTheProvider() throws Exception {
+    for (JsonNode results :
+        List.of(
+            clients.node(PublicClients.FOLDER, "router.mjs"),
+            clients.python("router.txt", "router.py"))) {
+      for (JsonNode answer : List.of(results.path("whole"), results.path("stream"))) {
+        assertThat(answer.path("text").asString()).contains("Paris");
+        assertThat(answer.path("cost").asDouble()).isPositive();
+        assertThat(answer.path("provider").asString())
+            .isEqualTo(client.offers().getFirst().device().hex());
+      }
+      assertThat(results.path("refusal").asString()).contains("provider.max_price");
+    }
+  }
+
+  @Test
+  void openRoutersAndVllmsRequestsGetTheirResults() {
+    assumeTrue(Files.isDirectory(ROUTER_REQUESTS), "shared/inputs/router-requests is absent");
+    assertAll(
+        JsonMapper.shared()
+            .readTree(ROUTER_REQUESTS.resolve("cases.json"))
+            .valueStream()
+            .map(known -> () -> checkRouterRequest(known)));
+  }
+
+  private static void checkRouterRequest(JsonNode known) throws Exception {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(proxy.baseUrl().resolve(known.path("route").asString()));
+    if (known.hasNonNull("path")) {
+      request.POST(
+          HttpRequest.BodyPublishers.ofFile(
+              ROUTER_REQUESTS.resolve(known.path("path").asString())));
+    }
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      HttpResponse<String> response =
+          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      String body = response.body();
+      String label = known.path("name") + ": " + body;
+      JsonNode expected = known.path("expect");
+      assertThat(response.statusCode()).as(label).isEqualTo(known.path("status").asInt());
+      expected.path("absent").forEach(text -> assertThat(body).doesNotContain(text.asString()));
+      expected
+          .optional("regex")
+          .ifPresent(regex -> assertThat(body).containsPattern(regex.asString()));
+      if (expected.has("jsonPath")) {
+        String pointer = "/" + expected.path("jsonPath").asString().replaceAll("[.\\[\\]]+", "/");
+        JsonNode value = JsonMapper.shared().readTree(body).at(pointer);
+        assertThat(value.isString() || value.isNumber()).as(label).isTrue();
+      }
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +50,10 @@ final class PublicClients {
   JsonNode python(String requirements, String program) throws Exception {
     Path python = virtualEnvironment(requirements).resolve("bin/python");
     try (InputStream ranks = PublicClients.class.getResourceAsStream(RANKS)) {
-      Files.copy(Objects.requireNonNull(ranks, RANKS), scratch.resolve(RANKS_CACHE_KEY));
+      Files.copy(
+          Objects.requireNonNull(ranks, RANKS),
+          scratch.resolve(RANKS_CACHE_KEY),
+          StandardCopyOption.REPLACE_EXISTING);
     }
     environment.put("TIKTOKEN_CACHE_DIR", scratch.toString());
     return JsonMapper.shared().readTree(run(FOLDER, List.of(python.toString(), program)));

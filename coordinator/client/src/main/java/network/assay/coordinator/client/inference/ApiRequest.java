@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
+import tools.jackson.databind.JsonNode;
 
 /**
  * An OpenAI request to pay for.
@@ -21,6 +22,10 @@ public record ApiRequest(String route, byte[] body, boolean audit, Optional<Addr
   /** This request with an audit. */
   public ApiRequest audited() {
     return new ApiRequest(route, body, true, device);
+  }
+
+  ApiRequest withBody(JsonNode json) {
+    return new ApiRequest(route, MarketApi.JSON.writeValueAsBytes(json), audit, device);
   }
 
   /** This request for one device only. */

@@ -158,9 +158,11 @@ record Attempt(
             "The answer was cut off when the connection broke.");
       }
       if (format.streams()) {
-        format.finish(output, usage).forEach(purchase::send);
+        format
+            .finish(output, usage)
+            .forEach(event -> purchase.send(AnswerLabels.withCost(event, offer, receipt.cost())));
       }
-      ObjectNode whole = format.whole(output, usage);
+      ObjectNode whole = AnswerLabels.withCost(format.whole(output, usage), offer, receipt.cost());
       slot.succeed(usage.outputTokens());
       return new Completion(whole, format.streams(), receipt);
     } catch (ModelException | ProtocolException | JacksonException e) {
@@ -190,7 +192,9 @@ record Attempt(
     if (!text.isEmpty()) {
       slot.token();
       if (format.streams()) {
-        format.delta(text).ifPresent(purchase::send);
+        format
+            .delta(text)
+            .ifPresent(event -> purchase.send(AnswerLabels.withProvider(event, offer)));
       }
     } else if (devices > 1 && slot.isSilent(queues ? QUEUE_TIME : Duration.ZERO)) {
       throw new RequestRefused(

@@ -57,6 +57,7 @@ final class BatchCall implements ApiCall {
 
   @Override
   public void ignore(String field) {
+    ProviderLimits.requireOptional(request.node(), field);
     var _ = client.warnOfIgnored(field);
   }
 

@@ -139,7 +139,8 @@ public final class InferenceClient implements AutoCloseable {
   /** The tokens that the model would read for a request. Counting costs nothing. */
   public long inputTokens(ApiRequest request) {
     try {
-      return new Purchase(parts, request, caller(_ -> {}, NamedKey.OWNER)).inputTokens();
+      return new ModelFallbacks(parts, request, caller(_ -> {}, NamedKey.OWNER))
+          .run(Purchase::inputTokens);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Errors.stopping();
@@ -198,7 +199,7 @@ public final class InferenceClient implements AutoCloseable {
 
   Completion buy(ApiRequest request, Purchase.Caller caller) {
     try {
-      return new Purchase(parts, request, caller).run();
+      return new ModelFallbacks(parts, request, caller).run(Purchase::run);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Errors.stopping();

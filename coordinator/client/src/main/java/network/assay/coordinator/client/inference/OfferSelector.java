@@ -117,6 +117,19 @@ final class OfferSelector {
     return offers;
   }
 
+  /** The offered name that differs from this one only in letter case, if it is the only match. */
+  Optional<String> otherSpelling(String model) {
+    List<String> names =
+        listed(Optional.empty()).stream()
+            .map(each -> each.offer.name())
+            .filter(model::equalsIgnoreCase)
+            .distinct()
+            .toList();
+    return names.size() == 1 && !names.contains(model)
+        ? Optional.of(names.getFirst())
+        : Optional.empty();
+  }
+
   /** The sentence that ends a message about a missing offer. */
   static String doctorHint(String model) {
     return " Run assay doctor --model " + model + " to check whether it is on sale.";

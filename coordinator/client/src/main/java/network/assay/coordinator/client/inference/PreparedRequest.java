@@ -18,6 +18,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** A client's request as it is signed, with the workload of its model. */
 record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape) {
@@ -83,15 +84,22 @@ record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape
               bounded(
                   body,
                   mayHoldImages(body) ? RequestImages.BODY_BYTES_MAX : Payload.BODY_BYTES_MAX));
-      JsonNode model = tree.path("model");
-      if (!model.isString()
-          || model.stringValue().isBlank()
-          || model.stringValue().length() > 256) {
-        throw RequestRefused.invalid("model", "The field \"model\" must name a model.");
+      if (tree instanceof ObjectNode request
+          && !tree.hasNonNull("model")
+          && tree.path("models").has(0)) {
+        request.set("model", tree.path("models").path(0));
       }
+      requireModel(tree);
       return tree;
     } catch (JacksonException e) {
       throw RequestRefused.invalid("", "The request is not valid JSON: " + e.getOriginalMessage());
+    }
+  }
+
+  static void requireModel(JsonNode tree) {
+    JsonNode model = tree.path("model");
+    if (!model.isString() || model.stringValue().isBlank() || model.stringValue().length() > 256) {
+      throw RequestRefused.invalid("model", "The field \"model\" must name a model.");
     }
   }
 

@@ -88,6 +88,7 @@ final class ProxyCall implements ApiCall {
 
   @Override
   public void ignore(String field) {
+    ProviderLimits.requireOptional(request().node(), field);
     if (ignored.size() < IGNORED_MAX && ignored.add(client.warnOfIgnored(field))) {
       reply.header("Assay-Ignored", String.join(", ", ignored));
     }

@@ -82,6 +82,8 @@ final class Purchase {
   private final Caller caller;
   private final Workload workload;
   private final String model;
+  private final ProviderLimits limits;
+  private final Optional<GuidedChoice> guidedChoice;
   private final Set<Address> failedOnce = new HashSet<>();
   private final Set<Address> excluded = new HashSet<>();
   private final Set<Address> wasFull = new HashSet<>();
@@ -104,12 +106,15 @@ final class Purchase {
   private boolean mayRetry;
   private boolean eventSent;
 
-  Purchase(Context client, ApiRequest given, Caller caller) throws InterruptedException {
+  Purchase(Context client, ApiRequest given, ObjectNode tree, Caller caller)
+      throws InterruptedException {
     this.client = client;
     this.caller = caller;
-    JsonNode tree = PreparedRequest.parse(given.body());
+    this.limits = new ProviderLimits(tree, client.settings().enclaveRules.isPresent());
+    this.guidedChoice = GuidedChoice.translate(tree);
+    boolean changed = tree.remove(ProviderLimits.FIELD) != null || guidedChoice.isPresent();
     this.model = tree.path("model").stringValue();
-    PreparedRequest prepared = prepare(given, tree);
+    PreparedRequest prepared = prepare(changed ? given.withBody(tree) : given, tree);
     this.request = prepared.request();
     this.workload = prepared.workload();
     this.shape = prepared.shape();
@@ -119,7 +124,7 @@ final class Purchase {
   private PreparedRequest prepare(ApiRequest given, JsonNode tree) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {
-        return PreparedRequest.of(client, given, tree, caller.ignored);
+        return PreparedRequest.of(client, given, tree, this::ignore);
       } catch (RequestRefused refused) {
         if (!refused.code().equals(Errors.COORDINATOR_UNREACHABLE) || failures == FAILURES_MAX) {
           throw refused;
@@ -127,6 +132,11 @@ final class Purchase {
         Thread.sleep(RETRY_PAUSE_MS << (failures - 1));
       }
     }
+  }
+
+  private void ignore(String field) {
+    limits.requireOptional(field);
+    caller.ignored.accept(field);
   }
 
   /** A sealed prompt must not reach the coordinator, so it is counted here. */
@@ -152,7 +162,9 @@ final class Purchase {
     for (int failures = 0; ; ) {
       requireCaller();
       try {
-        return attempt();
+        Completion completion = attempt();
+        guidedChoice.ifPresent(choice -> choice.unquoteWhole(completion.response()));
+        return completion;
       } catch (RequestRefused refused) {
         failures += refused.code().equals(Router.BUSY) ? 0 : 1;
         boolean unreachable = refused.code().equals(Errors.COORDINATOR_UNREACHABLE);
@@ -307,7 +319,11 @@ final class Purchase {
     if (suitable.isEmpty()) {
       throw lastFailure.orElseThrow();
     }
-    return suitable;
+    try {
+      return limits.select(suitable, shape);
+    } catch (RequestRefused none) {
+      throw lastFailure.orElse(none);
+    }
   }
 
   private boolean isAllowed(InferenceRules rules) {
@@ -364,7 +380,12 @@ final class Purchase {
     caller.cut.accept(sentence);
   }
 
+  boolean hasSentEvent() {
+    return eventSent;
+  }
+
   void send(ObjectNode event) {
+    guidedChoice.ifPresent(choice -> choice.unquoteChunk(event));
     eventSent = true;
     caller.listener.accept(event);
   }

@@ -2,6 +2,7 @@ package network.assay.coordinator.client.proxy;
 
 import java.util.Set;
 import java.util.function.Consumer;
+import network.assay.oracle.inference.chat.request.internal.LimitFields;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -41,15 +42,16 @@ public interface ApiCall {
   }
 
   /**
-   * Starts a chat request with the fields that mean the same in both APIs. Warns of those that are
-   * not translated either.
+   * Starts a chat request with the fields that mean the same in both APIs, and with all limits.
+   * Warns of those that are not translated either.
    */
   default ObjectNode startChat(Set<String> same, Set<String> translated) {
     ObjectNode chat = JsonNodeFactory.instance.objectNode();
     request()
         .node()
         .forEachEntry((name, value) -> {
-          if (same.contains(name)) {
+          boolean isLimit = LimitFields.includes(name) || LimitFields.OF_CHAT.contains(name);
+          if (same.contains(name) || (isLimit && !translated.contains(name))) {
             chat.set(name, value);
           } else if (!translated.contains(name) && !value.isNull()) {
             ignore(name);

@@ -23,7 +23,10 @@ public final class Blocks {
 
   /** Receives the blocks in order. */
   public interface Writer {
-    /** Called first, with the request id in hexadecimal digits. */
+    /** Called before {@link #start}. The model may be a fallback of the requested one. */
+    default void answeredBy(String model, String provider) {}
+
+    /** Called before any block, with the request id in hexadecimal digits. */
     void start(String id);
 
     void open(Block block);
@@ -62,6 +65,8 @@ public final class Blocks {
   private void read(JsonNode envelope, String pointer) {
     if (!started) {
       started = true;
+      writer.answeredBy(
+          envelope.path("model").asString(""), envelope.path("provider").asString(""));
       writer.start(envelope.path("id").asString().replaceFirst("^chatcmpl-(0x)?", ""));
     }
     JsonNode message = envelope.at(pointer);

@@ -1,5 +1,6 @@
 package network.assay.coordinator.client.proxy;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -96,6 +97,8 @@ public final class Choices {
     counts.forEachEntry((name, count) -> {
       if (count.isObject()) {
         add(total.withObjectProperty(name), count);
+      } else if (count.isBigDecimal()) {
+        total.put(name, total.path(name).asDecimal(BigDecimal.ZERO).add(count.asDecimal()));
       } else {
         total.put(name, total.path(name).asLong(0) + count.asLong());
       }

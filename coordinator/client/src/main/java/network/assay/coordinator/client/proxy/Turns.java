@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.request.RequestCleaner;
+import network.assay.oracle.inference.chat.request.internal.TextFiles;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -165,6 +166,7 @@ public final class Turns {
             .filter(text -> !text.isAbsent())
             .findFirst()
             .map(Fields::text)
+            .or(() -> TextFiles.read(part.node()))
         : Optional.of(part.text());
   }
 

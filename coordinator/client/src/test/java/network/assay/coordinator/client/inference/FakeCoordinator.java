@@ -153,6 +153,11 @@ public final class FakeCoordinator implements AutoCloseable {
       try {
         switch (path.get(3) + (path.size() > 4 ? "/id" : "")) {
           case "offers" -> json(exchange, 200, listing(exchange.getRequestURI().getQuery()));
+          case "count" ->
+              json(
+                  exchange,
+                  200,
+                  MarketApi.JSON.createObjectNode().put("inputTokens", USAGE.inputTokens()));
           case "sessions" -> json(exchange, 200, open(body));
           case "sessions/id" -> json(exchange, 200, end(Bytes32.fromHex(path.get(4)), body));
           case "receipts/id" ->

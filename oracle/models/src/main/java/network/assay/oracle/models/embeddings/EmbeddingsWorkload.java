@@ -3,6 +3,8 @@ package network.assay.oracle.models.embeddings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import network.assay.oracle.inference.chat.request.internal.LimitFields;
 import network.assay.oracle.inference.embeddings.EmbeddingFormat;
 import network.assay.oracle.inference.embeddings.EmbeddingRequest;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -25,6 +27,12 @@ public final class EmbeddingsWorkload implements Workload {
   @Override
   public String route() {
     return "/v1/embeddings";
+  }
+
+  @Override
+  public byte[] clean(byte[] requestBody, Consumer<String> ignored) {
+    LimitFields.refuseRouting(requestBody);
+    return requestBody;
   }
 
   @Override

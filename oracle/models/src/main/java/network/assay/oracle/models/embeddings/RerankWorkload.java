@@ -3,6 +3,8 @@ package network.assay.oracle.models.embeddings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.oracle.inference.chat.request.internal.LimitFields;
 import network.assay.oracle.inference.embeddings.RerankFormat;
 import network.assay.oracle.inference.embeddings.RerankRequest;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -32,6 +34,12 @@ public final class RerankWorkload implements Workload {
   @Override
   public String route() {
     return "/v1/rerank";
+  }
+
+  @Override
+  public byte[] clean(byte[] requestBody, Consumer<String> ignored) {
+    LimitFields.refuseRouting(requestBody);
+    return requestBody;
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Blocks;
 import network.assay.coordinator.client.proxy.Blocks.Block;
+import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -15,24 +16,41 @@ final class MessageWriter implements Blocks.Writer {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   private final ApiCall call;
+  private final ObjectNode chat;
   private final ObjectNode message = JSON.createObjectNode();
   private final ArrayNode content = message.putArray("content");
 
-  MessageWriter(ApiCall call) {
+  MessageWriter(ApiCall call, ObjectNode chat) {
+    this.chat = chat;
     this.call = call;
   }
 
-  /** The device reports its token counts only at the end. */
+  @Override
+  public void answeredBy(String model, String provider) {
+    message.put("model", model).put("provider", provider);
+  }
+
   @Override
   public void start(String id) {
     message
         .put("id", "msg_" + id)
         .put("type", "message")
         .put("role", "assistant")
-        .put("model", call.request().get("model").text())
         .setAll(ending(null, null))
-        .set("usage", usage(JSON.missingNode()));
+        .set(
+            "usage",
+            usage(JSON.missingNode()).put("input_tokens", call.streams() ? countInput() : 0));
     send(typed("message_start").set("message", message));
+  }
+
+  /** The device reports its counts only at the end. A failed count must not lose a paid answer. */
+  private long countInput() {
+    try {
+      return call.inputTokens(
+          chat.deepCopy().set("model", message.path("model")).without("models"));
+    } catch (RequestRefused uncounted) {
+      return 0;
+    }
   }
 
   @Override
@@ -124,6 +142,7 @@ final class MessageWriter implements Blocks.Writer {
             "server_tool_use",
             "service_tier")
         .forEach(usage::putNull);
+    counts.optional("cost").ifPresent(cost -> usage.set("cost", cost));
     return usage;
   }
 

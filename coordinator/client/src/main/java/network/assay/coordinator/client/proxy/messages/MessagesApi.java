@@ -25,7 +25,7 @@ public enum MessagesApi implements Api {
       return;
     }
     chat.put("max_tokens", call.request().get("max_tokens").integer(1, Integer.MAX_VALUE));
-    MessageWriter writer = new MessageWriter(call);
+    MessageWriter writer = new MessageWriter(call, chat);
     writer.finish(Blocks.buy(call, chat, writer));
   }
 

@@ -21,7 +21,7 @@ final class ResponseWriter implements Blocks.Writer {
   private static final JsonNode SETTINGS =
       JSON.readTree(
           """
-          {"model": "", "instructions": null, "previous_response_id": null, "tools": [], "tool_choice": "auto",
+          {"instructions": null, "previous_response_id": null, "tools": [], "tool_choice": "auto",
            "parallel_tool_calls": true, "text": {}, "reasoning": {}, "temperature": 1, "top_p": 1, "top_logprobs": 0,
            "presence_penalty": 0, "frequency_penalty": 0, "max_output_tokens": null, "max_tool_calls": null,
            "store": true, "background": false, "metadata": {}, "safety_identifier": null, "prompt_cache_key": null}
@@ -57,6 +57,7 @@ final class ResponseWriter implements Blocks.Writer {
                 .filter(given -> fallback.isObject() ? given.isObject() : !given.isNull())
                 .orElse(fallback)
                 .deepCopy()));
+    response.putIfAbsent("model", call.request().get("model").node());
     fillWithNull(response, "completed_at", "error", "incomplete_details", "usage");
     fillWithNull(response.path("reasoning"), "effort", "summary");
     response.withObjectProperty("text").putIfAbsent("format", typed("text"));
@@ -96,6 +97,11 @@ final class ResponseWriter implements Blocks.Writer {
     }
   }
 
+  @Override
+  public void answeredBy(String model, String provider) {
+    response.put("model", model).put("provider", provider);
+  }
+
   /** The finished response. Nothing is sent yet. */
   ObjectNode complete(JsonNode completion) {
     JsonNode counts = completion.path("usage");
@@ -106,6 +112,7 @@ final class ResponseWriter implements Blocks.Writer {
             .set("output_tokens", counts.path("completion_tokens"))
             .set("total_tokens", counts.path("total_tokens"))
             .set("output_tokens_details", counts.path("completion_tokens_details"));
+    counts.optional("cost").ifPresent(cost -> usage.set("cost", cost));
     usage
         .putObject("input_tokens_details")
         .put("cache_write_tokens", 0)

@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import network.assay.oracle.inference.chat.request.internal.LimitFields;
+import network.assay.oracle.inference.chat.request.internal.TextFiles;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -14,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Prepares a client's request for signing: removes the fields that no rules version knows, and
- * gives each feature one spelling.
+ * gives each feature one spelling. A limit that cannot be enforced is refused.
  */
 public final class RequestCleaner {
   /** Stands for a part of a message that the model cannot read. */
@@ -63,6 +65,10 @@ public final class RequestCleaner {
     JsonNode templateArguments = request.path(CheckpointRequest.TEMPLATE_ARGUMENTS).deepCopy();
     HistoryRepair repair = new HistoryRepair(ignored);
     repair.replaceLoneSurrogates(request);
+    LimitFields.translate(request);
+    // OpenRouter's switch for the usage, which every answer has.
+    request.remove("usage");
+    TextFiles.inline(request.path("messages"));
     repair.leaveOutUnreadable(request.path("messages"), target == Target.VISION_CHECKPOINT);
     reasoning();
     tools();

@@ -1,0 +1,107 @@
+package network.assay.coordinator.client.inference;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.workload.Fields;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Tries a request's {@code model} and then its {@code models}, until one answers. Each is a
+ * purchase of its own under the model's exact name, so every limit on models applies to it.
+ */
+final class ModelFallbacks {
+  private static final int MODELS_MAX = 16;
+  private static final String FLOOR = ":floor";
+
+  /** What is done with each model's purchase. */
+  interface Action<T> {
+    T apply(Purchase purchase) throws InterruptedException;
+  }
+
+  private final Purchase.Context client;
+  private final ApiRequest given;
+  private final Purchase.Caller caller;
+  private final ObjectNode tree;
+  private boolean eventSent;
+
+  ModelFallbacks(Purchase.Context client, ApiRequest given, Purchase.Caller caller) {
+    this.client = client;
+    this.given = given;
+    this.caller = caller;
+    this.tree = (ObjectNode) PreparedRequest.parse(given.body());
+  }
+
+  <T> T run(Action<T> action) throws InterruptedException {
+    Deque<String> names = new ArrayDeque<>(names());
+    while (true) {
+      try {
+        return inAnySpelling(names.removeFirst(), action);
+      } catch (RequestRefused refused) {
+        if (names.isEmpty() || eventSent || !anotherModelCouldServe(refused)) {
+          throw refused;
+        }
+      }
+    }
+  }
+
+  private List<String> names() {
+    Fields request = new Fields(tree, "");
+    if (!request.get("route").isAbsent() && !request.get("route").is("fallback")) {
+      throw request.get("route").refuse("can only be \"fallback\"");
+    }
+    return Stream.concat(
+            Stream.of(request.get("model")), request.get("models").items(MODELS_MAX).stream())
+        .map(Fields::text)
+        .distinct()
+        .toList();
+  }
+
+  private <T> T inAnySpelling(String written, Action<T> action) throws InterruptedException {
+    boolean cheapest = written.endsWith(FLOOR);
+    String name = cheapest ? written.substring(0, written.length() - FLOOR.length()) : written;
+    try {
+      return attempt(name, cheapest, action);
+    } catch (RequestRefused refused) {
+      Optional<String> listed =
+          rejectsName(refused) && !eventSent
+              ? client.offers().otherSpelling(name)
+              : Optional.empty();
+      return attempt(listed.orElseThrow(() -> refused), cheapest, action);
+    }
+  }
+
+  private <T> T attempt(String model, boolean cheapest, Action<T> action)
+      throws InterruptedException {
+    ObjectNode request = tree.deepCopy().put("model", model).remove(List.of("models", "route"));
+    PreparedRequest.requireModel(request);
+    if (cheapest && !request.hasNonNull(ProviderLimits.FIELD)) {
+      request.putObject(ProviderLimits.FIELD);
+    }
+    if (cheapest && request.path(ProviderLimits.FIELD) instanceof ObjectNode provider) {
+      provider.putIfAbsent("sort", provider.stringNode("price"));
+    }
+    ApiRequest one = request.equals(tree) ? given : given.withBody(request);
+    Purchase purchase = new Purchase(client, one, request, caller);
+    try {
+      return action.apply(purchase);
+    } finally {
+      eventSent = purchase.hasSentEvent();
+    }
+  }
+
+  /** The model is unknown, or the caller's key does not list it. */
+  private static boolean rejectsName(RequestRefused refused) {
+    return refused.param().equals("model") && (refused.status() == 404 || refused.status() == 403);
+  }
+
+  private static boolean anotherModelCouldServe(RequestRefused refused) {
+    return rejectsName(refused)
+        || refused.param().startsWith(ProviderLimits.FIELD)
+        || refused.code().equals(RequestRefused.TOO_LONG)
+        || Errors.isDevicesFault(refused);
+  }
+}

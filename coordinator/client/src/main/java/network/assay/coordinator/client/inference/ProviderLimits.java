@@ -1,0 +1,161 @@
+package network.assay.coordinator.client.inference;
+
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import network.assay.coordinator.client.inference.OfferSelector.Listed;
+import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.workload.Fields;
+import network.assay.oracle.inference.workload.RequestRefused;
+import tools.jackson.databind.JsonNode;
+
+/** OpenRouter's {@code provider} field. A provider's name is the address of its device. */
+final class ProviderLimits {
+  static final String FIELD = "provider";
+
+  private static final int NAMES_MAX = 256;
+  private static final int DOLLARS_MAX = 1_000_000_000;
+  private static final Set<String> KNOWN =
+      Set.of(
+          "max_price",
+          "only",
+          "ignore",
+          "order",
+          "allow_fallbacks",
+          "sort",
+          "zdr",
+          "data_collection",
+          "require_parameters");
+
+  private final Fields provider;
+  private final long inputPriceMax;
+  private final long outputPriceMax;
+  private final List<String> only;
+  private final List<String> ignore;
+  private final List<String> order;
+  private final boolean fallsBack;
+
+  /** Without fallbacks and an order, the device that was chosen first. */
+  private String pinned = "";
+
+  /** Refuses the limits that no offer could meet. */
+  ProviderLimits(JsonNode request, boolean sealed) {
+    provider = new Fields(request, "").get(FIELD);
+    if (!provider.isAbsent()) {
+      provider.allowOnly(KNOWN);
+    }
+    requirePrivacy(provider, sealed);
+    if (!provider.get("sort").isAbsent() && !provider.get("sort").is("price")) {
+      throw provider.get("sort").refuse("can only be \"price\"");
+    }
+    Fields prices = provider.get("max_price");
+    if (!prices.isAbsent()) {
+      prices.allowOnly(Set.of("prompt", "completion"));
+    }
+    inputPriceMax = baseUnits(prices.get("prompt"));
+    outputPriceMax = baseUnits(prices.get("completion"));
+    only = names(provider.get("only"));
+    ignore = names(provider.get("ignore"));
+    order = names(provider.get("order"));
+    fallsBack = provider.get("allow_fallbacks").flag(true);
+  }
+
+  /** Refuses to leave out a field of a request that requires all of its parameters. */
+  static void requireOptional(JsonNode request, String field) {
+    requireOptional(new Fields(request, "").get(FIELD), field);
+  }
+
+  void requireOptional(String field) {
+    requireOptional(provider, field);
+  }
+
+  private static void requireOptional(Fields provider, String field) {
+    Fields required = provider.get("require_parameters");
+    if (required.flag(false)) {
+      throw required.refuse("is set, but \"%.80s\" is not supported".formatted(field));
+    }
+  }
+
+  /** The offers that may get the request next. Throws {@link RequestRefused} if there is none. */
+  List<Listed> select(List<Listed> offers, RequestShape shape) {
+    if (provider.isAbsent()) {
+      return offers;
+    }
+    List<Listed> left =
+        keep(
+            offers, "only", offer -> provider.get("only").isAbsent() || only.contains(name(offer)));
+    left = keep(left, "ignore", offer -> !ignore.contains(name(offer)));
+    left = keep(left, "max_price", this::allowsPriceOf);
+    left =
+        keep(left, "order", offer -> fallsBack || order.isEmpty() || order.contains(name(offer)));
+    left = lowest(left, this::rank);
+    if (!fallsBack && order.isEmpty()) {
+      pinned = pinned.isEmpty() ? name(left.getFirst().offer()) : pinned;
+      return keep(left, "allow_fallbacks", offer -> name(offer).equals(pinned));
+    }
+    return provider.get("sort").isAbsent()
+        ? left
+        : lowest(left, offer -> shape.costAt(offer.prices()));
+  }
+
+  private boolean allowsPriceOf(ModelOffer offer) {
+    return offer.prices().input() <= inputPriceMax && offer.prices().output() <= outputPriceMax;
+  }
+
+  private int rank(ModelOffer offer) {
+    int index = order.indexOf(name(offer));
+    return index < 0 ? order.size() : index;
+  }
+
+  private List<Listed> keep(List<Listed> offers, String field, Predicate<ModelOffer> allowed) {
+    List<Listed> kept = offers.stream().filter(each -> allowed.test(each.offer())).toList();
+    if (kept.isEmpty()) {
+      throw provider.get(field).refuse("excludes every available offer of this model");
+    }
+    return kept;
+  }
+
+  private static List<Listed> lowest(List<Listed> offers, ToDoubleFunction<ModelOffer> measure) {
+    double least = offers.stream().map(Listed::offer).mapToDouble(measure).min().orElseThrow();
+    return offers.stream().filter(each -> measure.applyAsDouble(each.offer()) <= least).toList();
+  }
+
+  private static void requirePrivacy(Fields provider, boolean sealed) {
+    if (provider.get("zdr").flag(false)) {
+      throw provider
+          .get("zdr")
+          .refuse(
+              "cannot be met: requests are kept for audits. To hide their content, start the proxy with --sealed and remove this field");
+    }
+    Fields collection = provider.get("data_collection");
+    if (!collection.isAbsent() && !collection.is("allow") && !(sealed && collection.is("deny"))) {
+      throw collection.refuse(
+          "must be \"allow\", or \"deny\" on a proxy with --sealed: a provider can keep any prompt that it can read");
+    }
+  }
+
+  /** OpenRouter takes dollars for a million tokens, as a number or a string. */
+  private static long baseUnits(Fields price) {
+    if (price.isAbsent()) {
+      return Long.MAX_VALUE;
+    }
+    BigDecimal dollars =
+        price.node().isString() && price.text().matches("\\d{1,9}(\\.\\d{1,18})?")
+            ? new BigDecimal(price.text())
+            : BigDecimal.valueOf(price.number(0, DOLLARS_MAX, 0));
+    return dollars.movePointRight(AnswerLabels.DOLLAR_DECIMALS).longValue();
+  }
+
+  private static List<String> names(Fields list) {
+    return list.items(NAMES_MAX).stream()
+        .map(each -> each.text().toLowerCase(Locale.ROOT))
+        .toList();
+  }
+
+  private static String name(ModelOffer offer) {
+    return offer.device().hex();
+  }
+}
