@@ -17,9 +17,11 @@ final class BatchCall implements ApiCall {
   private final InferenceClient client;
   private final Fields request;
   private final boolean audit;
+  private final String key;
   private @Nullable JsonNode response;
 
-  BatchCall(InferenceClient client, ObjectNode request, boolean audit) {
+  BatchCall(InferenceClient client, ObjectNode request, boolean audit, String key) {
+    this.key = key;
     this.client = client;
     this.request = new Fields(request, "");
     this.audit = audit;
@@ -35,8 +37,9 @@ final class BatchCall implements ApiCall {
   /** Buys a request that needs no translation. */
   ObjectNode buy(String route, JsonNode body) {
     return client
-        .complete(
-            new ApiRequest(route, MarketApi.JSON.writeValueAsBytes(body), audit, Optional.empty()))
+        .buy(
+            new ApiRequest(route, MarketApi.JSON.writeValueAsBytes(body), audit, Optional.empty()),
+            client.caller(_ -> {}, key))
         .response();
   }
 

@@ -209,7 +209,8 @@ final class Budget {
     return Errors.insufficientQuota(left, needed, held);
   }
 
-  private BigInteger left() {
+  /** What requests can still reserve. */
+  synchronized BigInteger left() {
     return live().map(PaidSession::room).reduce(free(), BigInteger::add);
   }
 

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Lets batches and fine-tuning jobs spend from a client's budget. */
-record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit)
+record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit, String key)
     implements JobRoutes.Wallet {
   @Override
   public List<String> routes() {
@@ -23,7 +24,7 @@ record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit)
 
   @Override
   public ObjectNode buy(String route, ObjectNode request) {
-    BatchCall call = new BatchCall(client, request, audit);
+    BatchCall call = new BatchCall(client, request, audit, key);
     Api api = apis.get(route);
     return api == null ? call.buy(route, request) : call.serve(api);
   }
@@ -35,6 +36,10 @@ record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit)
 
   @Override
   public TunedModels tunedModels() {
+    if (!key.equals(NamedKey.OWNER)) {
+      throw new RequestRefused(
+          403, "FORBIDDEN", "", "A named key cannot order fine-tuning. Ask the proxy's owner.");
+    }
     return client
         .settings()
         .tunedModels

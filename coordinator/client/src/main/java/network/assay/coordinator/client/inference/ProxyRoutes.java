@@ -1,10 +1,7 @@
 package network.assay.coordinator.client.inference;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.time.Instant;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.contracts.client.governance.Units;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.Choices;
 import network.assay.coordinator.client.proxy.completions.CompletionsApi;
@@ -21,8 +19,6 @@ import network.assay.coordinator.client.proxy.internal.Pages;
 import network.assay.coordinator.client.proxy.messages.MessagesApi;
 import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.coordinator.client.proxy.responses.ResponsesApi;
-import network.assay.coordinator.client.usage.internal.UsagePage;
-import network.assay.coordinator.client.usage.internal.UsageReader;
 import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
@@ -34,6 +30,20 @@ final class ProxyRoutes {
   private static final String RESPONSES = "/v1/responses";
   private static final Pattern STORED_RESPONSE =
       Pattern.compile(RESPONSES + "/([^/]+)(/input_items)?");
+
+  /** What every chat offer takes, whatever the version of its rules. */
+  private static final List<String> CHAT_PARAMETERS =
+      List.of(
+          "max_tokens",
+          "temperature",
+          "top_p",
+          "seed",
+          "stop",
+          "tools",
+          "tool_choice",
+          "parallel_tool_calls",
+          "response_format",
+          "structured_outputs");
 
   /** What answers a request, and how its errors look. */
   record Route(Consumer<ProxyCall> action, Function<RequestRefused, ObjectNode> error) {
@@ -47,13 +57,13 @@ final class ProxyRoutes {
     }
   }
 
-  private final InferenceClient client;
   private final ResponseStore responses;
+  private final AccountRoutes account;
   private final Map<String, Route> posts = new TreeMap<>();
   private final Map<String, Api> chatApis = new HashMap<>();
 
-  ProxyRoutes(InferenceClient client, ResponseStore responses) {
-    this.client = client;
+  ProxyRoutes(InferenceClient client, ResponseStore responses, String key) {
+    this.account = new AccountRoutes(client, key);
     this.responses = responses;
     client.routes().forEach(route -> posts.put(route, Route.released(call -> call.forward(route))));
     if (posts.containsKey(ProxyCall.CHAT)) {
@@ -112,7 +122,13 @@ final class ProxyRoutes {
       return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
     }
     if (method.equals("GET") && path.equals("/v1/usage")) {
-      return Route.released(call -> call.page(usagePage()));
+      return Route.released(call -> call.page(account.usagePage()));
+    }
+    if (method.equals("GET") && (path.equals("/v1/key") || path.equals("/v1/auth/key"))) {
+      return Route.released(call -> call.json(account.describeKey()));
+    }
+    if (method.equals("GET") && path.equals("/v1/credits")) {
+      return Route.released(call -> call.json(account.credits()));
     }
     Matcher stored = STORED_RESPONSE.matcher(path);
     if (stored.matches()
@@ -129,19 +145,6 @@ final class ProxyRoutes {
     });
   }
 
-  private String usagePage() {
-    InferenceClient.Builder settings = client.settings();
-    LocalDate today = LocalDate.ofInstant(settings.clock.instant(), ZoneOffset.UTC);
-    UsageReader reader = new UsageReader(today.minusDays(UsagePage.DAYS - 1));
-    try {
-      reader.addReceipts(client.receiptFolder());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    reader.addJobs(settings.coordinator, settings.wallet.address());
-    return new UsagePage(reader.report(), today).html();
-  }
-
   private JsonNode stored(String method, Matcher path, Map<String, String> query) {
     String id = path.group(1);
     if (path.group(2) != null) {
@@ -151,7 +154,10 @@ final class ProxyRoutes {
   }
 
   private ObjectNode model(String name) {
-    return Optional.ofNullable(models().get(name))
+    Map<String, ObjectNode> models = models();
+    return Optional.ofNullable(models.get(name))
+        .or(() ->
+            models.keySet().stream().filter(name::equalsIgnoreCase).findFirst().map(models::get))
         .orElseThrow(() ->
             Errors.modelNotFound(
                 "There is no acceptable offer for the model \""
@@ -163,7 +169,7 @@ final class ProxyRoutes {
   /** Each model with the prices of its cheapest offer, and the longest context of any. */
   private Map<String, ObjectNode> models() {
     Map<String, ObjectNode> models = new TreeMap<>();
-    for (ModelOffer offer : client.offers()) {
+    for (ModelOffer offer : account.offers()) {
       ObjectNode model = models.computeIfAbsent(offer.name(), _ -> describe(offer));
       for (String field :
           List.of("context_length", "max_model_len", "context_window", "max_input_tokens")) {
@@ -192,6 +198,26 @@ final class ProxyRoutes {
                 "outputPrice",
                 Long.toString(ModelKind.of(offer.kind()).isChat() ? offer.prices().output() : 0));
     offer.cache().ifPresent(cache -> model.put("cachedPrice", Long.toString(cache.price())));
+    boolean isChat = ModelKind.of(offer.kind()).isChat();
+    ObjectNode pricing =
+        model
+            .put("name", offer.name())
+            .putObject("pricing")
+            .put("prompt", perToken(offer.prices().input()))
+            .put("completion", perToken(isChat ? offer.prices().output() : 0))
+            .put("request", "0");
+    offer.cache().ifPresent(cache -> pricing.put("input_cache_read", perToken(cache.price())));
+    model.put("pricing_unit", "USD per token");
+    model.set(
+        "supported_parameters", MarketApi.JSON.valueToTree(isChat ? CHAT_PARAMETERS : List.of()));
     return model;
+  }
+
+  /** Converts base units for a million tokens into dollars for one. */
+  private static String perToken(long price) {
+    return Units.inDollars(BigInteger.valueOf(price))
+        .movePointLeft(6)
+        .stripTrailingZeros()
+        .toPlainString();
   }
 }

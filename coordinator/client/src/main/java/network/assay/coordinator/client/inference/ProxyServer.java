@@ -12,13 +12,14 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.client.inference.internal.RequestImages;
+import network.assay.coordinator.client.keys.internal.Allowance;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.coordinator.client.proxy.jobs.JobRoutes;
-import network.assay.coordinator.client.proxy.responses.ResponseStore;
 import network.assay.coordinator.client.text.JsonLines;
 import network.assay.oracle.inference.workload.RequestRefused;
 import org.jspecify.annotations.Nullable;
@@ -32,30 +33,28 @@ public final class ProxyServer implements AutoCloseable {
   private static final int IDLE_TIMEOUT_S = 4 * 3600;
 
   private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration BUDGET_SAVE_PERIOD = Duration.ofSeconds(5);
 
   private final InferenceClient client;
   private final boolean auditAll;
   private final ProxyAccess access;
-  private final ProxyRoutes routes;
-  private final JobRoutes jobs;
+  private final Workspaces workspaces;
   private final Vertx vertx;
   private final HttpServer server;
   private final Semaphore slots;
   private final Semaphore memory;
+  private Optional<Allowance> savedBudget = Optional.empty();
+  private boolean closed;
 
   private ProxyServer(InferenceClient client, boolean auditAll, ProxyAccess access)
       throws IOException {
-    ResponseStore responses =
-        new ResponseStore(
-            client.settings().folder.resolve("responses"), client.settings().warnings);
+
     this.client = client;
     this.auditAll = auditAll;
     this.access = access;
     this.slots = new Semaphore(client.settings().requestsMax);
     this.memory = new Semaphore(client.settings().bufferedBytesMax);
-    this.routes = new ProxyRoutes(client, responses);
-    this.jobs =
-        new JobRoutes(client.settings().folder, new JobWallet(client, routes.chatApis(), auditAll));
+    this.workspaces = new Workspaces(client, auditAll);
     this.vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -70,9 +69,23 @@ public final class ProxyServer implements AutoCloseable {
                 .setMaxHeaderSize(64 * 1024)
                 .setIdleTimeout(IDLE_TIMEOUT_S));
     vertx.setPeriodic(
-        1, Duration.ofHours(1).toMillis(), _ -> Thread.startVirtualThread(responses::prune));
+        1, Duration.ofHours(1).toMillis(), _ -> Thread.startVirtualThread(workspaces::prune));
     vertx.setPeriodic(
-        1, Duration.ofHours(1).toMillis(), _ -> Thread.startVirtualThread(jobs::prune));
+        1, BUDGET_SAVE_PERIOD.toMillis(), _ -> Thread.startVirtualThread(this::saveBudget));
+  }
+
+  /** Lets {@code assay usage} show the budget, which otherwise exists only in memory. */
+  private synchronized void saveBudget() {
+    Allowance budget = new AccountRoutes(client, NamedKey.OWNER).allowance();
+    if (closed || savedBudget.equals(Optional.of(budget))) {
+      return;
+    }
+    savedBudget = Optional.of(budget);
+    try {
+      budget.saveAsBudget(client.settings().folder);
+    } catch (IOException e) {
+      client.settings().warnings.accept("The budget cannot be saved for assay usage: " + e);
+    }
   }
 
   /**
@@ -103,7 +116,7 @@ public final class ProxyServer implements AutoCloseable {
               .toCompletionStage()
               .toCompletableFuture()
               .join();
-      proxy.jobs.resume();
+      proxy.workspaces.resume();
       return proxy;
     } catch (CompletionException e) {
       proxy.close();
@@ -118,7 +131,11 @@ public final class ProxyServer implements AutoCloseable {
 
   @Override
   public void close() {
-    jobs.close();
+    workspaces.close();
+    synchronized (this) {
+      saveBudget();
+      closed = true;
+    }
     vertx.close().toCompletionStage().toCompletableFuture().join();
   }
 
@@ -135,6 +152,11 @@ public final class ProxyServer implements AutoCloseable {
     private final Map<String, String> fields = new HashMap<>();
     private int bytesMax;
     private boolean admitted;
+
+    /** A request that is refused uses the owner's routes only for the form of its error. */
+    private Workspaces.Workspace workspace = workspaces.of(NamedKey.OWNER);
+
+    private String key = "";
 
     Upload(HttpServerRequest request) {
       this.request = request;
@@ -177,11 +199,12 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private void admit() {
-      access.checkOrigin(request.headers(), request.response().headers());
+      access.checkOrigin(request.headers(), request.response().headers(), client.ledger().keys());
       if (isPreflight()) {
         return;
       }
-      access.checkKey(request.headers());
+      key = access.checkKey(request.headers(), client.ledger().keys(), isPage());
+      workspace = workspaces.of(key);
       admitted = slots.tryAcquire();
       if (!admitted) {
         throw new RequestRefused(
@@ -195,6 +218,10 @@ public final class ProxyServer implements AutoCloseable {
       } catch (IllegalArgumentException e) {
         throw RequestRefused.invalid("", "The URL's query is malformed: " + e.getMessage());
       }
+    }
+
+    private boolean isPage() {
+      return request.method().name().equals("GET") && path.equals("/v1/usage");
     }
 
     private boolean isPreflight() {
@@ -218,7 +245,9 @@ public final class ProxyServer implements AutoCloseable {
       ProxyRoutes.Route route =
           JobRoutes.PATH.matcher(path).matches()
               ? ProxyRoutes.Route.of(_ -> serveJob())
-              : routes.find(request.method().name(), String.valueOf(request.path()), fields);
+              : workspace
+                  .routes()
+                  .find(request.method().name(), String.valueOf(request.path()), fields);
       long keepAlive =
           vertx.setPeriodic(client.settings().keepAlivePeriod.toMillis(), _ -> reply.keepAlive());
       try {
@@ -229,14 +258,16 @@ public final class ProxyServer implements AutoCloseable {
           route
               .action()
               .accept(
-                  new ProxyCall(
-                      client, reply, body.getBytes(), asksForAudit() || auditAll, NamedKey.OWNER));
+                  new ProxyCall(client, reply, body.getBytes(), asksForAudit() || auditAll, key));
         }
       } catch (RuntimeException e) {
         RequestRefused refused =
             e instanceof RequestRefused known
                 ? known
                 : new RequestRefused(500, "INTERNAL", "", "The proxy failed: " + e);
+        if (refused.status() == 401 && isPage()) {
+          reply.header("WWW-Authenticate", "Basic realm=\"Enter your API key as the password\"");
+        }
         reply.error(refused.status(), route.error().apply(refused));
       } finally {
         vertx.cancelTimer(keepAlive);
@@ -247,10 +278,12 @@ public final class ProxyServer implements AutoCloseable {
 
     private void serveJob() {
       request.formAttributes().forEach(fields::putIfAbsent);
-      jobs.serve(
-          new JobRoutes.Request(request.method().name(), path, fields, body.getBytes()),
-          object -> reply.json(200, object),
-          reply::file);
+      workspace
+          .jobs()
+          .serve(
+              new JobRoutes.Request(request.method().name(), path, fields, body.getBytes()),
+              object -> reply.json(200, object),
+              reply::file);
     }
 
     private boolean asksForAudit() {

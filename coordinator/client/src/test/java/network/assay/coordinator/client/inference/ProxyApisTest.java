@@ -494,7 +494,7 @@ class ProxyApisTest {
     assertThat(page)
         .contains(
             "You spent <b>" + Amounts.dollars(client.spent()) + "</b>",
-            "<th>acme/echo</th><td>2</td>",
+            "<th>acme/echo</th><td data-label=\"purchases\">2</td>",
             "height:100%");
   }
 }

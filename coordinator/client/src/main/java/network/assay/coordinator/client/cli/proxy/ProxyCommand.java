@@ -39,6 +39,7 @@ import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.coordinator.client.inference.ModelOffer;
 import network.assay.coordinator.client.inference.ProxyAccess;
 import network.assay.coordinator.client.inference.ProxyServer;
+import network.assay.coordinator.client.keys.internal.NamedKeys;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.attest.wire.SavedFile;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
 /** {@code assay proxy}: serves until it is stopped, and then closes its sessions. */
 @Command(
     name = "proxy",
+    subcommands = KeyCommands.class,
     description =
         "Serve a local OpenAI and Anthropic endpoint that pays per token from your wallet, checks every response"
             + " and keeps the receipts.")
@@ -139,6 +141,11 @@ public final class ProxyCommand implements Callable<Integer> {
   private Optional<Integer> keepDays = Optional.empty();
 
   @Option(
+      names = "--no-prompts",
+      description = "Keep prompts and answers out of the stored receipts.")
+  private boolean noPrompts;
+
+  @Option(
       names = "--private-images",
       description = "Also fetch image URLs that lead to this machine or its private network.")
   private boolean privateImages;
@@ -175,7 +182,8 @@ public final class ProxyCommand implements Callable<Integer> {
         InferenceClient client = settings.open();
         ProxyServer server = ProxyServer.start(client, port, audit, access)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(stopRequested, stopped)));
-      announce(server, client, endpoints != null, apiKey.isPresent());
+      announce(
+          server, client, endpoints != null, apiKey.isPresent() || new NamedKeys(data).areInUse());
       stopRequested.await();
       spec.commandLine()
           .getErr()
@@ -215,7 +223,8 @@ public final class ProxyCommand implements Callable<Integer> {
       return new ProxyAccess(
           InetAddress.ofLiteral(listen.equals("localhost") ? "127.0.0.1" : listen),
           origins,
-          apiKey);
+          apiKey,
+          new NamedKeys(data).areInUse());
     } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), String.valueOf(e.getMessage()), e);
@@ -253,6 +262,7 @@ public final class ProxyCommand implements Callable<Integer> {
             .warnings(spec.commandLine().getErr()::println);
     settings
         .privateImages(privateImages)
+        .receiptText(!noPrompts)
         .queue(within("--queue", queue, 0, 1_000_000))
         .serverLimits(
             within("--max-requests", requestsMax, 1, 1_000_000),

@@ -2,12 +2,16 @@ package network.assay.coordinator.client.cli.usage;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.keys.internal.Allowance;
+import network.assay.coordinator.client.keys.internal.KeyLedger;
 import network.assay.coordinator.client.usage.internal.UsageFormats;
 import network.assay.coordinator.client.usage.internal.UsagePage;
 import network.assay.coordinator.client.usage.internal.UsageReader;
@@ -26,6 +30,7 @@ import picocli.CommandLine.Spec;
     description = "Show what you spent on inference, jobs and rentals, by day and by model.")
 public final class UsageCommand implements Callable<Integer> {
   private static final int DAYS_MAX = 36_500;
+  private static final int REQUESTS_MAX = 100_000;
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
@@ -46,8 +51,20 @@ public final class UsageCommand implements Callable<Integer> {
 
   @Option(
       names = "--csv",
-      description = "Print one line for each day and model, with amounts in dollars.")
+      description = "Print one line for each day, model and key, with amounts in dollars.")
   private boolean csv;
+
+  @Option(
+      names = "--key-name",
+      paramLabel = "NAME",
+      description = "Count only this named key of the proxy.")
+  private Optional<String> keyName = Optional.empty();
+
+  @Option(
+      names = "--requests",
+      paramLabel = "N",
+      description = "Also list the newest N requests. With --csv, list only those.")
+  private int requests;
 
   @Override
   public Integer call() throws IOException {
@@ -56,17 +73,31 @@ public final class UsageCommand implements Callable<Integer> {
           spec.commandLine(),
           "Give 1 to " + DAYS_MAX + " --days, and only one of --csv and --json.");
     }
-    UsageReader reader = new UsageReader(LocalDate.now(ZoneOffset.UTC).minusDays(days - 1L));
+    if (requests < 0 || requests > REQUESTS_MAX) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(), "--requests must be from 0 to " + REQUESTS_MAX + ".");
+    }
+    UsageReader reader =
+        new UsageReader(LocalDate.now(ZoneOffset.UTC).minusDays(days - 1L), keyName, requests);
     for (Path folder :
         folders.stream().map(each -> each.toAbsolutePath().normalize()).distinct().toList()) {
-      reader.addReceipts(folder.resolve("receipts"));
+      reader.addProxy(folder);
+      Allowance.savedBudget(folder).ifPresent(reader::addLimit);
+      Allowance.ofKeys(new KeyLedger(folder, InstantSource.system())).forEach(reader::addLimit);
     }
-    reader.addJobs(options.coordinator(), options.signer().address());
+    if (keyName.isEmpty()) {
+      reader.addJobs(options.coordinator(), options.signer().address());
+    }
     UsageReport report = reader.report();
     UsageFormats formats = new UsageFormats(report);
     report.notes().forEach(spec.commandLine().getErr()::println);
     Output.print(
-        spec, options.json(), formats.json(), csv ? formats.csv().stripTrailing() : formats.text());
+        spec,
+        options.json(),
+        formats.json(),
+        csv
+            ? (requests > 0 ? formats.requestsCsv() : formats.csv()).stripTrailing()
+            : formats.text());
     return 0;
   }
 }

@@ -29,7 +29,7 @@ public final class NamedKeys {
   private final Path folder;
 
   public NamedKeys(Path proxyFolder) {
-    this.folder = proxyFolder.resolve("keys");
+    this.folder = proxyFolder.resolve("api-keys");
   }
 
   /** Whether a key was ever created. Revoking the last one must not open the proxy to everyone. */
@@ -72,7 +72,7 @@ public final class NamedKeys {
       return Optional.empty();
     } catch (IOException | JacksonException _) {
       throw new RequestRefused(
-          500, "CANNOT_READ", "", "The file keys/" + name + ".json cannot be read.");
+          500, "CANNOT_READ", "", "The file api-keys/" + name + ".json cannot be read.");
     }
   }
 

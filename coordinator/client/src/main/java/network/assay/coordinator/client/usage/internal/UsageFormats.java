@@ -1,18 +1,16 @@
 package network.assay.coordinator.client.usage.internal;
 
 import java.math.BigInteger;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.service.Amounts;
-import tools.jackson.databind.JsonNode;
+import network.assay.coordinator.client.keys.internal.Allowance;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -20,58 +18,16 @@ import tools.jackson.dataformat.csv.CsvMapper;
 
 /** A usage report as text, JSON or CSV. */
 public record UsageFormats(UsageReport report) {
-  static final List<String> HEADINGS =
-      List.of(
-          "purchases",
-          "input tokens",
-          "output tokens",
-          "spent",
-          "refunded",
-          "audits passed",
-          "audits failed");
+  private static final UsageReport.Row BLANK =
+      new UsageReport.Row(LocalDate.EPOCH, UsageReport.Kind.JOB, "", "", UsageTotals.NONE);
 
-  /** The cells under {@link #HEADINGS}, for people. */
-  static List<String> cells(UsageTotals totals) {
-    return List.of(
-        count(totals.purchases()),
-        count(totals.inputTokens()),
-        count(totals.outputTokens()),
-        Amounts.dollars(totals.spent()),
-        Amounts.dollars(totals.refunded()),
-        count(totals.auditsPassed()),
-        count(totals.auditsFailed()));
-  }
-
-  private static String count(long value) {
-    return String.format(Locale.ROOT, "%,d", value);
-  }
-
-  /** One table by day, and one by model. */
   public String text() {
-    return report.rows().isEmpty()
-        ? "Nothing was bought in this period."
-        : table("day (UTC)", report.byDay()) + "\n\n" + table("model or image", report.byModel());
-  }
-
-  private String table(String heading, Map<?, UsageTotals> groups) {
-    List<List<String>> lines = new ArrayList<>(List.of(line(heading, HEADINGS)));
-    groups.forEach((name, totals) -> lines.add(line(name.toString(), cells(totals))));
-    lines.add(line("total", cells(report.total())));
-    StringBuilder format = new StringBuilder("%-" + width(lines, 0) + "s");
-    for (int column = 1; column <= HEADINGS.size(); column++) {
-      format.append("  %").append(width(lines, column)).append('s');
+    List<String> parts = new ArrayList<>();
+    UsageTable.of(report).forEach(table -> parts.add(table.text()));
+    if (report.rows().isEmpty()) {
+      parts.add("Nothing was bought in this period.");
     }
-    return lines.stream()
-        .map(line -> format.toString().formatted(line.toArray()))
-        .collect(Collectors.joining("\n"));
-  }
-
-  private static List<String> line(String name, List<String> cells) {
-    return Stream.concat(Stream.of(name), cells.stream()).toList();
-  }
-
-  private static int width(List<List<String>> lines, int column) {
-    return lines.stream().mapToInt(line -> line.get(column).length()).max().orElse(1);
+    return String.join("\n\n", parts);
   }
 
   /** Amounts are strings of token base units. */
@@ -80,26 +36,72 @@ public record UsageFormats(UsageReport report) {
     ArrayNode rows = json.putArray("rows");
     report.rows().forEach(row -> rows.add(row(row, BigInteger::toString)));
     put(json.putObject("total"), report.total(), BigInteger::toString);
+    ObjectNode keys = json.putObject("keys");
+    report.byKey().forEach((key, totals) -> put(keys.putObject(key), totals, BigInteger::toString));
+    ArrayNode limits = json.putArray("limits");
+    for (Allowance limit : report.limits()) {
+      limits
+          .addObject()
+          .put("key", limit.key())
+          .put("per", limit.per())
+          .put("limit", limit.limit().toString())
+          .put("used", limit.used().toString())
+          .put("left", limit.left().toString());
+    }
+    ArrayNode requests = json.putArray("requests");
+    report.requests().forEach(each -> requests.add(request(each, BigInteger::toString)));
     report.notes().forEach(json.putArray("notes")::add);
     return json;
   }
 
-  /** One line for each day and model, with amounts in dollars. */
+  /** One line for each day, model and key, with amounts in dollars. */
   public String csv() {
+    return toCsv(rowWithLimit(BLANK), report.rows().stream().map(this::rowWithLimit));
+  }
+
+  /** One line for each listed request. */
+  public String requestsCsv() {
+    return toCsv(
+        request(new UsageReport.Request(Instant.EPOCH, "", BLANK), UsageFormats::dollars),
+        report.requests().stream().map(each -> request(each, UsageFormats::dollars)));
+  }
+
+  private static String toCsv(ObjectNode example, Stream<ObjectNode> rows) {
     List<Collection<String>> lines = new ArrayList<>();
-    lines.add(
-        row(
-                new UsageReport.Row(LocalDate.EPOCH, UsageReport.Kind.JOB, "", UsageTotals.NONE),
-                BigInteger::toString)
-            .propertyNames());
-    for (UsageReport.Row row : report.rows()) {
+    lines.add(example.propertyNames());
+    rows.forEach(row -> {
       // A spreadsheet would run a name that starts like a formula.
-      ObjectNode line =
-          row(row, amount -> Units.inDollars(amount).toPlainString())
-              .put("model", row.model().replaceFirst("^(?=[=+@-])", "'"));
-      lines.add(line.valueStream().map(JsonNode::asString).toList());
-    }
+      row.put("model", row.path("model").asString().replaceFirst("^(?=[=+@-])", "'"));
+      lines.add(row.valueStream().map(value -> value.isNull() ? "" : value.asString()).toList());
+    });
     return new CsvMapper().writeValueAsString(lines);
+  }
+
+  private static String dollars(BigInteger amount) {
+    return Units.inDollars(amount).toPlainString();
+  }
+
+  private ObjectNode rowWithLimit(UsageReport.Row row) {
+    Optional<Allowance> limit =
+        only(
+            report.limits().stream()
+                .filter(each ->
+                    row.kind() == UsageReport.Kind.INFERENCE && each.key().equals(row.key()))
+                .toList());
+    return row(row, UsageFormats::dollars)
+        .put("limit", limit.map(each -> dollars(each.limit())).orElse(""))
+        .put("limitLeft", limit.map(each -> dollars(each.left())).orElse(""));
+  }
+
+  private static <T> Optional<T> only(Collection<T> values) {
+    return values.size() == 1 ? values.stream().findFirst() : Optional.empty();
+  }
+
+  private static ObjectNode request(
+      UsageReport.Request request, Function<BigInteger, String> amounts) {
+    return row(request.row(), amounts)
+        .put("time", request.time().toString())
+        .put("receipt", request.id());
   }
 
   private static ObjectNode row(UsageReport.Row row, Function<BigInteger, String> amounts) {
@@ -110,7 +112,11 @@ public record UsageFormats(UsageReport report) {
             .put("kind", row.kind().label())
             .put("model", row.model());
     put(json, row.totals(), amounts);
-    return json;
+    Optional<UsageTotals.UnitPrices> prices = only(row.totals().prices());
+    return json.put("inputPrice", prices.map(each -> amounts.apply(each.input())).orElse(null))
+        .put("cachedPrice", prices.map(each -> amounts.apply(each.cached())).orElse(null))
+        .put("outputPrice", prices.map(each -> amounts.apply(each.output())).orElse(null))
+        .put("key", row.key());
   }
 
   private static void put(
@@ -121,6 +127,8 @@ public record UsageFormats(UsageReport report) {
         .put("spent", amounts.apply(totals.spent()))
         .put("refunded", amounts.apply(totals.refunded()))
         .put("auditsPassed", totals.auditsPassed())
-        .put("auditsFailed", totals.auditsFailed());
+        .put("auditsFailed", totals.auditsFailed())
+        .put("cachedTokens", totals.cachedTokens())
+        .put("saved", amounts.apply(totals.saved()));
   }
 }

@@ -3,7 +3,6 @@ package network.assay.coordinator.client.usage.internal;
 import java.math.BigInteger;
 import java.time.LocalDate;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import network.assay.contracts.service.Amounts;
@@ -15,11 +14,12 @@ import network.assay.contracts.service.Amounts;
  */
 public record UsagePage(UsageReport report, LocalDate lastDay) {
   public static final int DAYS = 30;
+  public static final int REQUESTS = 50;
 
   private static final String STYLE =
       """
       :root { color-scheme: light dark }
-      body { font: 16px/1.5 system-ui, sans-serif; max-width: 60rem; margin: 2rem auto; padding: 0 1rem }
+      body { font: 16px/1.5 system-ui, sans-serif; max-width: 72rem; margin: 2rem auto; padding: 0 1rem }
       .chart { display: flex; align-items: flex-end; gap: 2px; height: 10rem; border-bottom: 1px solid }
       .chart div { flex: 1; background: #3b7dd8 }
       .axis { display: flex; justify-content: space-between; margin-top: 0 }
@@ -28,6 +28,17 @@ public record UsagePage(UsageReport report, LocalDate lastDay) {
       th, td { padding: .3rem .6rem; text-align: right; border-bottom: 1px solid #8884 }
       td { white-space: nowrap }
       th:first-child { text-align: left; padding-left: 0; min-width: 7rem }
+      td[data-label=receipt], td[data-label=model] { white-space: normal; overflow-wrap: anywhere; min-width: 9rem }
+      td[data-label=receipt] { font: .75rem/1.5 monospace }
+      p { overflow-wrap: anywhere }
+      @media (max-width: 48rem) {
+        tr { display: grid; grid-template-columns: repeat(3, 1fr); padding: .5rem 0; border-bottom: 1px solid #8884 }
+        tr:first-child { display: none }
+        th, td { border: 0; padding: .15rem 0; text-align: left; white-space: normal; overflow-wrap: anywhere }
+        th, td[data-label=receipt] { grid-column: 1 / -1 }
+        td[data-label=model] { grid-column: span 2 }
+        td::before { content: attr(data-label); display: block; font: .75rem system-ui, sans-serif; opacity: .75 }
+      }
       """;
 
   public String html() {
@@ -36,11 +47,8 @@ public record UsagePage(UsageReport report, LocalDate lastDay) {
             .map(note -> "<p>" + escape(note) + "</p>\n")
             .collect(Collectors.joining());
     String figures =
-        report.rows().isEmpty()
-            ? ""
-            : chart()
-                + table("Model or image", report.byModel())
-                + table("Day (UTC)", report.byDay().reversed());
+        (report.rows().isEmpty() ? "" : chart())
+            + UsageTable.of(report).stream().map(UsagePage::table).collect(Collectors.joining());
     return """
     <!DOCTYPE html>
     <html lang="en">
@@ -77,17 +85,21 @@ public record UsagePage(UsageReport report, LocalDate lastDay) {
         .formatted(Amounts.dollars(most), bars, firstDay, lastDay);
   }
 
-  private static String table(String heading, Map<?, UsageTotals> groups) {
-    StringBuilder rows = new StringBuilder(row(heading, "th", UsageFormats.HEADINGS));
-    groups.forEach(
-        (name, totals) -> rows.append(row(name.toString(), "td", UsageFormats.cells(totals))));
-    return "<p></p><div class=\"wide\" tabindex=\"0\"><table>\n" + rows + "</table></div>\n";
-  }
-
-  private static String row(String name, String tag, List<String> cells) {
-    return cells.stream()
-        .map(cell -> "<" + tag + ">" + cell + "</" + tag + ">")
-        .collect(Collectors.joining("", "<tr><th>" + escape(name) + "</th>", "</tr>\n"));
+  /** On a phone each line becomes a card, whose cells show their own labels. */
+  private static String table(UsageTable table) {
+    StringBuilder rows =
+        new StringBuilder("<tr><th>" + String.join("</th><th>", table.headings()) + "</th></tr>\n");
+    for (List<String> line : table.lines()) {
+      rows.append("<tr><th>").append(escape(line.getFirst())).append("</th>");
+      for (int column = 1; column < line.size(); column++) {
+        rows.append(
+            "<td data-label=\"%s\">%s</td>"
+                .formatted(table.headings().get(column), escape(line.get(column))));
+      }
+      rows.append("</tr>\n");
+    }
+    return "<h2>%s</h2><div class=\"wide\" tabindex=\"0\"><table>%s</table></div>"
+        .formatted(table.title(), rows);
   }
 
   /** Names appear only between tags, never in an attribute. */

@@ -14,6 +14,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
@@ -23,6 +26,9 @@ import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.KnownModels;
+import network.assay.coordinator.client.keys.internal.Allowance;
+import network.assay.coordinator.client.keys.internal.LedgerLog;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import tools.jackson.databind.MappingIterator;
 import tools.jackson.dataformat.csv.CsvMapper;
 import tools.jackson.dataformat.csv.CsvSchema;
@@ -30,11 +36,20 @@ import tools.jackson.dataformat.csv.CsvSchema;
 /** Sums a proxy's receipts and a wallet's jobs into a {@link UsageReport}. */
 public final class UsageReader {
   private static final int NAME_CHARS_MAX = 120;
+  private static final String CACHED_UNKNOWN =
+      "The cached tokens of interrupted requests are not counted, but their saving is.";
   private static final Pattern MODEL_HASH = Pattern.compile("0x[0-9a-f]{64}$");
 
-  private record Key(LocalDate day, UsageReport.Kind kind, String model) {}
+  private record Key(LocalDate day, UsageReport.Kind kind, String model, String apiKey) {}
+
+  private record Bought(Instant time, String id, Key key, UsageTotals totals) {}
 
   private final LocalDate firstDay;
+  private final Optional<String> onlyKey;
+  private final int requestsMax;
+  private final Queue<Bought> newest = new PriorityQueue<>(Comparator.comparing(Bought::time));
+  private final List<Allowance> limits = new ArrayList<>();
+  private final Map<String, LedgerLog.Line> ledger = new HashMap<>();
   private final Map<Key, UsageTotals> sums = new HashMap<>();
 
   /** By model id. The receipt of an interrupted request has no text, and so no name. */
@@ -44,7 +59,31 @@ public final class UsageReader {
 
   /** Counts the purchases from this day on, in UTC. */
   public UsageReader(LocalDate firstDay) {
+    this(firstDay, Optional.empty(), 0);
+  }
+
+  /** The same for one key or all, with a list of the newest requests. */
+  public UsageReader(LocalDate firstDay, Optional<String> onlyKey, int requestsMax) {
     this.firstDay = firstDay;
+    this.onlyKey = onlyKey;
+    this.requestsMax = requestsMax;
+  }
+
+  /** Adds a proxy's receipts, each under the key that its ledger names. */
+  public void addProxy(Path folder) throws IOException {
+    new LedgerLog(folder).read(firstDay, line -> ledger.put(line.request(), line));
+    addReceipts(folder.resolve("receipts"));
+    ledger.clear();
+  }
+
+  public void addLimit(Allowance limit) {
+    if (includes(limit.key())) {
+      limits.add(limit);
+    }
+  }
+
+  private boolean includes(String apiKey) {
+    return onlyKey.orElse(apiKey).equals(apiKey);
   }
 
   /** Reads one receipt at a time. A proxy may be writing to the folder. */
@@ -70,15 +109,31 @@ public final class UsageReader {
   }
 
   private void add(InferenceReceipt receipt) {
+    Optional<LedgerLog.Line> line = Optional.ofNullable(ledger.get(receipt.id().hex()));
+    String apiKey = line.map(LedgerLog.Line::key).orElse(NamedKey.OWNER);
     String model = receipt.session().model().hex();
     if (!names.containsKey(model)) {
-      receipt.modelName().ifPresent(name -> names.put(model, name));
+      line.map(LedgerLog.Line::model)
+          .or(receipt::modelName)
+          .ifPresent(name -> names.put(model, name));
     }
-    add(
-        Instant.ofEpochSecond(receipt.request().message().issuedAt()),
-        UsageReport.Kind.INFERENCE,
-        model,
-        UsageTotals.of(receipt));
+    Instant time = Instant.ofEpochSecond(receipt.request().message().issuedAt());
+    Key key =
+        new Key(
+            LocalDate.ofInstant(time, ZoneOffset.UTC), UsageReport.Kind.INFERENCE, model, apiKey);
+    if (key.day().isBefore(firstDay) || !includes(apiKey)) {
+      return;
+    }
+    long cached = receipt.cachedTokens().orElse(line.map(LedgerLog.Line::cachedTokens).orElse(0L));
+    if (cached == 0 && receipt.discount().signum() > 0 && !notes.contains(CACHED_UNKNOWN)) {
+      notes.add(CACHED_UNKNOWN);
+    }
+    UsageTotals totals = UsageTotals.of(receipt, cached);
+    sums.merge(key, totals, UsageTotals::plus);
+    newest.add(new Bought(time, receipt.id().hex(), key, totals));
+    if (newest.size() > requestsMax) {
+      newest.remove();
+    }
   }
 
   /** Adds the wallet's jobs and rentals, which the coordinator has from the chain's events. */
@@ -121,26 +176,32 @@ public final class UsageReader {
 
   private void add(Instant time, UsageReport.Kind kind, String model, UsageTotals totals) {
     LocalDate day = LocalDate.ofInstant(time, ZoneOffset.UTC);
-    if (!day.isBefore(firstDay)) {
-      sums.merge(new Key(day, kind, model), totals, UsageTotals::plus);
+    if (!day.isBefore(firstDay) && includes(NamedKey.OWNER)) {
+      sums.merge(new Key(day, kind, model, NamedKey.OWNER), totals, UsageTotals::plus);
     }
   }
 
   public UsageReport report() {
     List<UsageReport.Row> rows =
         sums.entrySet().stream()
-            .map(sum ->
-                new UsageReport.Row(
-                    sum.getKey().day(),
-                    sum.getKey().kind(),
-                    name(sum.getKey().model()),
-                    sum.getValue()))
+            .map(sum -> row(sum.getKey(), sum.getValue()))
             .sorted(
                 Comparator.comparing(UsageReport.Row::day)
                     .thenComparing(UsageReport.Row::kind)
-                    .thenComparing(UsageReport.Row::model))
+                    .thenComparing(UsageReport.Row::model)
+                    .thenComparing(UsageReport.Row::key))
             .toList();
-    return new UsageReport(rows, List.copyOf(notes));
+    List<UsageReport.Request> requests =
+        newest.stream()
+            .sorted(Comparator.comparing(Bought::time).reversed())
+            .map(each ->
+                new UsageReport.Request(each.time(), each.id(), row(each.key(), each.totals())))
+            .toList();
+    return new UsageReport(rows, List.copyOf(notes), List.copyOf(limits), requests);
+  }
+
+  private UsageReport.Row row(Key key, UsageTotals totals) {
+    return new UsageReport.Row(key.day(), key.kind(), name(key.model()), key.apiKey(), totals);
   }
 
   /** A name goes to a terminal, so it has no control characters. */

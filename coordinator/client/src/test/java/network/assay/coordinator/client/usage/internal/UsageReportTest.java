@@ -48,8 +48,8 @@ class UsageReportTest {
             Address.ZERO,
             Address.ZERO,
             MODEL,
-            1,
-            1,
+            20_000_000,
+            20_000_000,
             BigInteger.TEN,
             1,
             1,
@@ -106,11 +106,11 @@ class UsageReportTest {
 
     assertThat(new UsageFormats(report).csv().replace("\"", "").lines())
         .containsExactly(
-            "day,kind,model,purchases,inputTokens,outputTokens,spent,refunded,auditsPassed,auditsFailed",
-            "2026-03-02,inference,acme/chat,2,20,10,0.000340,0.000300,1,1",
-            "2026-03-03,inference,acme/chat,1,10,5,0.000000,0.000000,0,0",
-            "2026-03-03,job,container python,1,0,0,0.500000,0.000000,0,0",
-            "2026-03-03,rental,rental debian,1,0,0,1.250000,0.750000,0,0");
+            "day,kind,model,purchases,inputTokens,outputTokens,spent,refunded,auditsPassed,auditsFailed,cachedTokens,saved,inputPrice,cachedPrice,outputPrice,key,limit,limitLeft",
+            "2026-03-02,inference,acme/chat,2,20,10,0.000340,0.000300,1,1,0,0.000000,20.000000,20.000000,20.000000,(owner),,",
+            "2026-03-03,inference,acme/chat,1,10,5,0.000000,0.000000,0,0,0,0.000000,20.000000,20.000000,20.000000,(owner),,",
+            "2026-03-03,job,container python,1,0,0,0.500000,0.000000,0,0,0,0.000000,,,,(owner),,",
+            "2026-03-03,rental,rental debian,1,0,0,1.250000,0.750000,0,0,0,0.000000,,,,(owner),,");
     assertThat(new UsageFormats(report).json().at("/total/spent").asString()).isEqualTo("1750340");
     assertThat(new UsageFormats(report).text())
         .containsPattern("acme/chat +3 +30 +15 +\\$0.00034 +\\$0.0003 +1 +1");

@@ -1,0 +1,98 @@
+package network.assay.coordinator.client.inference;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.math.BigDecimal;
+import java.time.DayOfWeek;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Optional;
+import network.assay.contracts.client.governance.Units;
+import network.assay.coordinator.client.keys.internal.Allowance;
+import network.assay.coordinator.client.keys.internal.KeyLedger;
+import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.coordinator.client.usage.internal.UsagePage;
+import network.assay.coordinator.client.usage.internal.UsageReader;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * What a key may know about its own limit and spending. The JSON has OpenRouter's form, in dollars.
+ */
+record AccountRoutes(InferenceClient client, String key) {
+  private Optional<NamedKey> named() {
+    return key.equals(NamedKey.OWNER)
+        ? Optional.empty()
+        : Optional.of(client.ledger().keys().find(key).orElseThrow());
+  }
+
+  List<ModelOffer> offers() {
+    Optional<NamedKey> named = named();
+    return client.offers().stream()
+        .filter(offer -> named.isEmpty() || named.get().allows(offer.name(), offer.model()))
+        .toList();
+  }
+
+  Allowance allowance() {
+    return named()
+        .map(client.ledger()::balance)
+        .map(Allowance::of)
+        .orElseGet(() -> Allowance.ofBudget(client.settings().budget, client.budget().left()));
+  }
+
+  ObjectNode describeKey() {
+    Allowance allowance = allowance();
+    ObjectNode answer = MarketApi.JSON.createObjectNode();
+    ObjectNode data =
+        answer
+            .putObject("data")
+            .put("label", key)
+            .put("limit", Units.inDollars(allowance.limit()))
+            .put("usage", Units.inDollars(allowance.used()))
+            .put("limit_remaining", Units.inDollars(allowance.left()))
+            .putNull("limit_reset")
+            .put("is_free_tier", false)
+            .put("is_provisioning_key", false);
+    LocalDate today = client.ledger().today();
+    named()
+        .ifPresent(named ->
+            data.put("limit_reset", named.per() == NamedKey.Reset.DAY ? "daily" : "monthly")
+                .put("usage_daily", spentSince(today))
+                .put("usage_weekly", spentSince(today.with(DayOfWeek.MONDAY)))
+                .put("usage_monthly", spentSince(today.withDayOfMonth(1))));
+    return answer;
+  }
+
+  private BigDecimal spentSince(LocalDate day) {
+    return Units.inDollars(client.ledger().spentSince(key, day));
+  }
+
+  ObjectNode credits() {
+    Allowance allowance = allowance();
+    ObjectNode answer = MarketApi.JSON.createObjectNode();
+    answer
+        .putObject("data")
+        .put("total_credits", Units.inDollars(allowance.limit()))
+        .put("total_usage", Units.inDollars(allowance.used()));
+    return answer;
+  }
+
+  /** The owner sees every key, and the wallet's jobs. */
+  String usagePage() {
+    KeyLedger ledger = client.ledger();
+    LocalDate today = ledger.today();
+    UsageReader reader =
+        new UsageReader(
+            today.minusDays(UsagePage.DAYS - 1), named().map(NamedKey::name), UsagePage.REQUESTS);
+    reader.addLimit(allowance());
+    try {
+      reader.addProxy(client.settings().folder);
+      if (key.equals(NamedKey.OWNER)) {
+        Allowance.ofKeys(ledger).forEach(reader::addLimit);
+        reader.addJobs(client.settings().coordinator, client.settings().wallet.address());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return new UsagePage(reader.report(), today).html();
+  }
+}
