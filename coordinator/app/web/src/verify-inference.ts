@@ -109,7 +109,8 @@ export function showInference(box: HTMLElement, verdict: InferenceVerdict, netwo
   const said = `an inference receipt with valid signatures, for $${dollars}.`;
   if (isUnaudited(verdict) && isOfNetwork(verdict, network)) {
     const text = `${UNAUDITED.get(verdict.auditState)} Only the chain shows that its device and its payment are real. ${CONFIRM}`;
-    return say(box, "plain", `Signed, not audited: ${said}`, text, facts(verdict, network));
+    say(box, "plain", `Signed, not audited: ${said}`, text, facts(verdict, network));
+    return;
   }
   const open = doubt(verdict, network);
   const audit = verdict.passed ? `It passed the re-run by ${verdict.auditors.length} of the oracles.` : "The re-run gave no clear result.";
