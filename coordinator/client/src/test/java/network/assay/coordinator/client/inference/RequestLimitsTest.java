@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.coordinator.client.proxy.Choices;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
@@ -162,6 +163,15 @@ class RequestLimitsTest {
         .hasMessageContaining("may use only acme/other");
     assertThat(market.payloads).isEmpty();
     assertThat(client.buy(request, client.caller(_ -> {}, "echo")).receipt().cost()).isEqualTo(100);
+  }
+
+  @Test
+  void aLineOfABatchKeepsItsLimits() {
+    String line = "{'model':'acme/echo','provider':{'only':['nobody']}," + HELLO + "}";
+    ObjectNode request = (ObjectNode) MarketApi.JSON.readTree(line.replace('\'', '"'));
+    BatchCall call = new BatchCall(client, request, false, NamedKey.OWNER);
+    assertThatThrownBy(() -> call.serve(Choices::serveChat)).hasMessageContaining("provider.only");
+    assertThat(market.payloads).isEmpty();
   }
 
   @Test
