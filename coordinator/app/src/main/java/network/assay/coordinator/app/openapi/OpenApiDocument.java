@@ -43,6 +43,7 @@ import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.ProblemJson;
 import network.assay.coordinator.app.rentals.RentalController;
 import network.assay.coordinator.app.rentals.VolumeController;
+import network.assay.coordinator.app.rentals.VolumeOwnerController;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -82,6 +83,7 @@ public final class OpenApiDocument {
           VoucherController.class,
           RentalController.class,
           VolumeController.class,
+          VolumeOwnerController.class,
           FaucetController.class,
           ModelsController.class,
           EmbeddingsController.class,
