@@ -39,7 +39,7 @@ class ErrorCodesTest {
               // A value in PEFT's configuration, and a placeholder in a hint.
               "CAUSAL_LM|YOUR_KEY",
               // Environment variables and system properties.
-              "LC_ALL|COMPOSE_PROFILES",
+              "LC_ALL|COMPOSE_PROFILES|COMPOSE_PROJECT_NAME",
               "NVIDIA_DRIVER_ROOT|MALLOC_ARENA_MAX|(GLOO|NCCL)_SOCKET_IFNAME",
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS|RESTIC)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",
