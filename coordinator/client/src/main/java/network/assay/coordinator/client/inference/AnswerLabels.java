@@ -1,7 +1,7 @@
 package network.assay.coordinator.client.inference;
 
 import java.math.BigDecimal;
-import java.math.BigInteger;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Adds the fields that OpenRouter's clients read to a response or a chunk. */
@@ -16,9 +16,15 @@ final class AnswerLabels {
   }
 
   /** Also adds the cost in dollars to the usage, if the answer has one. */
-  static ObjectNode withCost(ObjectNode answer, ModelOffer offer, BigInteger baseUnits) {
+  static ObjectNode withCost(ObjectNode answer, ModelOffer offer, InferenceReceipt receipt) {
     if (answer.path("usage") instanceof ObjectNode usage) {
-      usage.put("cost", new BigDecimal(baseUnits, DOLLAR_DECIMALS));
+      usage.put("cost", new BigDecimal(receipt.cost(), DOLLAR_DECIMALS));
+      // Without a turn there is no discount, and the engine's count can reveal another key's
+      // prompt.
+      if (receipt.request().message().turn().isEmpty()
+          && usage.get("prompt_tokens_details") instanceof ObjectNode details) {
+        details.put("cached_tokens", 0);
+      }
     }
     return withProvider(answer, offer);
   }

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -56,6 +57,9 @@ record Attempt(
     BigInteger costMax = purchase.costMax(offer);
     // A key that cannot pay must not open a session.
     client.receipts().ledger().require(purchase.key(), offer.name(), offer.model(), costMax);
+    if (codec.isEmpty()) {
+      requireContext();
+    }
     Function<BigInteger, PaidSession> draft = deposit -> client.sessions().draft(offer, deposit);
     Budget.Reservation reservation =
         client.budget().reserve(offer, costMax, devices, purchase.isCheapest(offer), draft);
@@ -104,6 +108,31 @@ record Attempt(
       client.budget().finish(reservation);
     }
     throw client.budget().insufficient(costMax);
+  }
+
+  /**
+   * A signed request counts against its key even after a refusal, and coding agents often exceed
+   * the context. So a prompt that could be too long is counted before it is signed.
+   */
+  private void requireContext() {
+    if (purchase.key().equals(NamedKey.OWNER)
+        || !purchase.request().route().equals(ProxyCall.CHAT)
+        || purchase.request().body().length < offer.contextTokens()) {
+      return;
+    }
+    long tokens;
+    try {
+      tokens = purchase.inputTokens();
+    } catch (RequestRefused refused) {
+      if (refused.code().equals(RequestRefused.TOO_LONG)) {
+        throw refused;
+      }
+      // The request may still be served, for example by an older coordinator that cannot count.
+      return;
+    }
+    if (tokens >= offer.contextTokens()) {
+      throw RequestRefused.tooLong(offer.contextTokens(), tokens + " tokens");
+    }
   }
 
   private void holdForKey(Exchange exchange) {
@@ -160,9 +189,9 @@ record Attempt(
       if (format.streams()) {
         format
             .finish(output, usage)
-            .forEach(event -> purchase.send(AnswerLabels.withCost(event, offer, receipt.cost())));
+            .forEach(event -> purchase.send(AnswerLabels.withCost(event, offer, receipt)));
       }
-      ObjectNode whole = AnswerLabels.withCost(format.whole(output, usage), offer, receipt.cost());
+      ObjectNode whole = AnswerLabels.withCost(format.whole(output, usage), offer, receipt);
       slot.succeed(usage.outputTokens());
       return new Completion(whole, format.streams(), receipt);
     } catch (ModelException | ProtocolException | JacksonException e) {

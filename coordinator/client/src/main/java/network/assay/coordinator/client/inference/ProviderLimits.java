@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
 import network.assay.coordinator.client.inference.OfferSelector.Listed;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.workload.Fields;
@@ -18,6 +19,7 @@ final class ProviderLimits {
 
   private static final int NAMES_MAX = 256;
   private static final int DOLLARS_MAX = 1_000_000_000;
+  private static final Pattern LIKE_ADDRESS = Pattern.compile("0[xX]|\\p{XDigit}{16}");
   private static final Set<String> KNOWN =
       Set.of(
           "max_price",
@@ -53,12 +55,14 @@ final class ProviderLimits {
     }
     Fields prices = provider.get("max_price");
     if (!prices.isAbsent()) {
-      prices.allowOnly(Set.of("prompt", "completion"));
+      // No offer has a price per request, so every cap on it is met.
+      prices.allowOnly(Set.of("prompt", "completion", "request"));
     }
     inputPriceMax = baseUnits(prices.get("prompt"));
     outputPriceMax = baseUnits(prices.get("completion"));
     only = names(provider.get("only"));
     ignore = names(provider.get("ignore"));
+    provider.get("ignore").items(NAMES_MAX).forEach(ProviderLimits::refuseMistypedAddress);
     order = names(provider.get("order"));
     fallsBack = provider.get("allow_fallbacks").flag(true);
   }
@@ -147,6 +151,14 @@ final class ProviderLimits {
             ? new BigDecimal(price.text())
             : BigDecimal.valueOf(price.number(0, DOLLARS_MAX, 0));
     return dollars.movePointRight(AnswerLabels.DOLLAR_DECIMALS).longValue();
+  }
+
+  /** Another service's provider, such as "DeepInfra", is never used here, so its name may stay. */
+  private static void refuseMistypedAddress(Fields entry) {
+    if (LIKE_ADDRESS.matcher(entry.text()).find()
+        && !entry.text().matches("0[xX]\\p{XDigit}{40}")) {
+      throw entry.refuse("must be a device's address: 0x and 40 hexadecimal digits");
+    }
   }
 
   private static List<String> names(Fields list) {

@@ -143,7 +143,17 @@ class NamedKeysTest {
     assertThat(call(key, CHAT, HELLO, 403)).contains("only acme/other");
     assertThat(get(key, "/models").path("data")).isEmpty();
     assertThat(market.sessions).isEmpty();
-    call(create("bob --limit 1 --models ACME/Echo"), CHAT, HELLO, 200);
+    call(create("bob --limit 1 --models ACME/Echo"), CHAT, HELLO, 403);
+    call(create("ci --limit 1 --models acme/echo"), CHAT, HELLO.replace("acme", "ACME"), 200);
+  }
+
+  @Test
+  void aPromptThatIsTooLongHoldsNothing() throws Exception {
+    String key = create("alice --limit 1");
+    market.cheap.fault = FakeDevice.Fault.SHORT_CONTEXT;
+    assertThat(call(key, CHAT, HELLO, 400)).contains(RequestRefused.OPENAI_TOO_LONG);
+    assertThat(get(key, "/key").at("/data/usage").asDouble()).isZero();
+    assertThat(market.sessions).isEmpty();
   }
 
   @Test
@@ -207,7 +217,8 @@ class NamedKeysTest {
     call(create("bob --limit 1"), CHAT, prompt, 200);
     byte[] cached = new ChatOutput("Hello.", ChatOutput.Finish.STOP, "", 16, 0, List.of()).encode();
     market.cheap.output = new TurnOutput(cached, prefix, proof).encode();
-    call(alice, CHAT, prompt, 200);
+    assertThat(call(alice, "/messages", prompt.replace("'model'", "'max_tokens':80,'model'"), 200))
+        .contains("\"input_tokens\":14", "\"cache_read_input_tokens\":16");
 
     assertThat(market.requests)
         .map(request -> request.turn().orElseThrow().predecessor())

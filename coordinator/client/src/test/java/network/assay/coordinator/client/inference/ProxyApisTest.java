@@ -230,7 +230,7 @@ class ProxyApisTest {
                     "/usage/input_tokens",
                     "/usage/cache_read_input_tokens")
                 .map(pointer -> message.at(pointer).asString()))
-        .containsExactly("tool_use", "Hm.", "Sure.", "1", "20", "10");
+        .containsExactly("tool_use", "Hm.", "Sure.", "1", "30", "0");
     List<JsonNode> events =
         events(
             "/v1/messages",

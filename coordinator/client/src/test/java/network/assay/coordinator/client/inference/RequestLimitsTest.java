@@ -121,6 +121,38 @@ class RequestLimitsTest {
   }
 
   @Test
+  void aMisplacedOrMistypedLimitIsRefused() throws Exception {
+    String address = market.cheap.key.address().hex();
+    for (String typo : List.of(address.substring(2), address + " ", address.substring(0, 41))) {
+      assertThat(ask(CHAT, "'provider':{'ignore':['" + typo + "']}", 400))
+          .contains("40 hexadecimal");
+    }
+    for (String api : APIS.keySet()) {
+      assertThat(ask(api, "'extra_body':{'provider':{'zdr':true}}", 400)).contains("top level");
+    }
+    ask(CHAT, "'reasoning':{'max_tokens':5},'provider':{'require_parameters':true}", 400);
+    ask("/messages", "'stop':['x'],'stop_sequences':[]", 400);
+    ask(
+        "/responses",
+        "'response_format':{'type':'json_object'},'text':{'format':{'type':'text'}}",
+        400);
+    assertThat(market.payloads).isEmpty();
+    ask(
+        CHAT,
+        "'extra_body':{'a':1},'provider':{'ignore':['DeepInfra'],'max_price':{'request':0}}",
+        200);
+  }
+
+  @Test
+  void aTranslationKeepsTheClientsTokenLimit() throws Exception {
+    ask("/responses", "'max_tokens':75,'max_output_tokens':90", 200);
+    ask("/completions", "'n_predict':75", 200);
+    assertThat(market.payloads)
+        .hasSize(2)
+        .allMatch(payload -> payload.contains("\"max_tokens\":75"));
+  }
+
+  @Test
   void aFailureDoesNotLiftALimit() throws Exception {
     market.cheap.fault = FakeDevice.Fault.UNAVAILABLE;
     ask(CHAT, "'provider':{'max_price':{'prompt':1}}", 503);

@@ -25,7 +25,7 @@ record OwnOrders(Path orders, Path agentFolder) {
     if (!Files.isRegularFile(marker) || !Files.readString(marker).equals(agentFolder.toString())) {
       throw new ConsumerException(
           "UNKNOWN_ORDER",
-          "Order %s was not made with run_job in this folder. Only the user can read it, with assay job."
+          "Order %s was not made with run_job in this folder, or is from an earlier release. Only the user can read it, with assay job."
               .formatted(orderHash));
     }
     return orderHash;

@@ -90,7 +90,7 @@ public final class KeyLedger {
           402,
           "insufficient_quota",
           "",
-          "The key %s has %s left of its %s a %s, with %s held for open requests. This request can cost %s. Ask for fewer tokens, or for a higher limit."
+          "The key %s has %s left of its %s a %s, with %s held for requests that are open or failed in the last two hours. This request can cost %s. Ask for fewer tokens, or for a higher limit."
               .formatted(
                   name,
                   Amounts.dollars(balance.left()),

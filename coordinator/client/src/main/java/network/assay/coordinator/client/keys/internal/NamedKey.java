@@ -32,10 +32,10 @@ public record NamedKey(
     }
   }
 
+  /** Names must match exactly, because anyone can register a name in another letter case. */
   public boolean allows(String modelName, Bytes32 modelId) {
     return models.isEmpty()
         || models.stream()
-            .anyMatch(
-                each -> each.equalsIgnoreCase(modelName) || each.equalsIgnoreCase(modelId.hex()));
+            .anyMatch(each -> each.equals(modelName) || each.equalsIgnoreCase(modelId.hex()));
   }
 }

@@ -7,6 +7,7 @@ import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Choices;
 import network.assay.oracle.inference.chat.request.SamplerOptions;
+import network.assay.oracle.inference.chat.request.internal.LimitFields;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -43,7 +44,7 @@ public final class CompletionsApi implements Api {
           .get("suffix")
           .refuse("is not supported. Put the model's own fill-in tokens into the prompt");
     }
-    if (!chat.has("max_tokens")) {
+    if (!LimitFields.limitsTokens(chat)) {
       chat.put("max_tokens", DEFAULT_MAX_TOKENS);
     }
     if (request.get("logprobs").node().isNumber()) {

@@ -55,6 +55,9 @@ final class MessagesRequest {
           .stringValueOpt()
           .ifPresent(effort -> chat.put("reasoning_effort", effort));
     }
+    if (chat.hasNonNull("stop") && request.node().has("stop_sequences")) {
+      throw request.get("stop").refuse("cannot be combined with \"stop_sequences\"");
+    }
     request.node().optional("stop_sequences").ifPresent(stops -> chat.set("stop", stops));
     DeferredTools.offered(request).forEach(tool -> addTool(call, chat, tool));
     if (chat.has("tools") && !request.get("tool_choice").isAbsent()) {

@@ -77,13 +77,18 @@ final class ResponsesRequest {
     ObjectNode chat = call.startChat(SAME, TRANSLATED);
     addConversation(new Turns(call, chat));
     if (!request.get("max_output_tokens").isAbsent()) {
-      chat.put("max_tokens", request.get("max_output_tokens").integer(1, Integer.MAX_VALUE));
+      long limit = request.get("max_output_tokens").integer(1, Integer.MAX_VALUE);
+      long chatLimit = chat.path("max_tokens").asLong(0);
+      chat.put("max_tokens", chatLimit > 0 ? Math.min(limit, chatLimit) : limit);
     }
     if (request.get("include").items(ApiCall.ITEMS_MAX).stream()
         .anyMatch(each -> each.is("message.output_text.logprobs"))) {
       chat.put("logprobs", true);
     }
     if (request.node().at("/text/format") instanceof ObjectNode format) {
+      if (chat.hasNonNull("response_format")) {
+        throw request.get("response_format").refuse("cannot be combined with \"text.format\"");
+      }
       chat.set("response_format", nested(format, "json_schema"));
     }
     addTools(chat, request.get("tools"), "");

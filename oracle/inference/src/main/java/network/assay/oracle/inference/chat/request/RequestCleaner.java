@@ -160,6 +160,9 @@ public final class RequestCleaner {
     } else {
       thinks.ifPresent(this::switchThinking);
     }
+    if (request.at("/reasoning/max_tokens").asLong(0) > 0) {
+      ignored.accept("reasoning.max_tokens");
+    }
     request.remove(
         List.of("chat_template_kwargs", "enable_thinking", "think", "thinking", "reasoning"));
   }

@@ -26,6 +26,9 @@ public final class LimitFields {
   /** The proxy applies and removes these before it cleans a request. */
   private static final List<String> ROUTING = List.of("provider", "models", "route");
 
+  /** Python's clients unpack this argument. A request that still has it may hide limits in it. */
+  private static final String WRAPPER = "extra_body";
+
   private static final List<String> SCHEMAS = List.of("guided_json", "json_schema");
   private static final List<String> TOKEN_LIMITS =
       List.of("max_output_tokens", "max_new_tokens", "n_predict");
@@ -57,6 +60,7 @@ public final class LimitFields {
   public static boolean includes(String name) {
     return name.equals(STRUCTURED)
         || (name.startsWith("guided_") && !name.equals("guided_decoding_backend"))
+        || name.equals(WRAPPER)
         || ROUTING.contains(name)
         || SCHEMAS.contains(name)
         || TOKEN_LIMITS.contains(name)
@@ -82,13 +86,30 @@ public final class LimitFields {
   private static void refuse(JsonNode request, Collection<String> names) {
     for (String name : names) {
       Fields field = new Fields(request, "").get(name);
-      if (includes(name) && !limitsNothing(field)) {
+      if (name.equals(WRAPPER)) {
+        refuseWrappedLimits(field);
+      } else if (includes(name) && !limitsNothing(field)) {
         throw field.refuse(
             ROUTING.contains(name) || name.equals("guided_choice")
                 ? "is applied only by assay proxy. Use the proxy, or remove the field"
                 : "is a limit that cannot be enforced. Remove it to buy an answer without it");
       }
     }
+  }
+
+  private static void refuseWrappedLimits(Fields wrapper) {
+    for (String name : wrapper.node().propertyNames()) {
+      if (includes(name) || OF_CHAT.contains(name)) {
+        throw wrapper.get(name).refuse("is a limit. Move it to the top level of the request");
+      }
+    }
+  }
+
+  /** Whether a request limits the length of its answer, in any spelling. */
+  public static boolean limitsTokens(JsonNode request) {
+    return request.has("max_tokens")
+        || request.hasNonNull("max_completion_tokens")
+        || TOKEN_LIMITS.stream().anyMatch(request::hasNonNull);
   }
 
   /** Makes the answer follow a schema. A refusal names {@code source}. */
