@@ -55,7 +55,7 @@ final class BatchCall implements ApiCall {
 
   @Override
   public long inputTokens(ObjectNode chat) {
-    return client.inputTokens(ApiRequest.of(ProxyCall.CHAT, chat.toString()));
+    return client.inputTokens(ApiRequest.of(ProxyCall.CHAT, chat.toString()), key);
   }
 
   @Override

@@ -138,9 +138,12 @@ public final class InferenceClient implements AutoCloseable {
 
   /** The tokens that the model would read for a request. Counting costs nothing. */
   public long inputTokens(ApiRequest request) {
+    return inputTokens(request, NamedKey.OWNER);
+  }
+
+  long inputTokens(ApiRequest request, String key) {
     try {
-      return new ModelFallbacks(parts, request, caller(_ -> {}, NamedKey.OWNER))
-          .run(Purchase::inputTokens);
+      return new ModelFallbacks(parts, request, caller(_ -> {}, key)).run(Purchase::count);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw Errors.stopping();

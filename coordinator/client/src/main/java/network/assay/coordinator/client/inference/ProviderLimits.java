@@ -83,6 +83,10 @@ final class ProviderLimits {
     }
   }
 
+  boolean isGiven() {
+    return !provider.isAbsent();
+  }
+
   /** The offers that may get the request next. Throws {@link RequestRefused} if there is none. */
   List<Listed> select(List<Listed> offers, RequestShape shape) {
     if (provider.isAbsent()) {

@@ -83,7 +83,7 @@ final class ProxyCall implements ApiCall {
 
   @Override
   public long inputTokens(ObjectNode chat) {
-    return client.inputTokens(ApiRequest.of(CHAT, chat.toString()));
+    return client.inputTokens(ApiRequest.of(CHAT, chat.toString()), key);
   }
 
   @Override

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Semaphore;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.coordinator.client.inference.internal.RequestImages;
 import network.assay.coordinator.client.keys.internal.Allowance;
@@ -41,8 +40,8 @@ public final class ProxyServer implements AutoCloseable {
   private final Workspaces workspaces;
   private final Vertx vertx;
   private final HttpServer server;
-  private final Semaphore slots;
-  private final Semaphore memory;
+  private final SharedCapacity slots;
+  private final SharedCapacity memory;
   private Optional<Allowance> savedBudget = Optional.empty();
   private boolean closed;
 
@@ -52,8 +51,8 @@ public final class ProxyServer implements AutoCloseable {
     this.client = client;
     this.auditAll = auditAll;
     this.access = access;
-    this.slots = new Semaphore(client.settings().requestsMax);
-    this.memory = new Semaphore(client.settings().bufferedBytesMax);
+    this.slots = new SharedCapacity(client.settings().requestsMax);
+    this.memory = new SharedCapacity(client.settings().bufferedBytesMax);
     this.workspaces = new Workspaces(client, auditAll);
     this.vertx =
         Vertx.vertx(
@@ -205,7 +204,7 @@ public final class ProxyServer implements AutoCloseable {
       }
       key = access.checkKey(request.headers(), client.ledger().keys(), isPage());
       workspace = workspaces.of(key);
-      admitted = slots.tryAcquire();
+      admitted = slots.tryAcquire(key, 1);
       if (!admitted) {
         throw new RequestRefused(
             503, "BUSY", "", "The proxy has too many open requests. See --max-requests.");
@@ -232,7 +231,7 @@ public final class ProxyServer implements AutoCloseable {
       if (!admitted || refusal != null || body.length() > bytesMax) {
         return;
       }
-      if (memory.tryAcquire(piece.length())) {
+      if (memory.tryAcquire(key, piece.length())) {
         body.appendBuffer(piece);
       } else {
         refusal =
@@ -277,6 +276,17 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private void serveJob() {
+      boolean stores =
+          request.method().name().equals("POST")
+              && (path.equals("/v1/files") || path.equals("/v1/batches"));
+      if (stores && !key.equals(NamedKey.OWNER)) {
+        workspace.quota().add(this::runJobRoute);
+      } else {
+        runJobRoute();
+      }
+    }
+
+    private void runJobRoute() {
       request.formAttributes().forEach(fields::putIfAbsent);
       workspace
           .jobs()
@@ -295,8 +305,8 @@ public final class ProxyServer implements AutoCloseable {
     }
 
     private void leave() {
-      slots.release(admitted ? 1 : 0);
-      memory.release(body.length());
+      slots.release(key, admitted ? 1 : 0);
+      memory.release(key, body.length());
     }
   }
 }

@@ -19,6 +19,7 @@ import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.CacheTerms;
 import network.assay.contracts.protocol.inference.InferenceRules;
+import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.PromptPieces;
 import network.assay.oracle.inference.routing.RequestShape;
@@ -137,6 +138,15 @@ final class Purchase {
   private void ignore(String field) {
     limits.requireOptional(field);
     caller.ignored.accept(field);
+  }
+
+  /** Counting sends the prompt too, so the limits of the request and of its key apply. */
+  long count() {
+    if (limits.isGiven() || !key().equals(NamedKey.OWNER)) {
+      ModelOffer offer = suitable().getFirst().offer();
+      client.receipts().ledger().require(key(), offer.name(), offer.model(), BigInteger.ZERO);
+    }
+    return inputTokens();
   }
 
   /** A sealed prompt must not reach the coordinator, so it is counted here. */

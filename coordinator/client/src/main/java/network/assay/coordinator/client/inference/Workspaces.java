@@ -15,7 +15,8 @@ import network.assay.oracle.inference.workload.RequestRefused;
  * folder.
  */
 final class Workspaces implements AutoCloseable {
-  record Workspace(ResponseStore responses, ProxyRoutes routes, JobRoutes jobs) {}
+  record Workspace(
+      ResponseStore responses, ProxyRoutes routes, JobRoutes jobs, StorageQuota quota) {}
 
   private final InferenceClient client;
   private final boolean auditAll;
@@ -53,7 +54,8 @@ final class Workspaces implements AutoCloseable {
     return new Workspace(
         responses,
         routes,
-        new JobRoutes(folder, new JobWallet(client, routes.chatApis(), auditAll, key)));
+        new JobRoutes(folder, new JobWallet(client, routes.chatApis(), auditAll, key)),
+        new StorageQuota(folder));
   }
 
   /** Continues the work that an earlier run left. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -141,6 +142,7 @@ class NamedKeysTest {
   void aKeyBuysOnlyItsModels() throws Exception {
     String key = create("alice --limit 1 --models acme/other");
     assertThat(call(key, CHAT, HELLO, 403)).contains("only acme/other");
+    call(key, "/messages/count_tokens", HELLO, 403);
     assertThat(get(key, "/models").path("data")).isEmpty();
     assertThat(market.sessions).isEmpty();
     call(create("bob --limit 1 --models ACME/Echo"), CHAT, HELLO, 403);
@@ -154,6 +156,22 @@ class NamedKeysTest {
     assertThat(call(key, CHAT, HELLO, 400)).contains(RequestRefused.OPENAI_TOO_LONG);
     assertThat(get(key, "/key").at("/data/usage").asDouble()).isZero();
     assertThat(market.sessions).isEmpty();
+  }
+
+  @Test
+  void aFullWorkspaceTakesNoMoreFilesOrBatches() throws Exception {
+    String key = create("alice --limit 0");
+    String part = "--b\r\nContent-Disposition: form-data; name=";
+    String upload =
+        part + "'purpose'\r\n\r\nbatch\r\n" + part + "'file'; filename='a'\r\n\r\n{}\r\n--b--\r\n";
+    Path stored = folder.resolve("workspaces/alice/files").resolve(idOf(key, "/files", upload));
+    assertThat(stored).exists();
+    try (var sparse = new RandomAccessFile(stored.toFile(), "rw")) {
+      sparse.setLength(2L << 30);
+    }
+    assertThat(call(key, "/files", upload, 413)).contains("2 GiB");
+    call(key, "/batches", "{}", 413);
+    call(create("bob --limit 0"), "/files", upload, 200);
   }
 
   @Test

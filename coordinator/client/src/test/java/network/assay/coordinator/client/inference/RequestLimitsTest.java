@@ -131,6 +131,10 @@ class RequestLimitsTest {
       assertThat(ask(api, "'extra_body':{'provider':{'zdr':true}}", 400)).contains("top level");
     }
     ask(CHAT, "'reasoning':{'max_tokens':5},'provider':{'require_parameters':true}", 400);
+    post(
+        "/messages/count_tokens",
+        "'model':'acme/echo','provider':{'only':['nobody']}," + HELLO,
+        400);
     ask("/messages", "'stop':['x'],'stop_sequences':[]", 400);
     ask(
         "/responses",
@@ -235,6 +239,10 @@ class RequestLimitsTest {
             + "}]}]",
         200);
     assertThat(market.payloads).hasSize(2).allMatch(payload -> payload.contains("a.txt:\\nhello"));
+    for (String api : APIS.keySet()) {
+      ask(api, "'stop_sequences':['x']", 200);
+      assertThat(market.payloads.getLast()).contains("\"stop\":[\"x\"]");
+    }
     ask(CHAT, "'guided_json':{'type':'string'},'n_predict':75", 200);
     assertThat(market.payloads.getLast())
         .contains("\"schema\":{\"type\":\"string\"}", "\"max_tokens\":75");

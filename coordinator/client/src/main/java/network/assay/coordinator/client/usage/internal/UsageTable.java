@@ -65,7 +65,7 @@ record UsageTable(String title, List<String> headings, List<List<String>> lines)
   private static UsageTable limits(UsageReport report) {
     return new UsageTable(
         "Limits",
-        List.of("limit of", "amount", "per", "used", "left"),
+        List.of("limit of", "amount", "per", "spent or held", "left"),
         report.limits().stream().map(UsageTable::limit).toList());
   }
 

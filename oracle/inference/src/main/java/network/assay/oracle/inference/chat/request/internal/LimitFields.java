@@ -29,6 +29,7 @@ public final class LimitFields {
   /** Python's clients unpack this argument. A request that still has it may hide limits in it. */
   private static final String WRAPPER = "extra_body";
 
+  private static final String STOPS = "stop_sequences";
   private static final List<String> SCHEMAS = List.of("guided_json", "json_schema");
   private static final List<String> TOKEN_LIMITS =
       List.of("max_output_tokens", "max_new_tokens", "n_predict");
@@ -41,6 +42,7 @@ public final class LimitFields {
           "allowed_token_ids",
           "bad_words",
           "stop_token_ids",
+          "thinking_token_budget",
           "min_tokens",
           "truncate_prompt_tokens",
           "inference_geo",
@@ -61,6 +63,7 @@ public final class LimitFields {
     return name.equals(STRUCTURED)
         || (name.startsWith("guided_") && !name.equals("guided_decoding_backend"))
         || name.equals(WRAPPER)
+        || name.equals(STOPS)
         || ROUTING.contains(name)
         || SCHEMAS.contains(name)
         || TOKEN_LIMITS.contains(name)
@@ -70,6 +73,7 @@ public final class LimitFields {
   /** Replaces the limits that OpenAI's fields can express, and refuses the others. */
   public static void translate(ObjectNode request) {
     translateTokenLimits(request);
+    translateStops(request);
     translateSchemas(request);
     refuse(request, request.propertyNames());
   }
@@ -146,6 +150,17 @@ public final class LimitFields {
         request.remove(name);
       }
     }
+  }
+
+  private static void translateStops(ObjectNode request) {
+    Fields stops = new Fields(request, "").get(STOPS);
+    if (limitsNothing(stops)) {
+      return;
+    }
+    if (request.hasNonNull("stop")) {
+      throw stops.refuse("cannot be combined with \"stop\"");
+    }
+    request.set("stop", request.remove(STOPS));
   }
 
   private static long tokens(Fields limit) {
