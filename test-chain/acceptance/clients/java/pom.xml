@@ -11,5 +11,7 @@
     <dependency><groupId>com.anthropic</groupId><artifactId>anthropic-java</artifactId><version>3.19.0</version></dependency>
     <dependency><groupId>org.springframework.ai</groupId><artifactId>spring-ai-openai</artifactId><version>2.0.2</version></dependency>
     <dependency><groupId>dev.langchain4j</groupId><artifactId>langchain4j-open-ai</artifactId><version>1.24.0</version></dependency>
+    <!-- Spring AI reads extra response fields with Jackson 3, which needs newer annotations than the OpenAI SDK brings. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.23</version></dependency>
   </dependencies>
 </project>
