@@ -47,6 +47,9 @@ final class InferenceVerdict {
   private Optional<String> doubt = Optional.empty();
   private boolean refunded;
 
+  /** Whether the doubt is only that no oracle had to sign, which is usual and no problem. */
+  private boolean unaudited;
+
   /** The state that signatures or the chain prove; empty where they prove no audit. */
   private Optional<AuditState> audit = Optional.empty();
 
@@ -142,12 +145,25 @@ final class InferenceVerdict {
     } else if (!auditors().isEmpty() && book.firstCommitteeKeys().containsAll(auditors())) {
       checks.add(new Check("oracles", true, ""));
       takeSignedOutcome(book.firstCommitteeKeys().size());
+    } else if (statesNoAudit()) {
+      unaudited = true;
+      doubt =
+          Optional.of(
+              "The signatures are valid. Only the chain shows that the device and the payment are"
+                  + " real. Check them with --rpc URL.");
     } else {
       doubt =
           Optional.of(
               "No oracle from the address book signed this receipt. Use --rpc URL to check its"
                   + " session and committee on chain.");
     }
+  }
+
+  private boolean statesNoAudit() {
+    return switch (receipt.audit().state()) {
+      case PENDING, NOT_SAMPLED, UNCLAIMED -> receipt.audit().results().isEmpty();
+      case PASSED, FAILED, INCONCLUSIVE -> false;
+    };
   }
 
   private void checkOnChain(Supplier<ChainFacts> chain) {
@@ -256,6 +272,7 @@ final class InferenceVerdict {
     return checks.stream().filter(check -> !check.passed()).map(Check::name).findFirst();
   }
 
+  /** An unaudited receipt is not accepted offline, because anyone can sign one with new keys. */
   int exitCode() {
     return failedCheck().isPresent() ? 1 : doubt.isPresent() ? 2 : 0;
   }
@@ -264,8 +281,8 @@ final class InferenceVerdict {
     if (audit.isEmpty()) {
       return switch (receipt.audit().state()) {
         case PENDING -> "NOT AUDITED YET: the audit was pending when this receipt was written.";
-        case NOT_SAMPLED -> "NOT AUDITED: no oracle selected this response.";
-        case UNCLAIMED -> "NOT AUDITED: the provider never claimed this response.";
+        case NOT_SAMPLED -> "NOT AUDITED: the receipt says that no oracle sampled it, as is usual.";
+        case UNCLAIMED -> "NOT AUDITED: the receipt says that the provider never claimed it.";
         case PASSED, FAILED, INCONCLUSIVE ->
             "AUDIT NOT CONFIRMED: the receipt says \"" + receipt.audit().state().jsonName() + "\".";
       };
@@ -295,6 +312,9 @@ final class InferenceVerdict {
     out.put("accepted", exitCode() == 0);
     failedCheck().ifPresent(name -> out.put("failed", name));
     doubt.ifPresent(why -> out.put("undecided", why));
+    if (unaudited) {
+      out.put("signedNotAudited", true);
+    }
     out.put("id", receipt.id().hex());
     out.put("device", receipt.session().device().hex());
     out.put("model", receipt.session().model().hex());
@@ -336,7 +356,7 @@ final class InferenceVerdict {
     out.println(
         failedCheck()
             .map(name -> "REJECTED: " + name)
-            .or(() -> doubt.map(why -> "UNDECIDED: " + why))
+            .or(() -> doubt.map(why -> (unaudited ? "SIGNED, NOT AUDITED: " : "UNDECIDED: ") + why))
             .orElse("ACCEPTED: the device signed this response."));
   }
 }

@@ -67,7 +67,8 @@ import tools.jackson.databind.json.JsonMapper;
     exitCodeList = {
       "0:Every check passed, and the committee belongs to the trusted network.",
       "1:A check failed. Its name is printed.",
-      "2:Undecided: no trusted network was given, or the chain could not be read.",
+      "2:Undecided: no trusted network was given, or the chain could not be read. "
+          + "Also an unaudited inference receipt without --rpc.",
       "3:The file is not a receipt, or the arguments are invalid."
     })
 final class VerifyCommand implements Callable<Integer> {

@@ -145,6 +145,39 @@ class InferenceVerdictTest {
     assertThat(out.toString()).contains("REJECTED: network");
   }
 
+  private static Map<String, Object> offline(InferenceReceipt receipt, Optional<Deployment> book) {
+    return InferenceVerdict.of(receipt, book, Optional.empty()).toJson();
+  }
+
+  @Test
+  void offlineAnUnauditedReceiptIsNeitherAProblemNorAccepted() throws IOException {
+    for (var state : List.of(AuditState.PENDING, AuditState.NOT_SAMPLED, AuditState.UNCLAIMED)) {
+      InferenceReceipt receipt = PENDING.withAudit(new Audit(state, List.of()));
+
+      assertThat(verify(receipt.toJson(), MARKET)).isEqualTo(2);
+      assertThat(out.toString())
+          .contains("SIGNED, NOT AUDITED: ", "--rpc")
+          .doesNotContain("UNDECIDED", "FAIL", "ACCEPTED");
+      assertThat(offline(receipt, Optional.of(book(MARKET))))
+          .containsEntry("signedNotAudited", true)
+          .containsEntry("accepted", false)
+          .containsEntry("audited", false)
+          .containsKey("undecided");
+    }
+  }
+
+  @Test
+  void anUnconfirmedAuditOrNetworkStaysUndecided() throws IOException {
+    InferenceReceipt failed = PENDING.withAudit(new Audit(AuditState.FAILED, List.of()));
+    for (InferenceReceipt receipt : List.of(passedBy(DEVICE), failed)) {
+      assertThat(verify(receipt.toJson(), MARKET)).isEqualTo(2);
+      assertThat(out.toString()).contains("UNDECIDED").doesNotContain("NOT AUDITED");
+    }
+    assertThat(offline(PENDING, Optional.empty()))
+        .containsKey("undecided")
+        .doesNotContainKey("signedNotAudited");
+  }
+
   @Test
   void anEditedReceiptIsRefused() throws IOException {
     assertThat(verify(PENDING.toTree().put("output", "bm8=").toString().getBytes(UTF_8), MARKET))
