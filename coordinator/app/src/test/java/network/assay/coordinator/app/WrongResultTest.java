@@ -115,6 +115,8 @@ class WrongResultTest {
     rig.deliver(honest);
     rig.acknowledge(purchase.job(), honest, rig.oracles.subList(1, 4));
     assertThat(body(purchase.response(), 200).at("/data/0/embedding/0").asDouble()).isOne();
+    assertThat(body(purchase.response(), 200).at("/usage/cost").decimalValue())
+        .isEqualByComparingTo("1");
     rig.report(purchase.job(), honest, VerdictCode.OK);
   }
 

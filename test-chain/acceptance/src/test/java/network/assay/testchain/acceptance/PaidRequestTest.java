@@ -89,6 +89,8 @@ class PaidRequestTest {
     JsonNode said = node(devnet, folder, "exact.mjs");
     assertThat(said.path("first").path("data").path(0).path("embedding").size())
         .isEqualTo(DIMENSIONS);
+    assertThat(said.at("/first/usage/cost").decimalValue().movePointRight(6))
+        .isEqualByComparingTo(PRICE.toString());
     JsonNode second = said.path("second").path("data");
     assertThat(second.size()).isEqualTo(2);
     assertThat(second.path(1).path("embedding").size()).isEqualTo(DIMENSIONS);

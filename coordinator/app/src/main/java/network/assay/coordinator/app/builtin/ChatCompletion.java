@@ -2,8 +2,10 @@ package network.assay.coordinator.app.builtin;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.OptionalInt;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.work.ChatAnswer;
 import network.assay.coordinator.app.json.ApiJson;
@@ -34,7 +36,8 @@ public record ChatCompletion(
   public record ChatUsage(
       @JsonProperty("prompt_tokens") long prompt,
       @JsonProperty("completion_tokens") long completion,
-      @JsonProperty("total_tokens") long total) {}
+      @JsonProperty("total_tokens") long total,
+      @Schema(description = "Dollars") BigDecimal cost) {}
 
   public static ChatCompletion of(
       String model, long createdS, byte[] plaintext, PaidRequests.Proof proof) {
@@ -49,7 +52,11 @@ public record ChatCompletion(
         List.of(
             new Choice(
                 0, new Reply("assistant", answer.text()), answer.stopped() ? "stop" : "length")),
-        new ChatUsage(answer.promptTokens(), tokens, answer.promptTokens() + tokens),
+        new ChatUsage(
+            answer.promptTokens(),
+            tokens,
+            answer.promptTokens() + tokens,
+            Units.inDollars(proof.cost())),
         proof);
   }
 
@@ -74,8 +81,11 @@ public record ChatCompletion(
     }
   }
 
-  /** The response as server-sent events. The text is one event, since the device signs it whole. */
-  public String events(boolean withUsage) {
+  /**
+   * The response as server-sent events. The text is one event, since the device signs it whole. The
+   * last has the usage. A client that did not ask for it expects a choice there too.
+   */
+  public String events(boolean usageRequested) {
     ObjectNode whole = ApiJson.MAPPER.valueToTree(this);
     JsonNode counts = whole.remove("usage");
     JsonNode choice = whole.remove("choices").path(0);
@@ -83,11 +93,12 @@ public record ChatCompletion(
     StringBuilder out = new StringBuilder();
     event(out, whole, choice.path("message"), null);
     event(out, whole, whole.objectNode(), choices.getFirst().finishReason());
-    if (withUsage) {
-      ObjectNode last = whole.deepCopy();
-      last.putArray("choices");
-      last.set("usage", counts);
-      out.append("data: ").append(last).append("\n\n");
+    whole.set("usage", counts);
+    if (usageRequested) {
+      whole.putArray("choices");
+      out.append("data: ").append(whole).append("\n\n");
+    } else {
+      event(out, whole, whole.objectNode(), null);
     }
     return out.append("data: [DONE]\n\n").toString();
   }

@@ -2,11 +2,13 @@ package network.assay.coordinator.app.builtin;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.work.EmbeddingLeaves;
 import network.assay.coordinator.app.pay.PaidRequests;
 
@@ -27,7 +29,9 @@ public record EmbeddingsResponse(
           Object embedding) {}
 
   public record EmbeddingUsage(
-      @JsonProperty("prompt_tokens") long prompt, @JsonProperty("total_tokens") long total) {}
+      @JsonProperty("prompt_tokens") long prompt,
+      @JsonProperty("total_tokens") long total,
+      @Schema(description = "Dollars") BigDecimal cost) {}
 
   /** Turns a job's result into the response. */
   public static PaidRequests.Answer writer(String model, boolean base64) {
@@ -36,7 +40,8 @@ public record EmbeddingsResponse(
       for (float[] vector : EmbeddingLeaves.readPlaintext(plaintext)) {
         data.add(new Embedding("embedding", data.size(), base64 ? encoded(vector) : vector));
       }
-      return new EmbeddingsResponse("list", data, model, new EmbeddingUsage(tokens, tokens), proof);
+      var usage = new EmbeddingUsage(tokens, tokens, Units.inDollars(proof.cost()));
+      return new EmbeddingsResponse("list", data, model, usage, proof);
     };
   }
 

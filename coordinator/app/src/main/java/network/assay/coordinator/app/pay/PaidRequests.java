@@ -121,9 +121,10 @@ public final class PaidRequests {
       @Nullable Bytes32 plaintextRoot,
       @Nullable String receipt,
       @Nullable JobId session,
-      @Nullable BigInteger cumulative) {
-    public static Proof ofSession(long session, BigInteger cumulative) {
-      return new Proof(null, null, null, null, null, new JobId(session), cumulative);
+      @Nullable BigInteger cumulative,
+      @Schema(description = "The price of this request, in base units") BigInteger cost) {
+    public static Proof ofSession(long session, BigInteger cumulative, BigInteger cost) {
+      return new Proof(null, null, null, null, null, new JobId(session), cumulative, cost);
     }
   }
 
@@ -338,6 +339,7 @@ public final class PaidRequests {
         served.commit().plaintextRoot(),
         "/v1/jobs/" + job + "/receipt",
         null,
-        null);
+        null,
+        served.price());
   }
 }

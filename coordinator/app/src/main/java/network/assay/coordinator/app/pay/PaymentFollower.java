@@ -88,8 +88,9 @@ public final class PaymentFollower {
    * come.
    *
    * @param commit what the device signed for it
+   * @param price in base units; below the payment if that was a maximum
    */
-  public record Served(String transaction, WorkCommit commit, byte[] plaintext)
+  public record Served(String transaction, WorkCommit commit, byte[] plaintext, BigInteger price)
       implements Progress {}
 
   /**
@@ -211,7 +212,8 @@ public final class PaymentFollower {
   private Progress result(Attempt attempt, Payment payment, String hash) {
     String job = JobIds.text(attempt.jobId());
     return switch (results.open(attempt, payment.order(), payment.spec())) {
-      case ResultChecks.Matches result -> new Served(hash, result.commit(), result.plaintext());
+      case ResultChecks.Matches result ->
+          new Served(hash, result.commit(), result.plaintext(), attempt.amount());
       case ResultChecks.Wrong _ ->
           new Unusable(
               hash,

@@ -73,7 +73,8 @@ public final class PaidSessions implements SessionScheme {
     }
     SessionCounter.Sold sold = counter.serve(paid, work);
     long payNs = System.nanoTime() - beganNs - sold.deviceNs();
-    PaidRequests.Proof proof = PaidRequests.Proof.ofSession(paid.jobId(), paid.cumulative());
+    PaidRequests.Proof proof =
+        PaidRequests.Proof.ofSession(paid.jobId(), paid.cumulative(), sold.session().price());
     return ResponseEntity.ok()
         .header(X402.RESPONSE, response(sold.session(), transaction))
         .header("Server-Timing", timing(payNs, sold.deviceNs()))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import network.assay.contracts.protocol.ProtocolException;
@@ -28,7 +29,7 @@ class ChatApiTest {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final URI PATH = URI.create("http://127.0.0.1/v1/chat/completions");
   private static final PaidRequests.Proof PROOF =
-      PaidRequests.Proof.ofSession(12, BigInteger.valueOf(50));
+      PaidRequests.Proof.ofSession(12, BigInteger.valueOf(50), BigInteger.valueOf(25));
   private static final ChatAnswer ANSWER = new ChatAnswer(6, true, List.of(1, 2), "So it is.");
 
   private static BuiltInChatRequest ask(String members) {
@@ -133,6 +134,8 @@ class ChatApiTest {
     JsonNode answer = JSON.readTree(body);
     assertThat(answer.at("/choices/0/message/content").asString("")).isEqualTo("So it is.");
     assertThat(answer.at("/usage/total_tokens").asInt(0)).isEqualTo(8);
+    assertThat(answer.at("/usage/cost").decimalValue()).isEqualByComparingTo("0.000025");
+    assertThat(answer.at("/assay/cost").stringValue()).isEqualTo("25");
   }
 
   @Test
@@ -152,6 +155,27 @@ class ChatApiTest {
     assertThat(chunk(events[1]).at("/choices/0/finish_reason").asString("")).isEqualTo("stop");
     assertThat(chunk(events[2]).at("/usage/completion_tokens").asInt(0)).isEqualTo(2);
     assertThat(events[3]).isEqualTo("data: [DONE]");
+  }
+
+  @Test
+  void aStreamEndsWithItsCostEvenIfTheClientDidNotAskForTheUsage() {
+    ChatCompletion whole = ChatCompletion.of("assay-guide", 7, ANSWER.toBytes(), PROOF);
+    JsonNode asked = chunk(whole.events(true).split("\n\n", -1)[2]);
+    JsonNode unasked = chunk(whole.events(false).split("\n\n", -1)[2]);
+
+    assertThat(asked.at("/usage/cost").decimalValue()).isEqualByComparingTo("0.000025");
+    assertThat(asked.path("choices")).isEmpty();
+    assertThat(unasked.path("usage")).isEqualTo(asked.path("usage"));
+    assertThat(unasked.path("choices")).hasSize(1);
+  }
+
+  @Test
+  void embeddingsHaveTheirCostToo() {
+    byte[] oneVector = ByteBuffer.allocate(12).putInt(1).putInt(1).putFloat(1).array();
+    Object response = EmbeddingsResponse.writer("all-MiniLM-L6-v2", false).of(oneVector, 3, PROOF);
+    JsonNode usage = JSON.readTree(ApiJson.MAPPER.writeValueAsBytes(response)).path("usage");
+
+    assertThat(usage.path("cost").decimalValue()).isEqualByComparingTo("0.000025");
   }
 
   private static JsonNode chunk(String event) {
