@@ -26,6 +26,7 @@ import network.assay.contracts.wire.InferenceCall;
 import network.assay.contracts.wire.InferenceResult;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.SignedAnswer;
 import network.assay.oracle.inference.intake.ResponseIntake;
 import network.assay.oracle.inference.workload.Answer;
@@ -172,7 +173,8 @@ final class RequestServer {
   private Priced price(SignedCall call, HostedModel model) throws InterruptedException {
     Optional<ModelEnclave> enclave = offers.enclave(model);
     Payload payload = call.payload(enclave);
-    Call work = new Call(payload.body(), call.id(), call.request().rules(), serving(call, model));
+    Call.Serving serving = serving(call, payload, model);
+    Call work = new Call(payload.body(), call.id(), call.request().rules(), serving);
     BigInteger costMax = costMax(call, confidential(call, () -> model.usageMax(work)));
     return new Priced(model, enclave, payload, work, costMax);
   }
@@ -254,10 +256,12 @@ final class RequestServer {
 
   /**
    * Each consumer has its own prompt cache, so that none can test guesses about another's prompts.
+   * A scope divides it further, for the people who share a wallet.
    */
-  private Call.Serving serving(SignedCall call, HostedModel model) {
-    return new Call.Serving(
-        Keccak.hash(cacheSecret, call.session().consumer().toArray()), offers.contextTokens(model));
+  private Call.Serving serving(SignedCall call, Payload payload, HostedModel model) {
+    byte[] wallet = call.session().consumer().toArray();
+    byte[] scope = CacheScope.of(payload.body()).toArray();
+    return new Call.Serving(Keccak.hash(cacheSecret, wallet, scope), offers.contextTokens(model));
   }
 
   private HostedModel admit(SignedCall call) throws InterruptedException {

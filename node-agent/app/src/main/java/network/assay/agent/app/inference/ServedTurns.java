@@ -30,10 +30,16 @@ final class ServedTurns {
   /**
    * A response that can be continued.
    *
+   * @param scope the engine cannot reuse the prompt in another one, so no discount is owed there
    * @param images tell prompts apart whose tokens are the same placeholders
    */
   record Served(
-      Bytes32 id, PrefixChain chain, List<Bytes32> images, StoredTurn stored, long servedMs) {
+      Bytes32 id,
+      PrefixChain chain,
+      Bytes32 scope,
+      List<Bytes32> images,
+      StoredTurn stored,
+      long servedMs) {
     long bytes() {
       return (long) Integer.BYTES * chain.tokens().length + stored.bytes();
     }
@@ -71,7 +77,8 @@ final class ServedTurns {
    *
    * @throws RequestRefused if the device does not owe it the discount
    */
-  synchronized Optional<Served> admit(SignedCall call, List<Bytes32> images, long nowMs) {
+  synchronized Optional<Served> admit(
+      SignedCall call, Bytes32 scope, List<Bytes32> images, long nowMs) {
     ConversationTurn turn = call.request().turn().orElseThrow();
     if (turn.cachedPrice() < terms.price()) {
       throw Refusals.sessionEnded("The request's cached price is below the device's.");
@@ -81,6 +88,7 @@ final class ServedTurns {
             .filter(each ->
                 each.id().equals(turn.predecessor())
                     && !isExpired(each, nowMs)
+                    && each.scope().equals(scope)
                     && agree(each.images(), images))
             .findFirst();
     if (predecessor.isEmpty() && !turn.predecessor().isZero()) {
@@ -88,7 +96,7 @@ final class ServedTurns {
           409,
           Conversations.NOT_CACHED,
           "",
-          "The device has not cached the predecessor with these images. It keeps %d tokens for each consumer, for %d s."
+          "The device has not cached the predecessor with these images in this scope. It keeps %d tokens for each consumer, for %d s."
               .formatted(tokensMax, terms.lifetimeS()));
     }
     Set<Bytes32> requests =

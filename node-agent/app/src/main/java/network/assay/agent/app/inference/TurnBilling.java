@@ -9,6 +9,7 @@ import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.wire.ResponseOpening;
 import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.Transcript;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.Answer;
@@ -21,6 +22,7 @@ final class TurnBilling {
   private final ServedTurns turns;
   private final SignedCall call;
   private final Payload payload;
+  private final Bytes32 scope;
   private final List<Bytes32> images;
   private final Optional<ServedTurns.Served> predecessor;
 
@@ -37,8 +39,9 @@ final class TurnBilling {
             .orElseThrow(() -> Refusals.sessionEnded("The device has no price for cached input."));
     this.call = call;
     this.payload = payload;
+    this.scope = CacheScope.of(payload.body());
     this.images = model.readsImages() ? images(payload.body()) : List.of();
-    this.predecessor = turns.admit(call, images, nowMs);
+    this.predecessor = turns.admit(call, scope, images, nowMs);
   }
 
   private static List<Bytes32> images(byte[] body) {
@@ -74,7 +77,12 @@ final class TurnBilling {
     turns.add(
         call.session().consumer(),
         new ServedTurns.Served(
-            billed.id(), billed.chain(), images, StoredTurn.of(call.id(), content, base()), nowMs),
+            billed.id(),
+            billed.chain(),
+            scope,
+            images,
+            StoredTurn.of(call.id(), content, base()),
+            nowMs),
         predecessor.filter(
             earlier -> 2L * billed.cachedTokens() > earlier.chain().tokens().length));
   }

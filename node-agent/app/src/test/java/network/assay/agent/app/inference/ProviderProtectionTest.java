@@ -74,6 +74,27 @@ class ProviderProtectionTest extends ProviderTestBase {
     assertThat(provider.engine.requalifications).hasValue(1);
   }
 
+  private Bytes32 cacheKeyOf(InferenceSession session, String body) {
+    var _ = provider.ask(session, body.replace('\'', '"')).response();
+    return provider.engine.calls.getLast().serving().cacheKey();
+  }
+
+  @Test
+  void eachScopeOfAWalletHasItsOwnCacheKey() {
+    provider.start();
+    InferenceSession session = provider.open(1_000);
+    Bytes32 wallet = cacheKeyOf(session, "{}");
+    Bytes32 first = cacheKeyOf(session, "{'prompt_cache_key':'assay-scope:1'}");
+    Bytes32 second = cacheKeyOf(session, "{'prompt_cache_key':'assay-scope:2'}");
+
+    assertThat(List.of(wallet, first, second)).doesNotHaveDuplicates();
+    assertThat(cacheKeyOf(session, "{'messages':[{}],'prompt_cache_key':'assay-scope:1'}"))
+        .isEqualTo(first);
+    assertThat(cacheKeyOf(session, "{'prompt_cache_key':'a hint'}")).isEqualTo(wallet);
+    assertThat(cacheKeyOf(session, "{'metadata':{'prompt_cache_key':'assay-scope:1'}}"))
+        .isEqualTo(wallet);
+  }
+
   @Test
   void eachConsumerHasItsOwnCacheKey() {
     provider.start();

@@ -1,6 +1,7 @@
 package network.assay.agent.app.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
@@ -67,6 +68,7 @@ class ServedTurnsTest {
         new ServedTurns.Served(
             id,
             new PrefixChain(new int[100], id),
+            Bytes32.ZERO,
             PHOTO,
             new StoredTurn(id, ByteString.EMPTY, ByteString.EMPTY, 0),
             0);
@@ -76,7 +78,7 @@ class ServedTurnsTest {
 
   private String outcome(SignedCall call, List<Bytes32> images, long nowMs) {
     try {
-      return turns.admit(call, images, nowMs).isPresent() ? "cached" : "full price";
+      return turns.admit(call, Bytes32.ZERO, images, nowMs).isPresent() ? "cached" : "full price";
     } catch (RequestRefused refused) {
       return refused.code();
     }
@@ -91,6 +93,16 @@ class ServedTurnsTest {
     assertThat(outcome(call(BOB, id, 10), PHOTO, 0)).isEqualTo("NOT_CACHED");
     assertThat(outcome(call(ALICE, id, 10), List.of(Bytes32.ZERO), 0)).isEqualTo("NOT_CACHED");
     assertThat(outcome(call(ALICE, id, 9), PHOTO, 0)).isEqualTo("SESSION_ENDED");
+  }
+
+  @Test
+  void noDiscountIsOwedInAnotherScope() {
+    SignedCall next = call(ALICE, serve(Optional.empty()).id(), 10);
+
+    assertThatThrownBy(() -> turns.admit(next, Keccak.hashUtf8("other"), PHOTO, 0))
+        .isInstanceOfSatisfying(
+            RequestRefused.class, refused -> assertThat(refused.code()).isEqualTo("NOT_CACHED"));
+    assertThat(outcome(next, PHOTO, 0)).isEqualTo("cached");
   }
 
   @Test
