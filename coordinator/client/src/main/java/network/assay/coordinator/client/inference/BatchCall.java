@@ -3,6 +3,7 @@ package network.assay.coordinator.client.inference;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.oracle.inference.chat.request.HistoryRepair;
@@ -19,6 +20,7 @@ final class BatchCall implements ApiCall {
   private final boolean audit;
   private final String key;
   private @Nullable JsonNode response;
+  private Optional<Bytes32> firstReceipt = Optional.empty();
 
   BatchCall(InferenceClient client, ObjectNode request, boolean audit, String key) {
     this.key = key;
@@ -36,11 +38,16 @@ final class BatchCall implements ApiCall {
 
   /** Buys a request that needs no translation. */
   ObjectNode buy(String route, JsonNode body) {
-    return client
-        .buy(
+    Completion completion =
+        client.buy(
             new ApiRequest(route, MarketApi.JSON.writeValueAsBytes(body), audit, Optional.empty()),
-            client.caller(_ -> {}, key))
-        .response();
+            client.caller(_ -> {}, key));
+    firstReceipt = firstReceipt.or(() -> Optional.of(completion.receipt().id()));
+    return completion.response();
+  }
+
+  Optional<Bytes32> firstReceipt() {
+    return firstReceipt;
   }
 
   @Override

@@ -3,7 +3,9 @@ package network.assay.coordinator.client.inference;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.client.finetune.TunedModels;
 import network.assay.coordinator.client.keys.internal.NamedKey;
 import network.assay.coordinator.client.proxy.Api;
@@ -24,9 +26,19 @@ record JobWallet(InferenceClient client, Map<String, Api> apis, boolean audit, S
 
   @Override
   public ObjectNode buy(String route, ObjectNode request) {
+    return buy(route, request, _ -> {});
+  }
+
+  @Override
+  public ObjectNode buy(String route, ObjectNode request, Consumer<Bytes32> onReceipt) {
     BatchCall call = new BatchCall(client, request, audit, key);
     Api api = apis.get(route);
-    return api == null ? call.buy(route, request) : call.serve(api);
+    try {
+      return api == null ? call.buy(route, request) : call.serve(api);
+    } finally {
+      // A line with several choices can fail after its first one was paid.
+      call.firstReceipt().ifPresent(onReceipt);
+    }
   }
 
   @Override

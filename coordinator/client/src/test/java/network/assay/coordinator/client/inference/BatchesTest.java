@@ -126,6 +126,29 @@ class BatchesTest {
   }
 
   @Test
+  @Timeout(120)
+  void aBoughtLineCarriesItsReceiptsId() throws Exception {
+    released.complete(true);
+    try (var client = market.client(folder).open();
+        var proxy = ProxyServer.start(client, 0, false)) {
+      JsonNode batch = ended(proxy, create(proxy, IntStream.of(1, 2)).path("id").asString());
+      List<JsonNode> lines =
+          call(proxy, "/files/" + batch.path("output_file_id").asString() + "/content", "")
+              .lines()
+              .map(MarketApi.JSON::readTree)
+              .toList();
+      assertThat(lines)
+          .hasSize(2)
+          .allMatch(line -> line.path("id").equals(line.at("/response/request_id")))
+          .map(line -> line.path("id").asString())
+          .hasSameElementsAs(
+              market.receipts.keySet().stream()
+                  .map(id -> "batch_req_" + id.hex().substring(2))
+                  .toList());
+    }
+  }
+
+  @Test
   void aBadLineIsNamedBeforeAnyPayment() throws Exception {
     try (var client = market.client(folder).open();
         var proxy = ProxyServer.start(client, 0, false)) {

@@ -63,7 +63,9 @@ public class SearchPage {
   /** Takes an answer's id for its receipt's, and adds the 0x that some wallets leave out. */
   private static String asId(String query) {
     String lower =
-        query.toLowerCase(Locale.ROOT).replaceFirst("^(chatcmpl-|cmpl-|rerank-|msg_|resp_)", "");
+        query
+            .toLowerCase(Locale.ROOT)
+            .replaceFirst("^(chatcmpl-|cmpl-|rerank-|msg_|resp_|batch_req_)", "");
     return lower.matches("\\p{XDigit}{40}|\\p{XDigit}{64}") ? "0x" + lower : lower;
   }
 

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.Bytes32;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -21,6 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Turns the log of a batch that has ended into its output file, error file and usage. */
 final class BatchResults {
   static final String EXPIRY = "output_expires_after";
+  private static final String ID_PREFIX = "batch_req_";
 
   private final Records records;
   private final Uploads files;
@@ -47,8 +49,14 @@ final class BatchResults {
   static ObjectNode entry(String customId) {
     return JsonNodeFactory.instance
         .objectNode()
-        .put("id", "batch_req_" + UUID.randomUUID())
+        .put("id", ID_PREFIX + UUID.randomUUID())
         .put("custom_id", customId);
+  }
+
+  /** A line that was bought carries its receipt's id, so that the explorer finds it. */
+  static void nameAfter(ObjectNode entry, Bytes32 receipt) {
+    String id = ID_PREFIX + receipt.hex().substring("0x".length());
+    entry.put("id", id).withObjectProperty("response").put("request_id", id);
   }
 
   static boolean succeeded(JsonNode entry) {

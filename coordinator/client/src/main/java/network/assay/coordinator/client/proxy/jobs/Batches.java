@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.stream.Gatherers;
 import network.assay.coordinator.client.proxy.Api;
 import network.assay.coordinator.client.text.JsonLines;
@@ -19,14 +18,8 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * {@code /v1/batches}. Each line is logged before it is sent, and is never sent again. One that a
  * kill interrupts goes to the error file, because it may have been paid.
- *
- * @param buy takes a route and a request, and returns the response
  */
-record Batches(
-    Records records,
-    Uploads files,
-    List<String> routes,
-    BiFunction<String, ObjectNode, ObjectNode> buy) {
+record Batches(Records records, Uploads files, List<String> routes, JobRoutes.Wallet wallet) {
   private static final int LINES_MAX = 50_000;
   private static final int AT_ONCE = 8;
   private static final long WINDOW_S = 86_400;
@@ -127,9 +120,10 @@ record Batches(
           .put("status_code", 200)
           .set(
               "body",
-              buy.apply(
+              wallet.buy(
                   line.path("url").asString(),
-                  line.withObjectProperty("body").without(List.of("stream", "stream_options"))));
+                  line.withObjectProperty("body").without(List.of("stream", "stream_options")),
+                  receipt -> BatchResults.nameAfter(entry, receipt)));
     } catch (RequestRefused refused) {
       response.put("status_code", refused.status()).set("body", Api.openAiError(refused));
     }

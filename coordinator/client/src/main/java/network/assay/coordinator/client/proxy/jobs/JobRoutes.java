@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.finetune.TunedModels;
@@ -38,6 +39,11 @@ public final class JobRoutes implements AutoCloseable {
     List<String> routes();
 
     ObjectNode buy(String route, ObjectNode request);
+
+    /** The same. If an answer is bought, {@code onReceipt} gets the id of the first receipt. */
+    default ObjectNode buy(String route, ObjectNode request, Consumer<Bytes32> onReceipt) {
+      return buy(route, request);
+    }
 
     /** Takes an amount out of the budget, or refuses. A negative one returns to it. */
     void spend(BigInteger amount);
@@ -81,7 +87,7 @@ public final class JobRoutes implements AutoCloseable {
     files = new Uploads(new Records(folder.resolve("files"), "file-"));
     batches =
         new Batches(
-            new Records(folder.resolve("batches"), "batch_"), files, wallet.routes(), wallet::buy);
+            new Records(folder.resolve("batches"), "batch_"), files, wallet.routes(), wallet);
     tunings = new TuningJobs(new Records(folder.resolve("fine-tuning"), "ftjob-"), files, wallet);
   }
 
