@@ -105,6 +105,16 @@ class PurchasesTest extends X402Test {
   }
 
   @Test
+  void aModelIsSoldUnderAnySpellingOfItsName() {
+    byte[] body = new String(WHOLE, UTF_8).replace("acme/echo", "ACME/Echo").getBytes(UTF_8);
+    JsonNode quote = quote(body);
+
+    assertThat(terms(quote).model()).isEqualTo(EchoWorkload.MODEL.id());
+    assertThat(pay(body, sign(quote, wallet, 1)).json().path("text").asString())
+        .isEqualTo("one two");
+  }
+
+  @Test
   void theProxysRoutesNameThoseThatCanBeBought() {
     for (String path : List.of("/v1/responses", "/v1/messages")) {
       Reply reply = rig.post(path, Map.of("model", EchoWorkload.NAME));

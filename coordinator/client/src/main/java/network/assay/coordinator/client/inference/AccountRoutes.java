@@ -28,7 +28,8 @@ record AccountRoutes(InferenceClient client, String key) {
   List<ModelOffer> offers() {
     Optional<NamedKey> named = named();
     return client.offers().stream()
-        .filter(offer -> named.isEmpty() || named.get().allows(offer.name(), offer.model()))
+        .filter(offer ->
+            named.isEmpty() || named.get().allows(name -> client.selector().means(name, offer)))
         .toList();
   }
 

@@ -10,8 +10,11 @@ final class AnswerLabels {
 
   private AnswerLabels() {}
 
-  /** Names the provider wherever the model is named. */
+  /** Names the provider wherever the model is named, and gives that name its listed spelling. */
   static ObjectNode withProvider(ObjectNode answer, ModelOffer offer) {
+    if (answer.path("model").asString("").equalsIgnoreCase(offer.name())) {
+      answer.put("model", offer.name());
+    }
     return answer.has("model") ? answer.put("provider", offer.device().hex()) : answer;
   }
 

@@ -56,7 +56,7 @@ record Attempt(
     codec.ifPresent(exact -> exact.usageMax(purchase.request().body()));
     BigInteger costMax = purchase.costMax(offer);
     // A key that cannot pay must not open a session.
-    client.receipts().ledger().require(purchase.key(), offer.name(), offer.model(), costMax);
+    purchase.requireKeyAllows(offer, costMax);
     if (codec.isEmpty()) {
       requireContext();
     }

@@ -120,6 +120,10 @@ public final class InferenceClient implements AutoCloseable {
     return parts.offers().all();
   }
 
+  OfferSelector selector() {
+    return parts.offers();
+  }
+
   /** Buys a response and ignores its events. */
   public Completion complete(ApiRequest request) {
     return complete(request, _ -> {});

@@ -3,7 +3,6 @@ package network.assay.coordinator.client.inference;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -11,7 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Tries a request's {@code model} and then its {@code models}, until one answers. Each is a
- * purchase of its own under the model's exact name, so every limit on models applies to it.
+ * purchase of its own, so every limit on models applies to it.
  */
 final class ModelFallbacks {
   private static final int MODELS_MAX = 16;
@@ -39,7 +38,7 @@ final class ModelFallbacks {
     Deque<String> names = new ArrayDeque<>(names());
     while (true) {
       try {
-        return inAnySpelling(names.removeFirst(), action);
+        return attempt(names.removeFirst(), action);
       } catch (RequestRefused refused) {
         if (names.isEmpty() || eventSent || !anotherModelCouldServe(refused)) {
           throw refused;
@@ -60,22 +59,9 @@ final class ModelFallbacks {
         .toList();
   }
 
-  private <T> T inAnySpelling(String written, Action<T> action) throws InterruptedException {
+  private <T> T attempt(String written, Action<T> action) throws InterruptedException {
     boolean cheapest = written.endsWith(FLOOR);
-    String name = cheapest ? written.substring(0, written.length() - FLOOR.length()) : written;
-    try {
-      return attempt(name, cheapest, action);
-    } catch (RequestRefused refused) {
-      Optional<String> listed =
-          rejectsName(refused) && !eventSent
-              ? client.offers().otherSpelling(name)
-              : Optional.empty();
-      return attempt(listed.orElseThrow(() -> refused), cheapest, action);
-    }
-  }
-
-  private <T> T attempt(String model, boolean cheapest, Action<T> action)
-      throws InterruptedException {
+    String model = cheapest ? written.substring(0, written.length() - FLOOR.length()) : written;
     ObjectNode request = tree.deepCopy().put("model", model).remove(List.of("models", "route"));
     PreparedRequest.requireModel(request);
     if (cheapest && !request.hasNonNull(ProviderLimits.FIELD)) {

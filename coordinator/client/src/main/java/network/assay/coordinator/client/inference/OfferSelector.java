@@ -42,14 +42,22 @@ final class OfferSelector {
   /** How long a model's id and an accepted enclave are not checked again. */
   private static final Duration CHECK_AGE_MAX = Duration.ofMinutes(1);
 
-  /** An offer, with the slots that other consumers held when it was listed. */
-  record Listed(ModelOffer offer, int takenElsewhere) {}
+  /**
+   * An offer, with the slots that other consumers held when it was listed.
+   *
+   * @param mayThink false only if the coordinator states that the model writes no reasoning trace
+   */
+  record Listed(ModelOffer offer, int takenElsewhere, boolean mayThink) {}
+
+  /** The model that a name means. Empty if none was found. */
+  private record Owner(Optional<Bytes32> id, Instant readAt) {}
 
   /** A model's acceptable offers, and why the others are not. */
   private record Listing(List<Listed> offers, Map<Address, String> objections, Instant readAt) {}
 
   private final Map<String, Listing> listings = new ConcurrentHashMap<>();
   private final Map<String, Bytes32> modelIds = new ConcurrentHashMap<>();
+  private final Map<String, Owner> owners = new ConcurrentHashMap<>();
 
   /** An open session needs no chain, so a model that was found stays known through an outage. */
   private final Map<String, LastKnown<Optional<Bytes32>>> catalog = new ConcurrentHashMap<>();
@@ -88,6 +96,8 @@ final class OfferSelector {
    * one.
    */
   List<Listed> of(String model, Predicate<Address> allowed) {
+    // Each spelling of a name has an entry, so a client could add any number of them.
+    listings.values().removeIf(known -> !isYounger(known.readAt, CHECK_AGE_MAX));
     Listing listing =
         listings.compute(
             model,
@@ -117,17 +127,39 @@ final class OfferSelector {
     return offers;
   }
 
-  /** The offered name that differs from this one only in letter case, if it is the only match. */
-  Optional<String> otherSpelling(String model) {
-    List<String> names =
-        listed(Optional.empty()).stream()
-            .map(each -> each.offer.name())
-            .filter(model::equalsIgnoreCase)
-            .distinct()
-            .toList();
-    return names.size() == 1 && !names.contains(model)
-        ? Optional.of(names.getFirst())
-        : Optional.empty();
+  /** Whether a name or id means the offer's model. Another model can have the same name. */
+  boolean means(String nameOrId, ModelOffer offer) {
+    return nameOrId.equalsIgnoreCase(offer.model().hex())
+        || (nameOrId.equalsIgnoreCase(offer.name())
+            && owner(nameOrId).equals(Optional.of(offer.model())));
+  }
+
+  /** A model goes by its id if its name means another model. */
+  String nameOf(ModelOffer offer) {
+    return means(offer.name(), offer) ? offer.name() : offer.model().hex();
+  }
+
+  private Optional<Bytes32> owner(String name) {
+    Owner known = owners.get(name);
+    if (known != null
+        && isYounger(known.readAt, known.id.isPresent() ? CHECK_AGE_MAX : LISTING_AGE_MAX)) {
+      return known.id;
+    }
+    Optional<Bytes32> id = settings.chain.isPresent() ? catalogId(name) : offeredId(name);
+    owners.put(name, new Owner(id, settings.clock.instant()));
+    return id;
+  }
+
+  /** Without an RPC endpoint, only the coordinator can rank the models that share a name. */
+  private Optional<Bytes32> offeredId(String name) {
+    try {
+      return listed(Optional.of(name)).stream().map(each -> each.offer.model()).findFirst();
+    } catch (RequestRefused refused) {
+      if (refused.status() != 404) {
+        throw refused;
+      }
+      return Optional.empty();
+    }
   }
 
   /** The sentence that ends a message about a missing offer. */
@@ -143,7 +175,8 @@ final class OfferSelector {
   private Listing read(String model) {
     expireChecks();
     Optional<Bytes32> id = requiredId(model);
-    List<Listed> offers = listed(Optional.of(model));
+    // A coordinator of release 0.4.0 or earlier gives each spelling of a name to its own model.
+    List<Listed> offers = listed(Optional.of(id.map(Bytes32::hex).orElse(model)));
     if (offers.isEmpty() && settings.chain.isEmpty()) {
       throw Errors.modelNotFound(
           "No provider offers the model \"" + model + "\". GET /v1/models lists the models.");
@@ -165,6 +198,7 @@ final class OfferSelector {
     if (!isYounger(checkedAt, CHECK_AGE_MAX)) {
       checkedAt = settings.clock.instant();
       modelIds.clear();
+      owners.clear();
       acceptedEnclaves.clear();
     }
   }
@@ -192,7 +226,8 @@ final class OfferSelector {
                                 + "\" is not listed. GET /v1/models lists the models."))));
   }
 
-  private Optional<Bytes32> catalogId(String model) {
+  private Optional<Bytes32> catalogId(String spelling) {
+    String model = spelling.toLowerCase(Locale.ROOT);
     LastKnown<Optional<Bytes32>> reading =
         catalog.getOrDefault(
             model,
@@ -211,10 +246,7 @@ final class OfferSelector {
           .path("offers")
           .valueStream()
           .limit(OFFERS_MAX)
-          .map(offer ->
-              withLoad(
-                  ModelOffer.parse(offer, listing),
-                  offer.path("freeSlots").asInt(Integer.MAX_VALUE)))
+          .map(offer -> withLoad(ModelOffer.parse(offer, listing), offer))
           .sorted(Comparator.comparing(each -> each.offer.prices().amount(1_000_000, 1_000_000)))
           .toList();
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
@@ -222,13 +254,15 @@ final class OfferSelector {
     }
   }
 
-  private Listed withLoad(ModelOffer offer, int freeSlots) {
+  private Listed withLoad(ModelOffer offer, JsonNode entry) {
+    int freeSlots = entry.path("freeSlots").asInt(Integer.MAX_VALUE);
     return new Listed(
         offer,
         Math.clamp(
             (long) offer.slots() - freeSlots - router.figures(offer.target()).running(),
             0,
-            offer.slots()));
+            offer.slots()),
+        entry.path("mayThink").asBoolean(true));
   }
 
   private void requireOurNetwork(JsonNode listing) {

@@ -10,7 +10,9 @@ import network.assay.contracts.service.PublicAddresses;
 import network.assay.coordinator.client.inference.internal.ImageFetcher;
 import network.assay.coordinator.client.inference.internal.RequestImages;
 import network.assay.oracle.inference.chat.request.HistoryRepair;
+import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.routing.RequestShape;
+import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Workload;
 import tools.jackson.core.JacksonException;
@@ -32,7 +34,11 @@ record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape
 
   /** Fetches and scales the images, and removes what the model's kind does not know. */
   static PreparedRequest of(
-      Purchase.Context client, ApiRequest given, JsonNode tree, Consumer<String> ignored) {
+      Purchase.Context client,
+      ApiRequest given,
+      JsonNode tree,
+      String key,
+      Consumer<String> ignored) {
     Workload workload = workload(client, given.route(), tree.path("model").stringValue());
     Predicate<InetAddress> allowed =
         client.settings().privateImages ? _ -> true : PublicAddresses::isPublic;
@@ -41,13 +47,23 @@ record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape
         workload.readsImages()
             ? new RequestImages(new ImageFetcher(allowed), repair).inline(tree, given.body())
             : withoutEarlierImages(tree, given.body(), repair);
-    byte[] signed =
-        bounded(
-            workload.clean(bounded(body, Payload.BODY_BYTES_MAX), ignored), Payload.BODY_BYTES_MAX);
+    byte[] cleaned =
+        workload.clean(
+            withoutNeedlessBudget(client, tree, bounded(body, Payload.BODY_BYTES_MAX)), ignored);
+    // The scope comes last, so that no field of the client can replace it.
+    byte[] signed = bounded(KeyScopes.apply(key, given.route(), cleaned), Payload.BODY_BYTES_MAX);
     return new PreparedRequest(
         new ApiRequest(given.route(), signed, given.audit(), given.device()),
         workload,
         RequestShape.of(tree, body.length));
+  }
+
+  private static byte[] withoutNeedlessBudget(Purchase.Context client, JsonNode tree, byte[] body) {
+    boolean needless =
+        ThinkingBudget.of(new Fields(tree, "")).isPresent()
+            && client.offers().of(tree.path("model").stringValue(), _ -> true).stream()
+                .noneMatch(OfferSelector.Listed::mayThink);
+    return needless ? ThinkingBudget.remove(body) : body;
   }
 
   /** An earlier photo can make a request too large for the cleaning that would remove it. */

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -59,11 +58,13 @@ final class ProxyRoutes {
 
   private final ResponseStore responses;
   private final AccountRoutes account;
+  private final OfferSelector selector;
   private final Map<String, Route> posts = new TreeMap<>();
   private final Map<String, Api> chatApis = new HashMap<>();
 
   ProxyRoutes(InferenceClient client, ResponseStore responses, String key) {
     this.account = new AccountRoutes(client, key);
+    this.selector = client.selector();
     this.responses = responses;
     client.routes().forEach(route -> posts.put(route, Route.released(call -> call.forward(route))));
     if (posts.containsKey(ProxyCall.CHAT)) {
@@ -116,7 +117,9 @@ final class ProxyRoutes {
                   .createObjectNode()
                   .put("object", "list")
                   .put("has_more", false)
-                  .set("data", MarketApi.JSON.createArrayNode().addAll(models().values()))));
+                  .set(
+                      "data",
+                      MarketApi.JSON.createArrayNode().addAll(models(account.offers()).values()))));
     }
     if (method.equals("GET") && path.startsWith(MODELS + "/")) {
       return Route.released(call -> call.json(model(path.substring(MODELS.length() + 1))));
@@ -154,10 +157,10 @@ final class ProxyRoutes {
   }
 
   private ObjectNode model(String name) {
-    Map<String, ObjectNode> models = models();
-    return Optional.ofNullable(models.get(name))
-        .or(() ->
-            models.keySet().stream().filter(name::equalsIgnoreCase).findFirst().map(models::get))
+    List<ModelOffer> offers =
+        account.offers().stream().filter(offer -> selector.means(name, offer)).toList();
+    return models(offers).values().stream()
+        .findFirst()
         .orElseThrow(() ->
             Errors.modelNotFound(
                 "There is no acceptable offer for the model \""
@@ -167,10 +170,10 @@ final class ProxyRoutes {
   }
 
   /** Each model with the prices of its cheapest offer, and the longest context of any. */
-  private Map<String, ObjectNode> models() {
+  private Map<String, ObjectNode> models(List<ModelOffer> offers) {
     Map<String, ObjectNode> models = new TreeMap<>();
-    for (ModelOffer offer : account.offers()) {
-      ObjectNode model = models.computeIfAbsent(offer.name(), _ -> describe(offer));
+    for (ModelOffer offer : offers) {
+      ObjectNode model = models.computeIfAbsent(selector.nameOf(offer), id -> describe(id, offer));
       for (String field :
           List.of("context_length", "max_model_len", "context_window", "max_input_tokens")) {
         model.put(field, Math.max(model.path(field).asInt(0), offer.contextTokens()));
@@ -179,11 +182,11 @@ final class ProxyRoutes {
     return models;
   }
 
-  private static ObjectNode describe(ModelOffer offer) {
+  private static ObjectNode describe(String id, ModelOffer offer) {
     ObjectNode model =
         MarketApi.JSON
             .createObjectNode()
-            .put("id", offer.name())
+            .put("id", id)
             .put("object", "model")
             .put("created", 0)
             .put("owned_by", "assay")

@@ -125,7 +125,7 @@ final class Purchase {
   private PreparedRequest prepare(ApiRequest given, JsonNode tree) throws InterruptedException {
     for (int failures = 1; ; failures++) {
       try {
-        return PreparedRequest.of(client, given, tree, this::ignore);
+        return PreparedRequest.of(client, given, tree, key(), this::ignore);
       } catch (RequestRefused refused) {
         if (!refused.code().equals(Errors.COORDINATOR_UNREACHABLE) || failures == FAILURES_MAX) {
           throw refused;
@@ -143,10 +143,13 @@ final class Purchase {
   /** Counting sends the prompt too, so the limits of the request and of its key apply. */
   long count() {
     if (limits.isGiven() || !key().equals(NamedKey.OWNER)) {
-      ModelOffer offer = suitable().getFirst().offer();
-      client.receipts().ledger().require(key(), offer.name(), offer.model(), BigInteger.ZERO);
+      requireKeyAllows(suitable().getFirst().offer(), BigInteger.ZERO);
     }
     return inputTokens();
+  }
+
+  void requireKeyAllows(ModelOffer offer, BigInteger amount) {
+    client.receipts().ledger().require(key(), name -> client.offers().means(name, offer), amount);
   }
 
   /** A sealed prompt must not reach the coordinator, so it is counted here. */

@@ -80,7 +80,7 @@ final class ReceiptStore {
     // The marker comes first, so that no crash leaves a hold that nothing resolves.
     begin(id);
     try {
-      ledger.hold(key, id, offer.name(), offer.model(), amountMax);
+      ledger.hold(key, id, offer.name(), amountMax);
     } catch (RequestRefused refused) {
       expect(id, _ -> {});
       throw refused;

@@ -3,6 +3,7 @@ package network.assay.coordinator.client.proxy;
 import java.util.Set;
 import java.util.function.Consumer;
 import network.assay.oracle.inference.chat.request.internal.LimitFields;
+import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -57,6 +58,8 @@ public interface ApiCall {
             ignore(name);
           }
         });
+    // A budget also holds in the spelling of another API.
+    ThinkingBudget.of(request()).ifPresent(tokens -> chat.put(ThinkingBudget.FIELD, tokens));
     return chat;
   }
 }

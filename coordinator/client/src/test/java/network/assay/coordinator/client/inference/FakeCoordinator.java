@@ -95,6 +95,9 @@ public final class FakeCoordinator implements AutoCloseable {
   /** Whether it lacks the routes that came after release 0.2.0. */
   volatile boolean released;
 
+  /** Whether each spelling of a name is a name of its own, as up to release 0.4.0. */
+  volatile boolean exactNames;
+
   volatile boolean disconnected;
 
   /** Runs after each delta. */
@@ -207,11 +210,27 @@ public final class FakeCoordinator implements AutoCloseable {
             .put("depositMin", "50");
     listing.putObject("token").put("address", BOOK.token().hex());
     ArrayNode offers = listing.putArray("offers");
-    if (query == null || query.replace("&tier=reduced", "").equals("model=" + NAME)) {
-      devices.forEach(device -> offers.add(device.offer()));
-    }
+    Optional<String> wanted =
+        Optional.ofNullable(query)
+            .filter(text -> text.startsWith("model="))
+            .map(text -> text.substring("model=".length()).replace("&tier=reduced", ""));
+    devices.stream()
+        .filter(device -> wanted.isEmpty() || offers(device, wanted.get()))
+        .forEach(device -> offers.add(device.offer()));
     listingEdit.accept(listing);
     return listing;
+  }
+
+  /** {@link #MODEL} ranks first, and is also offered for an id that no device has. */
+  private boolean offers(FakeDevice device, String nameOrId) {
+    if (devices.stream().anyMatch(each -> each.model.hex().equals(nameOrId))) {
+      return device.model.hex().equals(nameOrId);
+    }
+    if (exactNames && !nameOrId.startsWith("0x")) {
+      return device.modelName.equals(nameOrId);
+    }
+    return device.model.equals(MODEL)
+        && (nameOrId.equalsIgnoreCase(NAME) || nameOrId.startsWith("0x"));
   }
 
   private JsonNode open(JsonNode body) {

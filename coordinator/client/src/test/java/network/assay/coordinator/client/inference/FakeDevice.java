@@ -57,6 +57,8 @@ final class FakeDevice {
   volatile List<String> pieces = PIECES;
   volatile byte[] output = TEXT.getBytes(UTF_8);
   volatile String tier = "";
+  volatile String modelName = FakeCoordinator.NAME;
+  volatile Bytes32 model = FakeCoordinator.MODEL;
 
   FakeDevice(String name, long price) {
     this.key = FakeCoordinator.key(name);
@@ -66,15 +68,13 @@ final class FakeDevice {
   ObjectNode offer() {
     Enclave enclave = enclave(FakeCoordinator.key("enclave"));
     Bytes32 attestation = inTee ? enclave.digest(FakeCoordinator.DOMAIN) : Bytes32.ZERO;
-    var offer =
-        new InferenceOffer(
-            key.address(), FakeCoordinator.MODEL, price, price, 4, attestation, 9_000);
+    var offer = new InferenceOffer(key.address(), model, price, price, 4, attestation, 9_000);
     ObjectNode json =
         MarketApi.JSON
             .createObjectNode()
             .put("offer", Hex.encode(offer.words()))
             .put("signature", offer.sign(FakeCoordinator.DOMAIN, key).hex())
-            .put("name", FakeCoordinator.NAME)
+            .put("name", modelName)
             .put("kind", kind)
             .put("precision", "Q8_0")
             .put("contextTokens", fault == Fault.SHORT_CONTEXT ? 20 : 100);

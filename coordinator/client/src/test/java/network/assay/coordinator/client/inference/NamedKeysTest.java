@@ -21,6 +21,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.coordinator.client.cli.ConsumerCommand;
 import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.chat.request.ChatRequest;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -145,7 +147,7 @@ class NamedKeysTest {
     call(key, "/messages/count_tokens", HELLO, 403);
     assertThat(get(key, "/models").path("data")).isEmpty();
     assertThat(market.sessions).isEmpty();
-    call(create("bob --limit 1 --models ACME/Echo"), CHAT, HELLO, 403);
+    call(create("bob --limit 1 --models ACME/Echo"), CHAT, HELLO, 200);
     call(create("ci --limit 1 --models acme/echo"), CHAT, HELLO.replace("acme", "ACME"), 200);
   }
 
@@ -244,6 +246,34 @@ class NamedKeysTest {
     JsonNode usage = MarketApi.JSON.readTree(run("usage --key-name alice --days 36500 --json", 0));
     assertThat(usage.at("/keys/alice/cachedTokens").asInt()).isEqualTo(16);
     assertThat(usage.at("/rows/0/cachedPrice").asString()).isEqualTo("999999");
+  }
+
+  private String lastSignedBody() {
+    String payload = market.payloads.getLast();
+    return payload.substring(payload.indexOf("{\"model\""));
+  }
+
+  private Bytes32 scopeOf(String key, String body) throws Exception {
+    call(key, CHAT, body, 200);
+    byte[] signed = lastSignedBody().getBytes(StandardCharsets.UTF_8);
+    assertThat(ChatRequest.parse(signed, 0).messages()).as("under the oldest rules").hasSize(1);
+    return CacheScope.of(signed);
+  }
+
+  @Test
+  void eachKeyHasACacheScopeThatNoOtherCanChoose() throws Exception {
+    assertThat(scopeOf("unused", HELLO)).isEqualTo(Bytes32.ZERO);
+    String alice = create("alice --limit 1");
+    String bob = create("bob --limit 1");
+    Bytes32 ofBob = scopeOf(bob, HELLO);
+    Bytes32 ofAlice = scopeOf(alice, HELLO);
+    String stolen = MarketApi.JSON.readTree(lastSignedBody()).path("prompt_cache_key").asString();
+
+    assertThat(List.of(ofAlice, ofBob, Bytes32.ZERO)).doesNotHaveDuplicates();
+    assertThat(stolen).doesNotContain("alice");
+    String posing = HELLO.replace("]}", "],'prompt_cache_key':'" + stolen + "'}");
+    assertThat(scopeOf(bob, posing)).isEqualTo(ofBob);
+    assertThat(scopeOf(alice, HELLO.replace("hi", "bye"))).isEqualTo(ofAlice);
   }
 
   @Test

@@ -130,7 +130,9 @@ class RequestLimitsTest {
     for (String api : APIS.keySet()) {
       assertThat(ask(api, "'extra_body':{'provider':{'zdr':true}}", 400)).contains("top level");
     }
-    ask(CHAT, "'reasoning':{'max_tokens':5},'provider':{'require_parameters':true}", 400);
+    ask(CHAT, "'extra_body':{'reasoning':{'max_tokens':5}}", 400);
+    assertThat(ask("/messages", "'thinking':{'type':'enabled','budget_tokens':'5'}", 400))
+        .contains("thinking.budget_tokens");
     post(
         "/messages/count_tokens",
         "'model':'acme/echo','provider':{'only':['nobody']}," + HELLO,
@@ -171,13 +173,38 @@ class RequestLimitsTest {
               post(api.getKey(), "'models':['acme/gone','ACME/Echo:floor']," + api.getValue(), 200))
           .contains("'model':'acme/echo'", "'cost':0.000100");
     }
+  }
+
+  @Test
+  void aThinkingBudgetLowersTheSignedLimit() throws Exception {
+    for (String api : List.of(CHAT, "/messages", "/responses")) {
+      ask(
+          api,
+          "'thinking':{'type':'enabled','budget_tokens':90},'reasoning':{'max_tokens':75}",
+          200);
+      assertThat(market.payloads.getLast()).contains("\"max_tokens\":75").doesNotContain("budget");
+    }
+    ask(CHAT, "'reasoning':{'max_tokens':72},'provider':{'require_parameters':true}", 200);
+    assertThat(market.payloads.getLast()).contains("\"max_tokens\":72");
+  }
+
+  @Test
+  void claudeCodesBudgetJustBelowItsLimitIsServed() throws Exception {
+    ask("/messages", "'thinking':{'type':'enabled','budget_tokens':79}", 200);
+    assertThat(market.payloads.getLast())
+        .contains("\"max_tokens\":79", "\"reasoning_effort\":\"medium\"");
+  }
+
+  @Test
+  void aThinkingBudgetDoesNotShortenTheAnswerOfAModelThatDoesNotThink() throws Exception {
     market.listingEdit =
-        listing -> {
-          if (listing.at("/offers/0") instanceof ObjectNode offer) {
-            offer.put("name", "Acme/echo");
-          }
-        };
-    post(CHAT, "'model':'ACME/ECHO'," + HELLO, 404);
+        listing ->
+            listing.path("offers").forEach(offer -> ((ObjectNode) offer).put("mayThink", false));
+    ask("/messages", "'thinking':{'type':'enabled','budget_tokens':5}", 200);
+    ask(CHAT, "'reasoning':{'max_tokens':5},'thinking_token_budget':5", 200);
+    assertThat(market.payloads)
+        .hasSize(2)
+        .allMatch(payload -> payload.contains("\"max_tokens\":80"));
   }
 
   @Test

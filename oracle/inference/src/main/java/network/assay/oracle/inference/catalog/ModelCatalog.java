@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Names are not unique. A name means the governor's entry if there is one, and otherwise the
  * oldest listed entry, so a later registrar cannot take over a name. An entry that degrades a hub
- * model comes last. A checkpoint's name means only the governor's entry.
+ * model comes last. A checkpoint's name means only the governor's entry. Names that differ only in
+ * letter case are the same name.
  */
 public final class ModelCatalog {
   /** Selects the models that the governor lists. No model can have this name. */
@@ -170,14 +171,14 @@ public final class ModelCatalog {
     return listed.stream()
         .filter(model ->
             model.id().hex().equalsIgnoreCase(nameOrId)
-                || (model.mayOwnName() && model.manifest().name().equals(nameOrId)))
+                || (model.mayOwnName() && model.manifest().name().equalsIgnoreCase(nameOrId)))
         .findFirst();
   }
 
   /** Why {@link #resolve} finds no model, and what to use instead. */
   public static String whyUnknown(List<ListedModel> listed, String name) {
     return listed.stream()
-        .filter(model -> model.manifest().name().equals(name))
+        .filter(model -> model.manifest().name().equalsIgnoreCase(name))
         .findFirst()
         .map(model ->
             "The checkpoint %s has no name until the governor lists it. Use its id, %s."

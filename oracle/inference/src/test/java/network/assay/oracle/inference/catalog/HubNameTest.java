@@ -4,12 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HubNameTest {
+  private static ListedModel listed(String name) {
+    var source = new Manifest.Source(name, "", List.of());
+    var manifest =
+        new Manifest(name, "chat", "Q8_0", 1, source, Map.of(), Map.of(), Map.of(), Map.of());
+    return new ListedModel(Keccak.hashUtf8(name), Address.ZERO, manifest);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Acme/Tiny", "acme/tiny", "ACME/TINY"})
+  void everySpellingMeansTheModelThatRanksFirst(String spelling) {
+    ListedModel first = listed("Acme/Tiny");
+    ListedModel later = listed("acme/tiny");
+    assertThat(ModelCatalog.resolve(List.of(first, later), spelling)).contains(first);
+    assertThat(ModelCatalog.resolve(List.of(first, later), later.id().hex())).contains(later);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "acme/tiny, Q8_0, model.safetensors, 0.3, false",

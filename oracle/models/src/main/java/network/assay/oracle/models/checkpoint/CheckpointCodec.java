@@ -114,6 +114,11 @@ public final class CheckpointCodec implements RequestCodec, AnswerTokens {
   }
 
   @Override
+  public boolean mayThink() {
+    return !settings.reasoningParser().isEmpty();
+  }
+
+  @Override
   public boolean countsExactly() {
     return false;
   }

@@ -27,6 +27,7 @@ import network.assay.coordinator.pay.Requirements;
 import network.assay.coordinator.pay.SettlementResponse;
 import network.assay.coordinator.pay.X402;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.inference.workload.Workload;
@@ -90,7 +91,10 @@ final class OpenAiRoutes {
     return model.map(listed -> {
       Workload workload = workload(listed, request.getRequestURI());
       Set<String> ignored = new TreeSet<>();
-      byte[] cleaned = workload.clean(body, field -> ignored.add(field.replace(' ', '_')));
+      byte[] cleaned =
+          workload.clean(
+              mayThink(listed) ? body : ThinkingBudget.remove(body),
+              field -> ignored.add(field.replace(' ', '_')));
       return new Target(
           name,
           workload,
@@ -103,6 +107,10 @@ final class OpenAiRoutes {
               deposit(request)),
           ignored);
     });
+  }
+
+  private boolean mayThink(ListedModel model) {
+    return inference.models().loaded(model.id()).map(each -> each.codec().mayThink()).orElse(true);
   }
 
   private Workload workload(ListedModel model, String route) {

@@ -9,6 +9,7 @@ import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.Amounts;
@@ -67,23 +68,34 @@ public final class KeyLedger {
         .reduce(BigInteger.ZERO, BigInteger::add);
   }
 
-  /** Refuses unless the key may spend this amount on this model now. */
-  public void require(String name, String model, Bytes32 modelId, BigInteger amount) {
+  /**
+   * Refuses unless the key may spend this amount on a model now.
+   *
+   * @param meansModel whether a name or id means that model
+   */
+  public void require(String name, Predicate<String> meansModel, BigInteger amount) {
     if (name.equals(NamedKey.OWNER)) {
       return;
     }
-    NamedKey key =
-        keys.find(name)
-            .filter(found -> !found.revoked())
-            .orElseThrow(
-                () -> new RequestRefused(401, "invalid_api_key", "", "The API key is revoked."));
-    if (!key.allows(model, modelId)) {
+    NamedKey key = active(name);
+    if (!key.allows(meansModel)) {
       throw new RequestRefused(
           403,
           "model_not_allowed",
           "model",
           "The key %s may use only %s.".formatted(name, String.join(", ", key.models())));
     }
+    requireBalance(key, amount);
+  }
+
+  private NamedKey active(String name) {
+    return keys.find(name)
+        .filter(found -> !found.revoked())
+        .orElseThrow(
+            () -> new RequestRefused(401, "invalid_api_key", "", "The API key is revoked."));
+  }
+
+  private void requireBalance(NamedKey key, BigInteger amount) {
     Balance balance = balance(key);
     if (amount.compareTo(balance.left()) > 0) {
       throw new RequestRefused(
@@ -92,7 +104,7 @@ public final class KeyLedger {
           "",
           "The key %s has %s left of its %s a %s, with %s held for requests that are open or failed in the last two hours. This request can cost %s. Ask for fewer tokens, or for a higher limit."
               .formatted(
-                  name,
+                  key.name(),
                   Amounts.dollars(balance.left()),
                   Amounts.dollars(key.limit()),
                   key.per().label(),
@@ -101,13 +113,14 @@ public final class KeyLedger {
     }
   }
 
-  /** Holds a request's maximum, or refuses. */
-  public void hold(
-      String key, Bytes32 request, String model, Bytes32 modelId, BigInteger amountMax) {
+  /** Holds a request's maximum, or refuses. The model must have passed {@link #require}. */
+  public void hold(String key, Bytes32 request, String model, BigInteger amountMax) {
     Line line;
     synchronized (this) {
       line = new Line(request.hex(), key, today(), model, amountMax, false, null);
-      require(key, model, modelId, amountMax);
+      if (!key.equals(NamedKey.OWNER)) {
+        requireBalance(active(key), amountMax);
+      }
       apply(line);
     }
     try {

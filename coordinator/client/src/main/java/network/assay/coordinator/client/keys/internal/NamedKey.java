@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Locale;
-import network.assay.contracts.protocol.Bytes32;
+import java.util.function.Predicate;
 
 /**
  * One person's or program's API key for a proxy.
@@ -32,10 +32,8 @@ public record NamedKey(
     }
   }
 
-  /** Names must match exactly, because anyone can register a name in another letter case. */
-  public boolean allows(String modelName, Bytes32 modelId) {
-    return models.isEmpty()
-        || models.stream()
-            .anyMatch(each -> each.equals(modelName) || each.equalsIgnoreCase(modelId.hex()));
+  /** Whether the key may buy a model. The test says whether a name or id means that model. */
+  public boolean allows(Predicate<String> meansModel) {
+    return models.isEmpty() || models.stream().anyMatch(meansModel);
   }
 }

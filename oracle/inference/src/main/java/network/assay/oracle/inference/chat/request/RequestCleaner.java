@@ -3,12 +3,15 @@ package network.assay.oracle.inference.chat.request;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.chat.request.internal.LimitFields;
 import network.assay.oracle.inference.chat.request.internal.TextFiles;
+import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
+import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -65,6 +68,8 @@ public final class RequestCleaner {
     JsonNode templateArguments = request.path(CheckpointRequest.TEMPLATE_ARGUMENTS).deepCopy();
     HistoryRepair repair = new HistoryRepair(ignored);
     repair.replaceLoneSurrogates(request);
+    OptionalLong budget = ThinkingBudget.of(new Fields(request, ""));
+    request.remove(ThinkingBudget.FIELD);
     LimitFields.translate(request);
     // OpenRouter's switch for the usage, which every answer has.
     request.remove("usage");
@@ -86,6 +91,8 @@ public final class RequestCleaner {
     keepTemplateArguments(templateArguments);
     if (continues) {
       continueWithoutThinking();
+    } else {
+      budget.ifPresent(this::limitThinking);
     }
     keepOnly(request.path("stream_options"), "stream_options.", ChatRequest.STREAM_FIELDS);
     keepOnly(request.path("response_format"), "response_format.", Set.of("type", "json_schema"));
@@ -120,7 +127,29 @@ public final class RequestCleaner {
 
   /** A reasoning trace would have to precede the text that is continued. */
   private void continueWithoutThinking() {
-    request.put(PromptForm.CONTINUE, true).remove("reasoning_effort");
+    request.put(PromptForm.CONTINUE, true);
+    stopThinking();
+  }
+
+  private void limitThinking(long tokens) {
+    if (!request.hasNonNull("messages")) {
+      return; // A raw prompt's answer has no trace.
+    }
+    if (tokens == 0) {
+      stopThinking();
+    } else if (mayThink()) {
+      ThinkingBudget.enforce(request, tokens);
+    }
+  }
+
+  /** A checkpoint's template is free to ignore the switches. */
+  private boolean mayThink() {
+    return target != Target.GGUF
+        || !request.path("reasoning_effort").stringValueOpt().orElse("none").equals("none");
+  }
+
+  private void stopThinking() {
+    request.remove("reasoning_effort");
     if (target != Target.GGUF) {
       request
           .withObjectProperty(CheckpointRequest.TEMPLATE_ARGUMENTS)
@@ -159,9 +188,6 @@ public final class RequestCleaner {
       thinks.ifPresent(on -> request.put("reasoning_effort", on ? "medium" : "none"));
     } else {
       thinks.ifPresent(this::switchThinking);
-    }
-    if (request.at("/reasoning/max_tokens").asLong(0) > 0) {
-      ignored.accept("reasoning.max_tokens");
     }
     request.remove(
         List.of("chat_template_kwargs", "enable_thinking", "think", "thinking", "reasoning"));

@@ -42,7 +42,6 @@ public final class LimitFields {
           "allowed_token_ids",
           "bad_words",
           "stop_token_ids",
-          "thinking_token_budget",
           "min_tokens",
           "truncate_prompt_tokens",
           "inference_geo",
@@ -64,6 +63,7 @@ public final class LimitFields {
         || (name.startsWith("guided_") && !name.equals("guided_decoding_backend"))
         || name.equals(WRAPPER)
         || name.equals(STOPS)
+        || name.equals(ThinkingBudget.FIELD)
         || ROUTING.contains(name)
         || SCHEMAS.contains(name)
         || TOKEN_LIMITS.contains(name)
@@ -103,7 +103,9 @@ public final class LimitFields {
 
   private static void refuseWrappedLimits(Fields wrapper) {
     for (String name : wrapper.node().propertyNames()) {
-      if (includes(name) || OF_CHAT.contains(name)) {
+      boolean holdsBudget =
+          Set.of("reasoning", "thinking").contains(name) && ThinkingBudget.of(wrapper).isPresent();
+      if (includes(name) || OF_CHAT.contains(name) || holdsBudget) {
         throw wrapper.get(name).refuse("is a limit. Move it to the top level of the request");
       }
     }
