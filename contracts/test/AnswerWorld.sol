@@ -21,11 +21,14 @@ abstract contract AnswerWorld is World {
         address oracleStake =
             deploy("OracleStake.sol:OracleStake", abi.encode(vault, committee, insurance, court, staking));
         IAnswerDelivery.Terms memory terms = IAnswerDelivery.Terms(10_000, 10, 100_000, PROVIDER_FEE, TIMEOUT_S);
-        router = IAnswerDelivery(
-            deploy("AnswerRouter.sol:AnswerRouter", abi.encode(dollar, committee, oracleStake, governor.addr, terms))
-        );
+        router = IAnswerDelivery(deploy(_artifact(), abi.encode(dollar, committee, oracleStake, governor.addr, terms)));
         vm.prank(consumer.addr);
         dollar.approve(address(router), type(uint256).max);
+    }
+
+    /// @dev The router under test.
+    function _artifact() internal pure virtual returns (string memory) {
+        return "AnswerRouter.sol:AnswerRouter";
     }
 
     function _yesOrNo() internal pure returns (Question memory) {

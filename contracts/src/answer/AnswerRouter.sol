@@ -28,6 +28,8 @@ contract AnswerRouter is IAnswerDelivery {
         int64 min;
         int64 max;
         int64 number;
+        /// @dev Only AnswerRouterV2 sets it. It shares a slot that is in use, so setting it needs little gas.
+        bool isCallbackDue;
     }
 
     bytes32 private constant ANSWER_TYPE =
@@ -46,7 +48,7 @@ contract AnswerRouter is IAnswerDelivery {
     mapping(uint64 epoch => uint96) public oracleFeesOf;
     Terms private _terms;
     uint256 public count;
-    mapping(bytes32 id => Stored) private _questions;
+    mapping(bytes32 id => Stored) internal _questions;
     mapping(bytes32 id => bytes) private _texts;
 
     constructor(address token_, address committee_, address oracleStake_, address governor_, Terms memory terms_) {
@@ -59,10 +61,9 @@ contract AnswerRouter is IAnswerDelivery {
         _setTerms(terms_);
     }
 
-    function ask(Question calldata question) external returns (bytes32 id) {
+    function ask(Question calldata question) public returns (bytes32 id) {
         (uint56 committeeFee, uint32 providerFee) = _fees(question);
-        // The id covers the question, so signatures cannot answer another one after a reorganisation.
-        id = keccak256(abi.encode(++count, msg.sender, keccak256(msg.data)));
+        id = _idOf(++count);
         uint40 deadline = uint40(block.timestamp) + _terms.timeoutS;
         _questions[id] = Stored({
             asker: msg.sender,
@@ -74,8 +75,9 @@ contract AnswerRouter is IAnswerDelivery {
             committeeFee: committeeFee,
             providerFee: providerFee,
             min: int64(question.min),
-            max: int64(question.kind == AnswerKind.CHOICE ? int256(question.choices.length) - 1 : question.max),
-            number: 0
+            max: int64(Questions.greatest(question)),
+            number: 0,
+            isCallbackDue: false
         });
         uint256 fee = uint256(committeeFee) + providerFee;
         emit Asked(id, msg.sender, deadline, fee, providerFee, question);
@@ -104,7 +106,7 @@ contract AnswerRouter is IAnswerDelivery {
         }
     }
 
-    function refund(bytes32 id) external {
+    function refund(bytes32 id) public virtual {
         Stored storage stored = _open(id);
         if (block.timestamp <= stored.deadline) revert QuestionNotExpired(id, stored.deadline);
         stored.status = AnswerStatus.REFUNDED;
@@ -141,7 +143,7 @@ contract AnswerRouter is IAnswerDelivery {
         return uint256(committeeFee) + providerFee;
     }
 
-    function answerOf(bytes32 id) external view returns (Answer memory) {
+    function answerOf(bytes32 id) public view returns (Answer memory) {
         Stored storage stored = _questions[id];
         return Answer(id, stored.asker, stored.status, stored.number, string(_texts[id]));
     }
@@ -152,6 +154,37 @@ contract AnswerRouter is IAnswerDelivery {
             AssayHash.domainOf(address(this)),
             keccak256(abi.encode(ANSWER_TYPE, outcome.id, outcome.status, outcome.number, textHash, outcome.provider))
         );
+    }
+
+    /// @dev A call gets at most 63/64 of the gas that is left (EIP-150), so a sender could starve it silently.
+    function _callBack(Stored storage stored, Answer memory answer) internal virtual returns (bool accepted) {
+        bytes memory message = Questions.report(answer);
+        (address receiver, uint256 limit) = (stored.receiver, stored.callbackGas);
+        _requireGas(limit);
+        accepted = Questions.send(receiver, limit, message);
+        if (!accepted) emit CallbackFailed(answer.id, receiver);
+    }
+
+    function _requireGas(uint256 limit) internal view {
+        uint256 want = limit + limit / 63 + RESERVE_GAS;
+        if (gasleft() < want) revert NotEnoughGas(gasleft(), want);
+    }
+
+    /// @dev The id covers the question, so signatures cannot answer another one after a reorganisation.
+    function _idOf(uint256 number) internal view virtual returns (bytes32) {
+        return keccak256(abi.encode(number, msg.sender, keccak256(msg.data)));
+    }
+
+    /// @dev Reverts for a question that this router refuses.
+    /// @return size the bytes that the model reads
+    /// @return passes how often each oracle reads them
+    function _check(Question calldata question) internal view virtual returns (uint256 size, uint256 passes) {
+        return (Questions.check(question), 1);
+    }
+
+    /// @dev The status whose rules an outcome must follow.
+    function _checkedAs(AnswerStatus status) internal pure virtual returns (AnswerStatus) {
+        return status;
     }
 
     function _setTerms(Terms memory terms_) private {
@@ -167,27 +200,14 @@ contract AnswerRouter is IAnswerDelivery {
         else oracleFeesOf[epoch] += share;
     }
 
-    /// @dev A call gets at most 63/64 of the gas that is left (EIP-150), so a sender could starve it silently. Nothing
-    /// that the receiver returns is copied.
-    function _callBack(Stored storage stored, Answer memory answer) private {
-        (address receiver, uint256 limit) = (stored.receiver, stored.callbackGas);
-        bytes memory message = Questions.report(answer);
-        uint256 want = limit + limit / 63 + RESERVE_GAS;
-        if (gasleft() < want) revert NotEnoughGas(gasleft(), want);
-        bool accepted;
-        assembly ("memory-safe") {
-            accepted := call(limit, receiver, 0, add(message, 32), mload(message), 0, 0)
-        }
-        if (!accepted) emit CallbackFailed(answer.id, receiver);
-    }
-
-    /// @dev With 32-bit terms and the limits of a question, the committee's fee stays below 2^46.
+    /// @dev With 32-bit terms and the limits of a question, the committee's fee stays below 2^47.
     function _fees(Question calldata question) private view returns (uint56 committeeFee, uint32 providerFee) {
-        uint256 size = Questions.check(question);
+        (uint256 size, uint256 passes) = _check(question);
         uint256 gas = DELIVERY_GAS + question.callbackGas;
         if (question.kind == AnswerKind.TEXT) gas += TEXT_BYTE_GAS * uint256(question.max);
         Terms memory current = _terms;
-        return (uint56(current.oracleFee + size * current.byteFee + gas * current.gasFee / 1e6), current.providerFee);
+        uint256 reading = passes * (current.oracleFee + size * current.byteFee);
+        return (uint56(reading + gas * current.gasFee / 1e6), current.providerFee);
     }
 
     function _open(bytes32 id) private view returns (Stored storage stored) {
@@ -196,12 +216,7 @@ contract AnswerRouter is IAnswerDelivery {
     }
 
     function _fits(Outcome calldata outcome, Stored storage stored) private view returns (bool) {
-        if (stored.kind == AnswerKind.TEXT) {
-            bool isShort = int256(outcome.text.length) <= stored.max;
-            return outcome.status == AnswerStatus.STEERABLE && outcome.number == 0 && isShort;
-        }
-        if (outcome.text.length > 0) return false;
-        if (outcome.status == AnswerStatus.UNDECIDED) return outcome.number == 0;
-        return outcome.status == AnswerStatus.DECIDED && outcome.number >= stored.min && outcome.number <= stored.max;
+        Questions.Bounds memory bounds = Questions.Bounds(stored.kind, stored.min, stored.max);
+        return Questions.allows(bounds, _checkedAs(outcome.status), outcome.number, outcome.text.length);
     }
 }

@@ -18,6 +18,9 @@ interface IJobEscrow {
 /// answer the job expires, which refunds the client too.
 ///
 /// The provider writes part of the prompt, and can try to mislead the model. Use this for small amounts only.
+///
+/// Deploy it with AnswerRouterV2. With the first router, a client can make the callback fail for good, by delivering the
+/// answer while the escrow's reentrancy lock is held.
 contract ModelEvaluator is AnswerReceiver {
     /// @notice Only the evaluator's client may call this function.
     error NotClient(address got, address want);

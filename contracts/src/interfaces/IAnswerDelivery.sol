@@ -8,10 +8,11 @@ import {AnswerStatus, IAnswerRouter} from "../answer/kit/IAnswerRouter.sol";
 /// without a proposal, and a fault in it cannot reach other funds.
 ///
 /// Constructor: `AnswerRouter(address token, address committee, address oracleStake, address governor, Terms terms)`.
+/// AnswerRouterV2 has the same one.
 interface IAnswerDelivery is IAnswerRouter {
     /// @notice Amounts are in token base units. A change applies to later questions.
     struct Terms {
-        /// @dev For the oracles' re-runs: once, and for each byte of the prompt and the choices.
+        /// @dev For each of an oracle's passes over a question: once, and for each byte of the prompt and the choices.
         uint32 oracleFee;
         uint32 byteFee;
         /// @dev For each million gas that delivering may take, including the callback.
@@ -38,10 +39,6 @@ interface IAnswerDelivery is IAnswerRouter {
     error ZeroAddress();
     /// @notice A question's timeout must be from a minute to a day.
     error WrongAnswerTimeout(uint32 got);
-    /// @notice The question's deadline has passed, so it can only be refunded.
-    error QuestionExpired(bytes32 id, uint40 deadline);
-    /// @notice The answer does not have the type or the bounds that the question asked for.
-    error AnswerOutOfBounds(bytes32 id);
     /// @notice The transaction has too little gas left to give the callback its whole limit.
     error NotEnoughGas(uint256 got, uint256 want);
     /// @notice The oracles of this epoch have no fees to share.

@@ -2,6 +2,7 @@
 pragma solidity 0.8.39;
 
 import {AnswerStatus, Question} from "../../src/answer/kit/IAnswerRouter.sol";
+import {IAnswerRouterV2} from "../../src/answer/kit/IAnswerRouterV2.sol";
 import {IAnswerDelivery} from "../../src/interfaces/IAnswerDelivery.sol";
 import {AnswerWorld} from "../AnswerWorld.sol";
 import {World} from "../World.sol";
@@ -11,7 +12,8 @@ import {Coalition} from "./Coalition.sol";
 /// @dev The oracles sign any answer to the coalition's own questions, and none to the honest consumer's. The coalition
 /// also has a receiver, which repeats its calls from inside a callback.
 contract AnswerProfitTest is AnswerWorld, Coalition {
-    bytes32[] private _own;
+    bytes32[] internal _own;
+    bytes32[] internal _withCallback;
     bytes32[] private _all;
     bytes private _lastDelivery;
     uint256 private _accepted;
@@ -41,6 +43,7 @@ contract AnswerProfitTest is AnswerWorld, Coalition {
         (int256 coalition, int256 victim) = (_coalitionFunds(), _fundsOf(consumer.addr));
         _playMoves(seed);
         _refundAll();
+        _checkCallbacks();
         assertFalse(_coalitionFunds() > coalition, string.concat("the coalition gains in game ", vm.toString(seed)));
         assertEq(_fundsOf(consumer.addr), victim, string.concat("the consumer loses in game ", vm.toString(seed)));
         assertGe(dollar.balanceOf(address(router)), router.oracleFeesOf(1), "the oracles' fees are not covered");
@@ -49,12 +52,12 @@ contract AnswerProfitTest is AnswerWorld, Coalition {
         vm.deleteStateSnapshot(start);
     }
 
-    function onReport(bytes calldata, bytes calldata) external {
+    function onReport(bytes calldata, bytes calldata) public virtual {
         _send(stranger.addr, address(router), _lastDelivery);
         _send(stranger.addr, address(router), abi.encodeCall(router.refund, (_own[_recent(_own.length)])));
     }
 
-    function _act() internal override {
+    function _act() internal virtual override {
         uint256 kind = _random(16);
         if (kind < 4 || _own.length == 0) return _askOwn();
         bytes32 any = _all[_recent(_all.length)];
@@ -70,6 +73,9 @@ contract AnswerProfitTest is AnswerWorld, Coalition {
         if (accepted) ++_accepted;
     }
 
+    /// @dev Runs when every question has ended.
+    function _checkCallbacks() internal virtual {}
+
     function _askOwn() private {
         Question memory question = _yesOrNo();
         if (_random(2) == 0) (question.receiver, question.callbackGas) = (address(this), uint32(1 + _upTo(1_999_999)));
@@ -77,6 +83,7 @@ contract AnswerProfitTest is AnswerWorld, Coalition {
         vm.prank(stranger.addr);
         _own.push(router.ask(question));
         _all.push(_own[_own.length - 1]);
+        if (question.receiver != address(0)) _withCallback.push(_own[_own.length - 1]);
     }
 
     /// @dev Sometimes the signatures for an own question are sent for another.
@@ -94,5 +101,44 @@ contract AnswerProfitTest is AnswerWorld, Coalition {
         for (uint256 i = 0; i < _all.length; ++i) {
             if (router.answerOf(_all[i]).status == AnswerStatus.OPEN) router.refund(_all[i]);
         }
+    }
+}
+
+/// @title The same search on the second router, where the coalition also makes callbacks fail, and repeats them
+contract AnswerProfitV2Test is AnswerProfitTest {
+    mapping(bytes32 id => uint256) private _successes;
+    bool private _locked;
+
+    function onReport(bytes calldata metadata, bytes calldata report) public override {
+        assert(!_locked);
+        bytes32 id = bytes32(metadata[:32]);
+        ++_successes[id];
+        // If the router allowed this, the callback would count twice.
+        try IAnswerRouterV2(address(router)).repeatCallback(id) {} catch {}
+        super.onReport(metadata, report);
+    }
+
+    function _act() internal override {
+        uint256 kind = _random(6);
+        if (kind > 1 || _withCallback.length == 0) return super._act();
+        if (kind == 0) _locked = !_locked;
+        bytes32 id = _withCallback[_recent(_withCallback.length)];
+        _try(_members()[_random(5)], address(router), abi.encodeCall(IAnswerRouterV2.repeatCallback, (id)));
+    }
+
+    /// @dev Whatever the coalition did, each callback can still succeed, and does so exactly once.
+    function _checkCallbacks() internal override {
+        _locked = false;
+        IAnswerRouterV2 second = IAnswerRouterV2(address(router));
+        for (uint256 i = 0; i < _withCallback.length; ++i) {
+            if (second.isCallbackDue(_withCallback[i])) second.repeatCallback(_withCallback[i]);
+        }
+        for (uint256 i = 0; i < _withCallback.length; ++i) {
+            assertEq(_successes[_withCallback[i]], 1, "a callback did not succeed exactly once");
+        }
+    }
+
+    function _artifact() internal pure override returns (string memory) {
+        return "AnswerRouterV2.sol:AnswerRouterV2";
     }
 }

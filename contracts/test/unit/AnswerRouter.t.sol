@@ -76,7 +76,7 @@ contract AnswerRouterTest is AnswerWorld {
         vm.expectPartialRevert(IAnswerRouter.QuestionNotExpired.selector);
         router.refund(id);
         skip(1);
-        _expectRefusal(_decided(id, 1), IAnswerDelivery.QuestionExpired.selector);
+        _expectRefusal(_decided(id, 1), IAnswerRouter.QuestionExpired.selector);
         router.refund(id);
         assertEq(dollar.balanceOf(consumer.addr), before);
         assertEq(_status(id), uint256(AnswerStatus.REFUNDED));
@@ -103,7 +103,7 @@ contract AnswerRouterTest is AnswerWorld {
         bytes32 choice = _ask(_yesOrNo());
         bytes32 integer = _ask(Questions.integer(MODEL, "How cold?", -5, 5));
         bytes32 text = _ask(Questions.text(MODEL, "Say hello.", 5));
-        bytes4 refusal = IAnswerDelivery.AnswerOutOfBounds.selector;
+        bytes4 refusal = IAnswerRouter.AnswerOutOfBounds.selector;
         _expectRefusal(_decided(choice, 2), refusal);
         _expectRefusal(_decided(integer, -6), refusal);
         _expectRefusal(_decided(text, 0), refusal);
@@ -111,6 +111,7 @@ contract AnswerRouterTest is AnswerWorld {
         _expectRefusal(IAnswerDelivery.Outcome(choice, AnswerStatus.REFUNDED, 0, "", address(0)), refusal);
         _expectRefusal(IAnswerDelivery.Outcome(choice, AnswerStatus.DECIDED, 0, "no", address(0)), refusal);
         _expectRefusal(IAnswerDelivery.Outcome(text, AnswerStatus.STEERABLE, 0, "Hello!", address(0)), refusal);
+        _expectRefusal(IAnswerDelivery.Outcome(text, AnswerStatus.CUT, 0, "Hello", address(0)), refusal);
         _deliver(_decided(integer, -5));
         _deliver(IAnswerDelivery.Outcome(text, AnswerStatus.STEERABLE, 0, "Hello", address(0)));
         assertEq(router.answerOf(integer).number, -5);

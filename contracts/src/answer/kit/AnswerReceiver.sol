@@ -3,6 +3,7 @@
 pragma solidity ^0.8.20;
 
 import {Answer, IAnswerRouter, Question} from "./IAnswerRouter.sol";
+import {IAnswerRouterV2} from "./IAnswerRouterV2.sol";
 import {IReceiver} from "./IReceiver.sol";
 
 /// @dev The part of ERC-20 that an asker and the mock need, so that these files import nothing else.
@@ -20,6 +21,8 @@ abstract contract AnswerReceiver is IReceiver {
     error ForeignQuestion(address asker);
     /// @notice The token refused to approve or to transfer a fee.
     error FeeRefused();
+    /// @notice This question needs the address that the address book calls AnswerRouterV2.
+    error NeedsSecondRouter(address got);
 
     bytes4 private constant ERC165_ID = 0x01ffc9a7;
 
@@ -43,11 +46,29 @@ abstract contract AnswerReceiver is IReceiver {
     /// @dev Pays from this contract's balance of the router's token.
     /// @param callbackGas what `onReport` may use, with `_onAnswer`
     function _ask(Question memory question, uint32 callbackGas) internal returns (bytes32 id) {
-        (question.receiver, question.callbackGas) = (address(this), callbackGas);
-        if (!IFeeToken(router.token()).approve(address(router), router.feeOf(question))) revert FeeRefused();
+        _approveQuestion(question, callbackGas);
         return router.ask(question);
     }
 
-    /// @dev Called at most once for each question. Check `answer.status` before you use the value.
+    /// @dev As `_ask`, but the answer is sure not to depend on the order of the choices, because this reverts with the
+    /// first router.
+    /// @param minLead see `IAnswerRouterV2.askWithLead`; 0 for none
+    function _askWithLead(Question memory question, uint32 callbackGas, uint16 minLead) internal returns (bytes32 id) {
+        IAnswerRouterV2 second = IAnswerRouterV2(address(router));
+        try second.isCallbackDue(0) returns (bool) {
+            _approveQuestion(question, callbackGas);
+            return second.askWithLead(question, minLead);
+        } catch {
+            revert NeedsSecondRouter(address(router));
+        }
+    }
+
+    /// @dev Succeeds at most once for each question. Check `answer.status` before you use the value: the second router
+    /// also reports a refund here. A repeated callback can come long after those of later questions.
     function _onAnswer(Answer memory answer) internal virtual;
+
+    function _approveQuestion(Question memory question, uint32 callbackGas) private {
+        (question.receiver, question.callbackGas) = (address(this), callbackGas);
+        if (!IFeeToken(router.token()).approve(address(router), router.feeOf(question))) revert FeeRefused();
+    }
 }

@@ -17,7 +17,9 @@ enum AnswerStatus {
     UNDECIDED,
     /// @dev A text. Wherever two tokens were nearly tied, its provider could choose between them.
     STEERABLE,
-    REFUNDED
+    REFUNDED,
+    /// @dev A text as STEERABLE, which the question's limit ended before the model did. Only from the second router.
+    CUT
 }
 
 struct Question {
@@ -45,7 +47,7 @@ struct Answer {
     AnswerStatus status;
     /// @dev If DECIDED: the integer, or the index of the choice.
     int256 number;
-    /// @dev If STEERABLE: the text.
+    /// @dev If STEERABLE or CUT: the text.
     string text;
 }
 
@@ -65,6 +67,10 @@ interface IAnswerRouter {
     error QuestionNotOpen(bytes32 id, AnswerStatus status);
     /// @notice The question can be answered until `deadline`, and refunded only after it.
     error QuestionNotExpired(bytes32 id, uint40 deadline);
+    /// @notice The question's deadline has passed, so it can only be refunded.
+    error QuestionExpired(bytes32 id, uint40 deadline);
+    /// @notice The answer does not have the type or the bounds that the question asked for.
+    error AnswerOutOfBounds(bytes32 id);
 
     event Asked(
         bytes32 indexed id, address indexed asker, uint40 deadline, uint256 fee, uint256 providerFee, Question question

@@ -6,13 +6,14 @@ import {AnswerReceiver, IFeeToken} from "./AnswerReceiver.sol";
 import {Answer, AnswerStatus, IAnswerRouter, Question} from "./IAnswerRouter.sol";
 import {Questions} from "./Questions.sol";
 
-/// @title A router for tests, which lets anyone give any answer
-/// @notice It checks questions, takes a fee and limits the callback's gas as the real router does.
+/// @title A router for tests, which lets anyone give any answer that oracles could
+/// @notice It checks questions and answers, takes a fee and limits the callback's gas as the first router does.
 contract MockAnswerRouter is IAnswerRouter {
     struct Pending {
         address receiver;
         uint32 callbackGas;
         uint40 deadline;
+        Questions.Bounds bounds;
     }
 
     uint40 private constant TIMEOUT_S = 600;
@@ -22,8 +23,8 @@ contract MockAnswerRouter is IAnswerRouter {
 
     /// @notice The id of the latest question.
     bytes32 public lastId;
-    mapping(bytes32 id => Pending) private _pending;
-    mapping(bytes32 id => Answer) private _answers;
+    mapping(bytes32 id => Pending) internal _pending;
+    mapping(bytes32 id => Answer) internal _answers;
 
     /// @param token_ any ERC-20
     constructor(address token_, uint256 fee_) {
@@ -31,12 +32,13 @@ contract MockAnswerRouter is IAnswerRouter {
         fee = fee_;
     }
 
-    function ask(Question calldata question) external returns (bytes32 id) {
-        Questions.check(question);
+    function ask(Question calldata question) public returns (bytes32 id) {
+        _check(question);
         id = keccak256(abi.encode(lastId));
         lastId = id;
         uint40 deadline = uint40(block.timestamp) + TIMEOUT_S;
-        _pending[id] = Pending(question.receiver, question.callbackGas, deadline);
+        Questions.Bounds memory bounds = Questions.Bounds(question.kind, question.min, Questions.greatest(question));
+        _pending[id] = Pending(question.receiver, question.callbackGas, deadline, bounds);
         _answers[id] = Answer(id, msg.sender, AnswerStatus.OPEN, 0, "");
         emit Asked(id, msg.sender, deadline, fee, 0, question);
         if (!IFeeToken(token).transferFrom(msg.sender, address(this), fee)) revert AnswerReceiver.FeeRefused();
@@ -48,16 +50,17 @@ contract MockAnswerRouter is IAnswerRouter {
         returns (bool accepted)
     {
         Answer storage stored = _open(id);
+        Pending storage pending = _pending[id];
+        if (block.timestamp > pending.deadline) revert QuestionExpired(id, pending.deadline);
+        if (!Questions.allows(pending.bounds, _checkedAs(status), number, bytes(text).length)) {
+            revert AnswerOutOfBounds(id);
+        }
         (stored.status, stored.number, stored.text) = (status, number, text);
         emit Answered(id, status, number, text, address(0));
-        Pending memory pending = _pending[id];
-        if (pending.receiver == address(0)) return true;
-        // solhint-disable-next-line avoid-low-level-calls
-        (accepted,) = pending.receiver.call{gas: pending.callbackGas}(Questions.report(stored));
-        if (!accepted) emit CallbackFailed(id, pending.receiver);
+        return _callBack(id);
     }
 
-    function refund(bytes32 id) external {
+    function refund(bytes32 id) public virtual {
         Answer storage stored = _open(id);
         if (block.timestamp <= _pending[id].deadline) revert QuestionNotExpired(id, _pending[id].deadline);
         stored.status = AnswerStatus.REFUNDED;
@@ -66,12 +69,28 @@ contract MockAnswerRouter is IAnswerRouter {
     }
 
     function feeOf(Question calldata question) external view returns (uint256) {
-        Questions.check(question);
+        _check(question);
         return fee;
     }
 
     function answerOf(bytes32 id) external view returns (Answer memory) {
         return _answers[id];
+    }
+
+    function _callBack(bytes32 id) internal virtual returns (bool accepted) {
+        Pending storage pending = _pending[id];
+        if (pending.receiver == address(0)) return true;
+        accepted = Questions.send(pending.receiver, pending.callbackGas, Questions.report(_answers[id]));
+        if (!accepted) emit CallbackFailed(id, pending.receiver);
+    }
+
+    function _check(Question calldata question) internal view virtual {
+        Questions.check(question);
+    }
+
+    /// @dev The status whose rules an answer must follow.
+    function _checkedAs(AnswerStatus status) internal pure virtual returns (AnswerStatus) {
+        return status;
     }
 
     function _open(bytes32 id) private view returns (Answer storage stored) {

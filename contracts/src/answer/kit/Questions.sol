@@ -2,17 +2,28 @@
 // solhint-disable-next-line compiler-version
 pragma solidity ^0.8.20;
 
-import {Answer, AnswerKind, IAnswerRouter, Question} from "./IAnswerRouter.sol";
+import {Answer, AnswerKind, AnswerStatus, IAnswerRouter, Question} from "./IAnswerRouter.sol";
+import {IAnswerRouterV2} from "./IAnswerRouterV2.sol";
 import {IReceiver} from "./IReceiver.sol";
 
-/// @title Builds questions, and holds the rules that the router and its mock share
+/// @title Builds questions, and holds the rules that the routers and their mocks share
 library Questions {
+    /// @dev What a question allows as its answer.
+    struct Bounds {
+        AnswerKind kind;
+        int256 min;
+        /// @dev The greatest integer, the last choice's index, or the most bytes of a text.
+        int256 max;
+    }
+
     uint256 internal constant PROMPT_BYTES_MAX = 4_096;
     uint256 internal constant CHOICES_MAX = 16;
     uint256 internal constant CHOICE_BYTES_MAX = 64;
     int256 internal constant INTEGER_MAX = 999_999_999_999_999;
     int256 internal constant TEXT_BYTES_MAX = 256;
     uint256 internal constant CALLBACK_GAS_MAX = 2_000_000;
+    /// @dev In thousandths of a logit.
+    uint256 internal constant LEAD_MAX = 10_000;
 
     function choice(bytes32 model, string memory prompt, string[] memory choices)
         internal
@@ -50,6 +61,54 @@ library Questions {
             revert IAnswerRouter.WrongCallback(question.receiver, question.callbackGas, CALLBACK_GAS_MAX);
         }
         return size + _checkChoices(question);
+    }
+
+    /// @notice The second router's further rule for choices.
+    function checkDistinct(Question calldata question) internal pure {
+        bytes32[] memory hashes = new bytes32[](question.choices.length);
+        for (uint256 i = 0; i < hashes.length; ++i) {
+            hashes[i] = keccak256(bytes(question.choices[i]));
+            for (uint256 earlier = 0; earlier < i; ++earlier) {
+                if (hashes[earlier] == hashes[i]) revert IAnswerRouterV2.DuplicateChoice(earlier, i);
+            }
+        }
+    }
+
+    function checkLead(Question calldata question, uint16 minLead) internal pure {
+        uint256 max = question.kind == AnswerKind.TEXT ? 0 : LEAD_MAX;
+        if (minLead > max) revert IAnswerRouterV2.WrongLead(minLead, max);
+    }
+
+    /// @return the number of orders in which oracles read the choices for the second router
+    function orders(Question calldata question) internal pure returns (uint256) {
+        if (question.kind != AnswerKind.CHOICE) return 1;
+        return question.choices.length == 2 ? 2 : 3;
+    }
+
+    /// @return the `max` of the question's `Bounds`
+    function greatest(Question calldata question) internal pure returns (int256) {
+        return question.kind == AnswerKind.CHOICE ? int256(question.choices.length) - 1 : question.max;
+    }
+
+    /// @return whether an answer has the type and the bounds that its question asked for
+    function allows(Bounds memory bounds, AnswerStatus status, int256 number, uint256 textBytes)
+        internal
+        pure
+        returns (bool)
+    {
+        if (bounds.kind == AnswerKind.TEXT) {
+            return status == AnswerStatus.STEERABLE && number == 0 && int256(textBytes) <= bounds.max;
+        }
+        if (textBytes > 0) return false;
+        if (status == AnswerStatus.UNDECIDED) return number == 0;
+        return status == AnswerStatus.DECIDED && number >= bounds.min && number <= bounds.max;
+    }
+
+    /// @dev Copies nothing that the receiver returns, so a long revert reason cannot use up the sender's gas.
+    function send(address receiver, uint256 gasLimit, bytes memory message) internal returns (bool accepted) {
+        assembly ("memory-safe") {
+            accepted := call(gasLimit, receiver, 0, add(message, 32), mload(message), 0, 0)
+        }
     }
 
     /// @return the call that a receiver gets
