@@ -3,8 +3,9 @@ package network.assay.coordinator.app;
 import io.grpc.BindableService;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.answers.internal.OpenQuestions;
 import network.assay.contracts.client.assay.AssayContracts;
@@ -121,11 +122,11 @@ class InferenceConfiguration {
   @Bean
   PeriodicTask questionTask(
       PeriodicTasks tasks, Lease leader, AssayContracts contracts, InferenceModule inference) {
-    Optional<OpenQuestions> open =
-        AnswerCalls.of(contracts).map(router -> new OpenQuestions(contracts.rpc(), router));
+    Supplier<List<AnswerCalls.Asked>> open =
+        OpenQuestions.of(contracts.rpc(), AnswerCalls.all(contracts));
     return tasks.background(
         "questions",
         Duration.ofSeconds(1),
-        leader.whileHeld(() -> open.map(OpenQuestions::get).ifPresent(inference.answers()::sweep)));
+        leader.whileHeld(() -> inference.answers().sweep(open.get())));
   }
 }

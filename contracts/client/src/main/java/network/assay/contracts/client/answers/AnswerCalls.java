@@ -3,9 +3,14 @@ package network.assay.contracts.client.answers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import network.assay.contracts.bindings.abi.AnswerRouterAbi;
+import network.assay.contracts.bindings.abi.AnswerRouterV2Abi;
 import network.assay.contracts.bindings.abi.Structs;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.ContractReader;
@@ -17,17 +22,22 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.answers.AnswerRule;
 import network.assay.contracts.protocol.answers.ModelAnswer;
 import network.assay.contracts.protocol.answers.ModelQuestion;
 
-/** Calls to the AnswerRouter. */
+/** Calls to one of the two routers for questions. */
 public final class AnswerCalls {
-  /** The contract's name in the address book. */
+  /** The first router's name in the address book. */
   public static final String CONTRACT = "AnswerRouter";
+
+  /** The second router's name. It has all functions and events of the first. */
+  public static final String SECOND_CONTRACT = "AnswerRouterV2";
 
   private final RpcEndpoints rpc;
   private final ContractReader reader;
   private final Address router;
+  private final boolean isSecond;
 
   /**
    * A question as its event states it.
@@ -41,37 +51,96 @@ public final class AnswerCalls {
       long deadlineS,
       BigInteger fee,
       BigInteger providerFee,
-      long block) {
-    /** Empty for any other log. */
+      long block,
+      long callbackGas) {
+    /** A question without a callback. */
+    public Asked(
+        Bytes32 id,
+        Address asker,
+        ModelQuestion question,
+        long deadlineS,
+        BigInteger fee,
+        BigInteger providerFee,
+        long block) {
+      this(id, asker, question, deadlineS, fee, providerFee, block, 0);
+    }
+
+    /**
+     * Reads a log of the first router, and is empty for any other event. {@link
+     * AnswerCalls#questionsIn} reads the logs of either router.
+     */
     public static Optional<Asked> of(ChainLog log) {
       return log.decode(AnswerRouterAbi.Asked.TYPE)
-          .map(event ->
-              new Asked(
-                  event.id(),
-                  event.asker(),
-                  read(event.question()),
-                  event.deadline(),
-                  event.fee(),
-                  event.providerFee(),
-                  log.blockNumber()));
+          .map(event -> of(event, AnswerRule.FIRST_ROUTER, log));
+    }
+
+    private static Asked of(AnswerRouterAbi.Asked event, AnswerRule rule, ChainLog log) {
+      return new Asked(
+          event.id(),
+          event.asker(),
+          read(event.question()).under(rule),
+          event.deadline(),
+          event.fee(),
+          event.providerFee(),
+          log.blockNumber(),
+          event.question().callbackGas());
     }
   }
 
   /** An answer that is on chain. */
   public record Delivered(ModelAnswer answer, String transaction) {}
 
-  private AnswerCalls(RpcEndpoints rpc, Address router) {
+  private AnswerCalls(RpcEndpoints rpc, Address router, boolean isSecond) {
     this.rpc = rpc;
     this.reader = new ContractReader(rpc);
     this.router = router;
+    this.isSecond = isSecond;
   }
 
-  /** Empty for a network that has not been upgraded to have the contract. */
+  /** The first router. Empty for a network that has not been upgraded to have it. */
   public static Optional<AnswerCalls> of(AssayContracts contracts) {
     return contracts
         .deployment()
         .find(CONTRACT)
-        .map(router -> new AnswerCalls(contracts.rpc(), router));
+        .map(router -> new AnswerCalls(contracts.rpc(), router, false));
+  }
+
+  /** The second router. Empty for a network that has not been upgraded to have it. */
+  public static Optional<AnswerCalls> second(AssayContracts contracts) {
+    return contracts
+        .deployment()
+        .find(SECOND_CONTRACT)
+        .map(router -> new AnswerCalls(contracts.rpc(), router, true));
+  }
+
+  /** The routers that the network has, oldest first. */
+  public static List<AnswerCalls> all(AssayContracts contracts) {
+    return Stream.concat(of(contracts).stream(), second(contracts).stream()).toList();
+  }
+
+  public boolean isSecond() {
+    return isSecond;
+  }
+
+  /**
+   * The questions that these logs of this router ask, in their order.
+   *
+   * @param logs must hold whole transactions, because a minimum lead has an event of its own
+   */
+  public List<Asked> questionsIn(List<ChainLog> logs) {
+    Map<Bytes32, Integer> leads = new HashMap<>();
+    for (ChainLog log : logs) {
+      log.decode(AnswerRouterV2Abi.LeadDemanded.TYPE)
+          .ifPresent(event -> leads.put(event.id(), event.minLead()));
+    }
+    List<Asked> questions = new ArrayList<>();
+    for (ChainLog log : logs) {
+      log.decode(AnswerRouterAbi.Asked.TYPE)
+          .map(event ->
+              Asked.of(event, new AnswerRule(isSecond, leads.getOrDefault(event.id(), 0)), log))
+          .ifPresent(questions::add);
+    }
+    return questions;
   }
 
   public Address address() {
@@ -127,9 +196,27 @@ public final class AnswerCalls {
     return reader.read(router, AnswerRouterAbi.oracleFeesOf(epoch));
   }
 
+  /** Whether the callback has failed and can be repeated. The first router repeats none. */
+  public boolean isCallbackDue(Bytes32 question) {
+    return isSecond && reader.read(router, AnswerRouterV2Abi.isCallbackDue(question));
+  }
+
   /** Asks without a callback. The sender must have approved the fee. */
   public TxIntent ask(String id, ModelQuestion question) {
-    return TxIntent.call(id, router, AnswerRouterAbi.ask(write(question)).data());
+    AnswerRule rule = question.rule();
+    if (rule.isSecondRouter() != isSecond) {
+      throw new IllegalArgumentException("The question's rule is that of the other router.");
+    }
+    String data =
+        isSecond
+            ? AnswerRouterV2Abi.askWithLead(write(question), rule.minLead()).data()
+            : AnswerRouterAbi.ask(write(question)).data();
+    return TxIntent.call(id, router, data);
+  }
+
+  /** Reverts unless {@link #isCallbackDue}, and the receiver accepts the callback now. */
+  public TxIntent repeatCallback(String id, Bytes32 question) {
+    return TxIntent.call(id, router, AnswerRouterV2Abi.repeatCallback(question).data());
   }
 
   public TxIntent deliver(String id, ModelAnswer answer, QuorumSignatures quorum) {

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import network.assay.contracts.bindings.AccessManager;
 import network.assay.contracts.bindings.AnswerRouter;
+import network.assay.contracts.bindings.AnswerRouterV2;
 import network.assay.contracts.bindings.CallbackRouter;
 import network.assay.contracts.bindings.DepositAddress;
 import network.assay.contracts.bindings.DepositFactory;
@@ -93,6 +94,7 @@ public final class Bytecode {
     all.put("SponsorPool", SponsorPool.BINARY);
     all.put("SponsorDistributor", SponsorDistributor.BINARY);
     all.put("AnswerRouter", AnswerRouter.BINARY);
+    all.put("AnswerRouterV2", AnswerRouterV2.BINARY);
     return all;
   }
 }

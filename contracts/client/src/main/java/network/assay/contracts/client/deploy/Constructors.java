@@ -362,7 +362,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("guardian"));
   }
 
-  /** Governance can change these first terms. */
+  /** For both routers. Governance can change these first terms. */
   String answerRouter() {
     Arguments changeable = a.withoutViews();
     return AnswerRouterAbi.constructor(

@@ -52,6 +52,7 @@ public final class DeploymentSteps {
     addServices();
     addTelemetry();
     add("AnswerRouter", Constructors::answerRouter);
+    add("AnswerRouterV2", Constructors::answerRouter);
   }
 
   /** The steps of this plan when this account carries it out. */

@@ -24,7 +24,7 @@ public record ModelAnswer(Bytes32 id, Status status, long number, String text, A
 
   private static final BigInteger WORD = BigInteger.TWO.pow(256);
 
-  /** The state of a question. Oracles sign only DECIDED, UNDECIDED and STEERABLE. */
+  /** The state of a question. Oracles sign only DECIDED, UNDECIDED, STEERABLE and CUT. */
   public enum Status {
     NONE(0),
     OPEN(1),
@@ -34,7 +34,9 @@ public record ModelAnswer(Bytes32 id, Status status, long number, String text, A
     UNDECIDED(3),
     /** A text. Wherever two tokens were nearly tied, its provider could choose between them. */
     STEERABLE(4),
-    REFUNDED(5);
+    REFUNDED(5),
+    /** A text that its question's limit ended before the model did. Only from the second router. */
+    CUT(6);
 
     private final int code;
 

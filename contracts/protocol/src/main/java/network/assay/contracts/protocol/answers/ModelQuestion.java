@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
@@ -16,7 +17,13 @@ import network.assay.contracts.protocol.ProtocolException;
  * @param max the greatest integer, or the most bytes of a text
  */
 public record ModelQuestion(
-    Bytes32 model, String prompt, Kind kind, List<String> choices, long min, long max) {
+    Bytes32 model,
+    String prompt,
+    Kind kind,
+    List<String> choices,
+    long min,
+    long max,
+    AnswerRule rule) {
   public static final int PROMPT_BYTES_MAX = 4_096;
   public static final int CHOICES_MAX = 16;
   public static final int CHOICE_BYTES_MAX = 64;
@@ -52,6 +59,16 @@ public record ModelQuestion(
     choices = List.copyOf(choices);
   }
 
+  /** A question to the first router. */
+  public ModelQuestion(
+      Bytes32 model, String prompt, Kind kind, List<String> choices, long min, long max) {
+    this(model, prompt, kind, choices, min, max, AnswerRule.FIRST_ROUTER);
+  }
+
+  public ModelQuestion under(AnswerRule other) {
+    return new ModelQuestion(model, prompt, kind, choices, min, max, other);
+  }
+
   public static ModelQuestion choice(Bytes32 model, String prompt, List<String> choices) {
     return new ModelQuestion(model, prompt, Kind.CHOICE, choices, 0, 0);
   }
@@ -71,6 +88,23 @@ public record ModelQuestion(
           "A question has 1 to %d bytes, but this one has %d."
               .formatted(PROMPT_BYTES_MAX, prompt.getBytes(UTF_8).length));
     }
+    return problemOfKind().or(this::problemOfRule);
+  }
+
+  private Optional<String> problemOfRule() {
+    if (rule.isSecondRouter() && Set.copyOf(choices).size() < choices.size()) {
+      return Optional.of("Two choices are equal.");
+    }
+    if (kind == Kind.TEXT) {
+      return unless(rule.minLead() == 0, "A text has no minimum lead.");
+    }
+    return unless(
+        rule.minLead() >= 0 && rule.minLead() <= AnswerRule.LEAD_MAX,
+        "A minimum lead is 0 to %d logits."
+            .formatted(AnswerRule.LEAD_MAX / AnswerRule.LEAD_PER_LOGIT));
+  }
+
+  private Optional<String> problemOfKind() {
     return switch (kind) {
       case CHOICE ->
           unless(

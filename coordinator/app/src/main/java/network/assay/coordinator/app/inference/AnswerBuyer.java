@@ -3,6 +3,7 @@ package network.assay.coordinator.app.inference;
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,9 @@ import network.assay.contracts.protocol.inference.InferenceOffer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.wire.AnswerProposal;
 import network.assay.contracts.wire.AnswerVerdict;
+import network.assay.oracle.inference.answers.AnswerRefusals;
 import network.assay.oracle.inference.answers.QuestionFormat;
+import network.assay.oracle.inference.answers.QuestionOrder;
 import network.assay.oracle.inference.catalog.ListedModel;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
@@ -26,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Buys the answers to the AnswerRouter's questions, and proposes them to the oracles. The router
- * pays this coordinator for the one that is delivered. Thread-safe.
+ * Buys the answers to the routers' questions, and proposes them to the oracles. The router pays
+ * this coordinator for the one that is delivered. Thread-safe.
  */
 public final class AnswerBuyer {
   private static final Logger LOG = LoggerFactory.getLogger(AnswerBuyer.class);
@@ -48,6 +51,8 @@ public final class AnswerBuyer {
   private final OracleAuditClient oracles;
   private final Probes probes;
   private final Executor executor;
+  private final InstantSource clock = InstantSource.system();
+  private final QuestionOrder order = new QuestionOrder(clock);
   private final Semaphore places = new Semaphore(CONCURRENT_MAX);
   private final Set<Bytes32> started = ConcurrentHashMap.newKeySet();
 
@@ -64,11 +69,20 @@ public final class AnswerBuyer {
     this.executor = executor;
   }
 
-  /** Starts on each of the open questions that is new. Does not wait. */
+  /**
+   * Starts on the open questions that are new, in the oracles' order. After the providers' time the
+   * oracles answer themselves, and would not pay for a purchase. Does not wait.
+   */
   public void sweep(List<AnswerCalls.Asked> open) {
     started.retainAll(open.stream().map(AnswerCalls.Asked::id).collect(Collectors.toSet()));
-    for (AnswerCalls.Asked asked : open) {
-      if (!started.contains(asked.id()) && places.tryAcquire()) {
+    if (open.isEmpty()) {
+      return;
+    }
+    for (QuestionOrder.Ranked question : order.rank(open, module.offers().nowS())) {
+      AnswerCalls.Asked asked = question.asked();
+      if (question.awaitsProvider(clock.instant())
+          && !started.contains(asked.id())
+          && places.tryAcquire()) {
         started.add(asked.id());
         executor.execute(() -> tryAnswer(asked));
       }
@@ -107,7 +121,7 @@ public final class AnswerBuyer {
     return started.contains(asked.id()) && module.offers().nowS() < asked.deadlineS();
   }
 
-  /** False if the device fails, or the oracles refuse its answer. */
+  /** False if the device fails, or the oracles find a fault in its answer. */
   private boolean isAccepted(AnswerCalls.Asked asked, InferenceOffer offer, Candidates candidates) {
     InferenceRules rules =
         candidates
@@ -141,7 +155,7 @@ public final class AnswerBuyer {
     }
   }
 
-  /** Waits for the oracles' verdicts, and returns a reason if f+1 of them refuse the answer. */
+  /** Waits for the oracles' verdicts, and returns a reason if f+1 of them blame the device. */
   private Optional<String> propose(AnswerCalls.Asked asked, OwnRequests.Bought bought) {
     AnswerProposal proposal =
         AnswerProposal.newBuilder()
@@ -155,19 +169,32 @@ public final class AnswerBuyer {
                 module.sessions().get(bought.receipt().request().message().session()).epoch());
     for (int poll = 0; poll < POLLS_MAX && isOpen(asked); poll++) {
       Collection<AnswerVerdict> verdicts = oracles.propose(proposal).values();
-      List<String> refusals =
-          verdicts.stream()
-              .map(AnswerVerdict::getRefusal)
-              .filter(reason -> reason.matches("[A-Z_]{1,64}"))
-              .toList();
-      if (refusals.size() > committee.f()) {
-        return Optional.of(refusals.getFirst());
+      Optional<String> fault = deviceFault(verdicts, committee.f());
+      if (fault.isPresent()) {
+        return fault;
       }
-      if (verdicts.stream().filter(AnswerVerdict::getAccepted).count() >= committee.quorum()
-          || !Futures.pause(POLL)) {
+      if (isSettled(verdicts, committee) || !Futures.pause(POLL)) {
         break;
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Others can make an oracle refuse for reasons of its own, and another purchase would not help.
+   */
+  static Optional<String> deviceFault(Collection<AnswerVerdict> verdicts, int faulty) {
+    List<String> faults =
+        verdicts.stream()
+            .map(AnswerVerdict::getRefusal)
+            .filter(reason -> reason.matches("[A-Z_]{1,64}") && AnswerRefusals.blamesDevice(reason))
+            .toList();
+    return faults.size() > faulty ? Optional.of(faults.getFirst()) : Optional.empty();
+  }
+
+  private static boolean isSettled(Collection<AnswerVerdict> verdicts, Committee committee) {
+    long accepted = verdicts.stream().filter(AnswerVerdict::getAccepted).count();
+    long refused = verdicts.stream().filter(each -> !each.getRefusal().isEmpty()).count();
+    return accepted >= committee.quorum() || accepted + refused == committee.n();
   }
 }

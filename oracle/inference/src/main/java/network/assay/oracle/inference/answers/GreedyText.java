@@ -1,5 +1,6 @@
 package network.assay.oracle.inference.answers;
 
+import java.util.Arrays;
 import java.util.Optional;
 import network.assay.oracle.inference.chat.TopLogits;
 
@@ -28,6 +29,15 @@ public record GreedyText(QuestionFormat format, NextTokens model) {
       tokens = NextTokens.append(tokens, claimed[tokens.length]);
     }
     return Optional.of(format.cut(model.bytesOf(tokens)));
+  }
+
+  /** Whether the question's limits ended these checked tokens before the model did. */
+  public boolean isCut(int[] checked) {
+    int length = 0;
+    while (!isComplete(Arrays.copyOf(checked, length))) {
+      length++;
+    }
+    return !model.endsAnswer(checked[length - 1]);
   }
 
   private boolean isNearTheBest(TopLogits next, int token) {

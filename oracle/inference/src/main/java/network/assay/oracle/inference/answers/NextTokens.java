@@ -2,6 +2,9 @@ package network.assay.oracle.inference.answers;
 
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -58,6 +61,13 @@ public record NextTokens(
 
   public NextTokens evaluatedBy(Function<int[], TopLogits> other) {
     return new NextTokens(other, tieBand, texts, ends);
+  }
+
+  /** Evaluates each start only once, so checking a generated text costs nothing more. */
+  public NextTokens remembering() {
+    Map<List<Integer>, TopLogits> known = new ConcurrentHashMap<>();
+    return evaluatedBy(
+        start -> known.computeIfAbsent(IntStream.of(start).boxed().toList(), _ -> after(start)));
   }
 
   public static int[] append(int[] tokens, int token) {

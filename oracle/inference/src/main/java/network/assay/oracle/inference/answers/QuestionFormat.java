@@ -18,8 +18,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The one chat request that stands for a question, and the meaning of the model's text. */
-public record QuestionFormat(ModelQuestion question) {
+/**
+ * A chat request that stands for a question, and the meaning of the model's text.
+ *
+ * @param shown the question's choices, in the order in which this request lists them
+ */
+public record QuestionFormat(ModelQuestion question, List<String> shown) {
   private static final JsonMapper JSON = JsonMapper.shared();
 
   /** Enough for 15 digits, a sign, white space and the end. */
@@ -28,14 +32,27 @@ public record QuestionFormat(ModelQuestion question) {
   /** Fewer than most texts have, so a text usually ends at its limit in bytes. */
   private static final int BYTES_PER_TOKEN = 3;
 
+  /** The request that a provider answers. */
+  public QuestionFormat(ModelQuestion question) {
+    this(question, ChoiceOrders.of(question).getFirst());
+  }
+
+  /** The requests that an oracle evaluates. The first is the provider's. */
+  public static List<QuestionFormat> all(ModelQuestion question) {
+    return ChoiceOrders.of(question).stream()
+        .map(order -> new QuestionFormat(question, order))
+        .toList();
+  }
+
+  /** The user's message. */
+  public String message() {
+    return question.prompt() + instruction();
+  }
+
   /** The OpenAI request. Its bytes are the same wherever it is built. */
   public byte[] body() {
     ObjectNode request = JSON.createObjectNode().put("model", question.model().hex());
-    request
-        .putArray("messages")
-        .addObject()
-        .put("role", "user")
-        .put("content", question.prompt() + instruction());
+    request.putArray("messages").addObject().put("role", "user").put("content", message());
     request.put("temperature", 0).put("max_tokens", tokensMax()).put("reasoning_effort", "none");
     if (question.kind() != ModelQuestion.Kind.TEXT) {
       request
@@ -57,8 +74,7 @@ public record QuestionFormat(ModelQuestion question) {
   private String instruction() {
     return switch (question.kind()) {
       case CHOICE ->
-          question.choices().stream()
-              .distinct()
+          shown.stream()
               .map(JSON::writeValueAsString)
               .collect(Collectors.joining(", ", "\n\nAnswer with one of: ", "."));
       case INTEGER ->
@@ -75,7 +91,7 @@ public record QuestionFormat(ModelQuestion question) {
           .put("minimum", question.min())
           .put("maximum", question.max());
     }
-    question.choices().stream().distinct().forEach(schema.putArray("enum")::add);
+    shown.forEach(schema.putArray("enum")::add);
     return schema;
   }
 
@@ -120,8 +136,7 @@ public record QuestionFormat(ModelQuestion question) {
           .findAny();
     }
     List<String> matching =
-        question.choices().stream()
-            .distinct()
+        shown.stream()
             .filter(each ->
                 new String(JSON.writeValueAsBytes(each), StandardCharsets.ISO_8859_1)
                     .startsWith(text))

@@ -14,16 +14,23 @@ import network.assay.oracle.inference.chat.TopLogits;
  */
 public final class ValueSearch {
   /**
-   * Between one band and this many, an oracle signs either outcome. Oracles that differ by less
-   * than half a band therefore always agree on one.
+   * So many bands above the lead that is needed, an oracle signs either outcome. Oracles that
+   * differ by less therefore always agree on one.
    */
-  private static final double UNDECIDED_BANDS_MAX = 1.5;
+  private static final double OVERLAP_BANDS = 0.5;
+
+  /** The largest lead that {@link #measure} tells from an infinite one. */
+  private static final double MEASURED_LOGITS_MAX = 20;
 
   /** A search that needs more evaluations than this leaves the question undecided. */
   private static final int STEPS_MAX = 64;
 
   private final QuestionFormat format;
   private final NextTokens model;
+
+  /** Branches with this much regret, in logits, are not explored. */
+  private final double horizon;
+
   private final PriorityQueue<Branch> branches =
       new PriorityQueue<>(
           Comparator.comparingDouble(Branch::regret)
@@ -34,14 +41,20 @@ public final class ValueSearch {
    *
    * @param value empty if the search did not reach the greedy answer's
    * @param lead the closest rival's regret in tie bands; infinite if it is far
+   * @param leadNeeded one band, or the asker's minimum if that is more
    */
-  public record Result(OptionalLong value, double lead) {
+  public record Result(OptionalLong value, double lead, double leadNeeded) {
     public boolean mayBeDecided() {
-      return value.isPresent() && lead > 1;
+      return value.isPresent() && lead > leadNeeded;
     }
 
     public boolean mayBeUndecided() {
-      return value.isEmpty() || lead < UNDECIDED_BANDS_MAX;
+      return value.isEmpty() || lead < leadNeeded + OVERLAP_BANDS;
+    }
+
+    /** Whether an honest engine could give another value, whatever the asker demands. */
+    public boolean isNearTie() {
+      return value.isEmpty() || lead < 1 + OVERLAP_BANDS;
     }
   }
 
@@ -51,13 +64,23 @@ public final class ValueSearch {
     }
   }
 
-  private ValueSearch(QuestionFormat format, NextTokens model) {
+  private ValueSearch(QuestionFormat format, NextTokens model, double horizonMin) {
     this.format = format;
     this.model = model;
+    this.horizon = Math.max(horizonMin, (leadNeeded() + OVERLAP_BANDS) * model.tieBand());
   }
 
   public static Result run(QuestionFormat format, NextTokens model) {
-    return new ValueSearch(format, model).search();
+    return new ValueSearch(format, model, 0).search();
+  }
+
+  /** Has the same outcome as {@link #run}, and also finds a rival that is far behind. */
+  static Result measure(QuestionFormat format, NextTokens model) {
+    return new ValueSearch(format, model, MEASURED_LOGITS_MAX).search();
+  }
+
+  private double leadNeeded() {
+    return Math.max(1, format.question().rule().minLeadLogits() / model.tieBand());
   }
 
   private Result search() {
@@ -70,19 +93,19 @@ public final class ValueSearch {
       if (value.isEmpty() && canExtend(branch) && ++steps < STEPS_MAX) {
         extend(branch);
       } else if (value.isEmpty() || (greedy.isPresent() && !greedy.equals(value))) {
-        return new Result(greedy, branch.regret() / model.tieBand());
+        return new Result(greedy, branch.regret() / model.tieBand(), leadNeeded());
       } else {
         greedy = value;
       }
     }
-    return new Result(greedy, Double.POSITIVE_INFINITY);
+    return new Result(greedy, Double.POSITIVE_INFINITY, leadNeeded());
   }
 
   private void extend(Branch branch) {
     TopLogits next = model.after(branch.tokens());
     for (int rank = 0; rank < next.size(); rank++) {
       double regret = Math.max(branch.regret(), next.logits()[0] - next.logits()[rank]);
-      if (regret < UNDECIDED_BANDS_MAX * model.tieBand()) {
+      if (regret < horizon) {
         branches.add(new Branch(NextTokens.append(branch.tokens(), next.ids()[rank]), regret));
       }
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.answers.AnswerRule;
 import network.assay.contracts.protocol.answers.ModelQuestion;
 import network.assay.oracle.inference.chat.TopLogits;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,25 @@ class ValueSearchTest {
         .containsExactly(decided, undecided);
   }
 
+  @ParameterizedTest
+  @CsvSource({"2,false,true", "3,false,true", "3.2,true,true", "3.5,true,false"})
+  void anAskersMinimumLeadMovesTheThresholdButNotWhatAProviderMayAnswer(
+      double lead, boolean decided, boolean undecided) {
+    after("", "\"yes", 10);
+    after("", "\"not", 10 - lead);
+    ValueSearch.Result result = search(YES_OR_NO.under(AnswerRule.secondRouter(3_000)));
+    assertThat(List.of(result.mayBeDecided(), result.mayBeUndecided(), result.isNearTie()))
+        .containsExactly(decided, undecided, false);
+  }
+
+  @Test
+  void measuringFindsARivalThatIsFarBehind() {
+    after("", "\"yes", 10);
+    after("", "\"not", 3);
+    assertThat(search(YES_OR_NO).lead()).isInfinite();
+    assertThat(Decision.measured(YES_OR_NO, _ -> model).leadLogits()).isEqualTo(7);
+  }
+
   @Test
   void twoSpellingsOfOneChoiceAreNoTie() {
     after("", "\"no", 10);
@@ -65,7 +85,7 @@ class ValueSearchTest {
     after("\"no", "\"", 5);
     after("\"no", "t", 1);
     assertThat(search(YES_OR_NO))
-        .isEqualTo(new ValueSearch.Result(OptionalLong.of(1), Double.POSITIVE_INFINITY));
+        .isEqualTo(new ValueSearch.Result(OptionalLong.of(1), Double.POSITIVE_INFINITY, 1));
   }
 
   @Test
@@ -73,7 +93,7 @@ class ValueSearchTest {
     after("", "\"yes", 10);
     after("", "\"", 9.5);
     after("\"", "not", 5);
-    assertThat(search(YES_OR_NO)).isEqualTo(new ValueSearch.Result(OptionalLong.of(0), 0.5));
+    assertThat(search(YES_OR_NO)).isEqualTo(new ValueSearch.Result(OptionalLong.of(0), 0.5, 1));
   }
 
   @Test
@@ -84,7 +104,7 @@ class ValueSearchTest {
     after("-4", "2", 2.5);
     assertThat(search(ModelQuestion.integer(Bytes32.ZERO, "?", -50, 50)).mayBeDecided()).isFalse();
     assertThat(search(ModelQuestion.integer(Bytes32.ZERO, "?", -9, 9)))
-        .isEqualTo(new ValueSearch.Result(OptionalLong.of(-4), Double.POSITIVE_INFINITY));
+        .isEqualTo(new ValueSearch.Result(OptionalLong.of(-4), Double.POSITIVE_INFINITY, 1));
   }
 
   @Test
@@ -111,5 +131,7 @@ class ValueSearchTest {
     assertThat(text.check(new int[] {token("Gr")})).as("cut short").isEmpty();
     var cut = new GreedyText(new QuestionFormat(ModelQuestion.text(Bytes32.ZERO, "?", 5)), model);
     assertThat(cut.check(text.generate())).as("no half character").hasValue("Grü");
+    assertThat(cut.isCut(text.generate())).isTrue();
+    assertThat(text.isCut(text.generate())).isFalse();
   }
 }

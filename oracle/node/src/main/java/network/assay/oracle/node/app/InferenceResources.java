@@ -3,17 +3,16 @@ package network.assay.oracle.node.app;
 import java.time.InstantSource;
 import java.util.Optional;
 import network.assay.contracts.client.answers.AnswerCalls;
-import network.assay.contracts.client.answers.internal.OpenQuestions;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.InferenceCalls;
 import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.service.dispute.Retries;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.inference.DeployedMarket;
+import network.assay.oracle.node.inference.DeployedRouters;
 import network.assay.oracle.node.inference.InferenceAudits;
 import network.assay.oracle.node.inference.Market;
 import network.assay.oracle.node.inference.ModelLoader;
-import network.assay.oracle.node.inference.Questions;
 import network.assay.oracle.node.operate.AccountMonitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +44,10 @@ public record InferenceResources(InferenceAudits.Parts audits, ModelLoader model
             models,
             config.confirmationsBlocks(),
             InstantSource.system(),
-            AnswerCalls.of(contracts)
-                .map(router ->
-                    new Questions.Router(
-                        router, new OpenQuestions(contracts.rpc(), router), new Retries(sender))));
+            Optional.of(AnswerCalls.all(contracts))
+                .filter(routers -> !routers.isEmpty())
+                .map(
+                    routers -> new DeployedRouters(contracts.rpc(), routers, new Retries(sender))));
     return Optional.of(new InferenceResources(audits, models));
   }
 }

@@ -2,6 +2,7 @@ package network.assay.oracle.node.inference;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.protocol.Address;
@@ -9,6 +10,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.answers.ModelAnswer;
 import network.assay.contracts.protocol.answers.ModelAnswer.Status;
 import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.oracle.inference.answers.AnswerRefusals;
+import network.assay.oracle.inference.answers.Decision;
 import network.assay.oracle.inference.answers.GreedyText;
 import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.answers.QuestionFormat;
@@ -19,7 +22,6 @@ import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
-import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.Finding;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -28,14 +30,12 @@ import org.springframework.util.function.SingletonSupplier;
  * provider's answer only decides who is paid, and the near ties of a text. Used by one thread.
  */
 final class AnswerJudge {
-  static final String WRONG_ANSWER = "WRONG_ANSWER";
-
   private final Bytes32 id;
   private final QuestionFormat format;
   private final Auditor auditor;
   private final Call call;
   private final NextTokens model;
-  private final Supplier<ValueSearch.Result> decision;
+  private final Supplier<Decision> decision;
 
   /**
    * What this oracle makes of a proposal.
@@ -54,8 +54,11 @@ final class AnswerJudge {
     this.format = new QuestionFormat(asked.question());
     this.auditor = auditor;
     this.call = format.call(id);
-    this.model = NextTokens.of(auditor, call);
-    this.decision = SingletonSupplier.of(() -> ValueSearch.run(format, model))::obtain;
+    this.model = NextTokens.of(auditor, call).remembering();
+    this.decision =
+        SingletonSupplier.of(() ->
+            Decision.of(asked.question(), each -> NextTokens.of(auditor, each.call(asked.id()))))
+            ::obtain;
   }
 
   private boolean isText() {
@@ -93,14 +96,15 @@ final class AnswerJudge {
     if (isText()) {
       return text(tokens, buyer);
     }
-    ValueSearch.Result own = decision.get();
-    return own.mayBeUndecided() || format.valueOf(model.bytesOf(tokens)).equals(own.value())
+    // The provider has answered only the first order of the choices.
+    ValueSearch.Result own = decision.get().passes().getFirst().result();
+    return own.isNearTie() || format.valueOf(model.bytesOf(tokens)).equals(own.value())
         ? value(buyer)
-        : Verdict.refused(WRONG_ANSWER);
+        : Verdict.refused(AnswerRefusals.WRONG_ANSWER);
   }
 
   private Verdict value(Address provider) {
-    ValueSearch.Result own = decision.get();
+    Decision own = decision.get();
     List<ModelAnswer> answers = new ArrayList<>();
     if (own.mayBeDecided()) {
       answers.add(new ModelAnswer(id, Status.DECIDED, own.value().orElseThrow(), "", provider));
@@ -112,10 +116,13 @@ final class AnswerJudge {
   }
 
   private Verdict text(int[] tokens, Address provider) {
-    return new GreedyText(format, model)
-        .check(tokens)
-        .map(text ->
-            new Verdict(List.of(new ModelAnswer(id, Status.STEERABLE, 0, text, provider)), ""))
-        .orElseGet(() -> Verdict.refused(WRONG_ANSWER));
+    GreedyText greedy = new GreedyText(format, model);
+    Optional<String> text = greedy.check(tokens);
+    if (text.isEmpty()) {
+      return Verdict.refused(AnswerRefusals.WRONG_ANSWER);
+    }
+    boolean saysCut = format.question().rule().isSecondRouter() && greedy.isCut(tokens);
+    Status status = saysCut ? Status.CUT : Status.STEERABLE;
+    return new Verdict(List.of(new ModelAnswer(id, status, 0, text.get(), provider)), "");
   }
 }

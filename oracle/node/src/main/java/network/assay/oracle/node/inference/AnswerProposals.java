@@ -1,25 +1,31 @@
 package network.assay.oracle.node.inference;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.answers.ModelAnswer;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.wire.AnswerProposal;
 import network.assay.contracts.wire.ResponseOpening;
+import network.assay.oracle.inference.answers.AnswerRefusals;
 import network.assay.oracle.inference.answers.QuestionFormat;
+import network.assay.oracle.inference.chat.ChatOutput;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 import org.slf4j.Logger;
@@ -30,43 +36,42 @@ import org.springframework.util.function.SingletonSupplier;
 final class AnswerProposals {
   private static final Logger LOG = LoggerFactory.getLogger(AnswerProposals.class);
 
-  /** Until then only a provider's answer counts, so that oracles cannot take its fee. */
-  private static final Duration TAKEOVER = Duration.ofSeconds(30);
+  private static final int PER_PEER_MAX = 4;
 
-  /** From the public port together, and from each peer. The fee does not pay for more re-runs. */
-  private static final int PER_SOURCE_MAX = 4;
+  /** On the public port. A provider's junk therefore uses up only its own places. */
+  private static final int PER_PROVIDER_MAX = 2;
+
+  private static final int PROVIDERS_MAX = 16;
 
   /** The longest question and answer need a tenth of this. */
   private static final int BYTES_MAX = 512 * 1024;
 
-  private final AuditContext context;
+  private final QuestionContext context;
+  private final OpenQuestion question;
   private final AnswerCalls.Asked asked;
-  private final Executor worker;
   private final Supplier<AnswerJudge> judge;
-  private final long seenNs = System.nanoTime();
   private final Map<AnswerProposal, CompletableFuture<AnswerJudge.Verdict>> verdicts =
-      new LinkedHashMap<>();
-  private final Map<Bytes32, Integer> counts = new HashMap<>();
+      new HashMap<>();
+  private final List<Accepted> accepted = new CopyOnWriteArrayList<>();
+  private final Set<AnswerProposal> ofPeers = new HashSet<>();
+  private final Map<Bytes32, Integer> countsOfPeers = new HashMap<>();
+  private final Map<Address, Integer> countsOfProviders = new HashMap<>();
 
   /** A proposal that this oracle has accepted, and the answers that it signs for it. */
   record Accepted(AnswerProposal proposal, List<ModelAnswer> answers) {}
 
-  /**
-   * @param worker has one thread, which all questions share
-   */
-  AnswerProposals(AuditContext context, AnswerCalls.Asked asked, Executor worker) {
+  /** A proposal in the form that is stored, and how to judge it. */
+  private record Candidate(
+      AnswerProposal proposal, Function<AnswerJudge, AnswerJudge.Verdict> rule) {}
+
+  AnswerProposals(QuestionContext context, OpenQuestion question) {
     this.context = context;
-    this.asked = asked;
-    this.worker = worker;
+    this.question = question;
+    this.asked = question.asked();
     this.judge =
         SingletonSupplier.of(
                 () -> new AnswerJudge(asked, context.auditor(asked.question().model())))
             ::obtain;
-  }
-
-  /** How long the providers' time has been over. Negative before that. */
-  Duration sinceTakeover() {
-    return Duration.ofNanos(System.nanoTime() - seenNs).minus(TAKEOVER);
   }
 
   /**
@@ -81,29 +86,36 @@ final class AnswerProposals {
     var _ = context.auditor(asked.question().model());
     if (message.hasOpening()) {
       Opening opening = authenticated(message.getOpening());
-      return judged(
-          proposal().setOpening(opening.message()).build(), source, own -> own.judge(opening));
+      return source.isZero() ? fromPublic(opening) : fromPeer(candidate(opening), source);
     }
-    if (source.isZero() || sinceTakeover().isNegative()) {
+    if (source.isZero() || question.awaitsProvider()) {
       throw Refusal.notNow("PROVIDER_AWAITED", "Only a provider's answer counts at the moment.");
     }
     int[] tokens = message.getTokensList().stream().mapToInt(Integer::intValue).toArray();
-    return judged(
-        proposal().addAllTokens(message.getTokensList()).build(), source, own -> own.judge(tokens));
+    return fromPeer(candidate(tokens), source);
   }
 
-  /** Proposes this oracle's own answer. Blocks while the model generates it. */
-  void takeOver(Bytes32 self) {
-    int[] tokens = CompletableFuture.supplyAsync(() -> judge.get().generate(), worker).join();
-    var _ = offer(proposal().addAllTokens(IntStream.of(tokens).boxed().toList()).build(), self);
+  /**
+   * Queues this oracle's own answer. One task generates and judges it, so nothing comes between.
+   */
+  void takeOver() {
+    enqueue(() -> false, () -> generate().ifPresent(own -> judge(own, verdictOf(own))));
   }
 
-  /** In the order of their arrival. */
-  synchronized List<Accepted> accepted() {
-    return verdicts.entrySet().stream()
-        .filter(each -> each.getValue().isDone() && each.getValue().join().refusal().isEmpty())
-        .map(each -> new Accepted(each.getKey(), each.getValue().join().answers()))
-        .toList();
+  /** In the order in which they were judged. */
+  List<Accepted> accepted() {
+    return List.copyOf(accepted);
+  }
+
+  private Candidate candidate(Opening opening) {
+    return new Candidate(
+        proposal().setOpening(opening.message()).build(), own -> own.judge(opening));
+  }
+
+  private Candidate candidate(int[] tokens) {
+    return new Candidate(
+        proposal().addAllTokens(IntStream.of(tokens).boxed().toList()).build(),
+        own -> own.judge(tokens));
   }
 
   private AnswerProposal.Builder proposal() {
@@ -112,7 +124,7 @@ final class AnswerProposals {
 
   /** The response must be a device's answer to exactly this question, in a session on chain. */
   private Opening authenticated(ResponseOpening message) {
-    Claim claim = Claim.parse(context.domain(), message.getEntry());
+    Claim claim = Claim.parse(context.audits().domain(), message.getEntry());
     Opening opening = Opening.bind(claim, message);
     InferenceRules rules = claim.request().rules();
     boolean isThisQuestion =
@@ -125,34 +137,123 @@ final class AnswerProposals {
       throw Refusal.invalid(
           "OTHER_REQUEST", "The response does not answer this question under the current rules.");
     }
-    claim.requireDeviceSignature(context.domain());
-    long _ = context.view().epoch(claim.request().session());
+    claim.requireDeviceSignature(context.audits().domain());
+    long _ = context.audits().view().epoch(claim.request().session());
     return opening;
   }
 
-  private synchronized Optional<AnswerJudge.Verdict> judged(
-      AnswerProposal proposal, Bytes32 source, Function<AnswerJudge, AnswerJudge.Verdict> rule) {
-    if (!verdicts.containsKey(proposal)) {
-      if (counts.merge(source, 1, Integer::sum) > PER_SOURCE_MAX) {
-        return Optional.of(AnswerJudge.Verdict.refused("TOO_MANY_PROPOSALS"));
-      }
-      verdicts.put(proposal, CompletableFuture.supplyAsync(() -> run(rule), worker));
+  private Optional<AnswerJudge.Verdict> fromPublic(Opening opening) {
+    // Any buyer can cancel a response, so it must not use up an honest provider's places.
+    if (isCancelled(opening)) {
+      return refused(AnswerRefusals.INCOMPLETE_ANSWER);
     }
-    return Optional.ofNullable(verdicts.get(proposal))
+    Address provider = context.audits().view().provider(opening.claim().session().device());
+    context.audits().view().requireBond(provider);
+    return fromProvider(candidate(opening), provider);
+  }
+
+  private static boolean isCancelled(Opening opening) {
+    try {
+      ChatOutput output = ChatOutput.decode(opening.signed().answer().output());
+      return output.finish() == ChatOutput.Finish.CANCELLED;
+    } catch (ModelException _) {
+      return false; // Only its device can have done this, and the audit refuses it.
+    }
+  }
+
+  private synchronized Optional<AnswerJudge.Verdict> fromProvider(
+      Candidate candidate, Address provider) {
+    if (!verdicts.containsKey(candidate.proposal())) {
+      int earlier = countsOfProviders.getOrDefault(provider, 0);
+      if (earlier >= PER_PROVIDER_MAX
+          || (earlier == 0 && countsOfProviders.size() >= PROVIDERS_MAX)) {
+        return refused(AnswerRefusals.TOO_MANY_PROPOSALS);
+      }
+      countsOfProviders.put(provider, earlier + 1);
+      CompletableFuture<AnswerJudge.Verdict> verdict = verdictOf(candidate);
+      enqueue(
+          () -> !accepted.isEmpty() || context.unpaid().hasFailed(provider),
+          () -> {
+            judge(candidate, verdict);
+            if (AnswerRefusals.blamesDevice(verdict.join().refusal())) {
+              context.unpaid().providerFailed(provider);
+            }
+          });
+    }
+    return finished(candidate);
+  }
+
+  /**
+   * A peer has accepted this proposal, and needs this oracle's vote. It may already be queued as
+   * unpaid work, so it is queued again. The fee covers one proposal of each peer.
+   */
+  private synchronized Optional<AnswerJudge.Verdict> fromPeer(Candidate candidate, Bytes32 peer) {
+    if (finished(candidate).isEmpty() && !ofPeers.contains(candidate.proposal())) {
+      int count = countsOfPeers.merge(peer, 1, Integer::sum);
+      if (count > PER_PEER_MAX) {
+        return refused(AnswerRefusals.TOO_MANY_PROPOSALS);
+      }
+      ofPeers.add(candidate.proposal());
+      question.start();
+      CompletableFuture<AnswerJudge.Verdict> verdict = verdictOf(candidate);
+      enqueue(() -> count > 1, () -> judge(candidate, verdict));
+    }
+    return finished(candidate);
+  }
+
+  private static Optional<AnswerJudge.Verdict> refused(String reason) {
+    return Optional.of(AnswerJudge.Verdict.refused(reason));
+  }
+
+  private synchronized CompletableFuture<AnswerJudge.Verdict> verdictOf(Candidate candidate) {
+    return verdicts.computeIfAbsent(candidate.proposal(), _ -> new CompletableFuture<>());
+  }
+
+  private synchronized Optional<AnswerJudge.Verdict> finished(Candidate candidate) {
+    return Optional.ofNullable(verdicts.get(candidate.proposal()))
         .filter(CompletableFuture::isDone)
         .map(CompletableFuture::join);
   }
 
-  /** An engine that fails costs only this oracle's vote on this proposal. */
-  private AnswerJudge.Verdict run(Function<AnswerJudge, AnswerJudge.Verdict> rule) {
-    if (context.view().nowS() > asked.deadlineS()) {
-      return AnswerJudge.Verdict.refused("QUESTION_EXPIRED");
+  private void enqueue(BooleanSupplier unpaid, Runnable work) {
+    BooleanSupplier waitsForIdleTime =
+        () -> unpaid.getAsBoolean() || context.unpaid().lacksQuorum(asked.question().model());
+    context.queue().add(new QuestionQueue.Task(question, waitsForIdleTime, work));
+  }
+
+  private Optional<Candidate> generate() {
+    return withModel(own -> candidate(own.generate()));
+  }
+
+  private void judge(Candidate candidate, CompletableFuture<AnswerJudge.Verdict> result) {
+    if (result.isDone()) {
+      return;
     }
+    AnswerJudge.Verdict verdict =
+        withModel(candidate.rule())
+            .orElseGet(() ->
+                AnswerJudge.Verdict.refused(
+                    isExpired() ? AnswerRefusals.QUESTION_EXPIRED : AnswerRefusals.NOT_JUDGED));
+    result.complete(verdict);
+    if (verdict.refusal().isEmpty()) {
+      question.awaitPeers();
+      accepted.add(new Accepted(candidate.proposal(), verdict.answers()));
+    }
+  }
+
+  /** Empty after the deadline, or if the engine fails. That costs only this oracle's vote. */
+  private <T> Optional<T> withModel(Function<AnswerJudge, T> work) {
     try {
-      return rule.apply(judge.get());
+      return isExpired() ? Optional.empty() : Optional.of(work.apply(judge.get()));
+    } catch (RequestRefused refused) {
+      context.reports().refused(asked, "The model cannot read it: " + refused.getMessage());
     } catch (RuntimeException e) {
       LOG.warn("An answer to question {} could not be judged: {}", asked.id(), e.getMessage());
-      return AnswerJudge.Verdict.refused("NOT_JUDGED");
     }
+    return Optional.empty();
+  }
+
+  private boolean isExpired() {
+    return context.audits().view().nowS() > asked.deadlineS();
   }
 }

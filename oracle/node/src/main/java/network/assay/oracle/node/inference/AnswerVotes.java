@@ -1,6 +1,7 @@
 package network.assay.oracle.node.inference;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ import network.assay.contracts.protocol.answers.ModelAnswer;
 import network.assay.contracts.wire.AnswerProposal;
 import network.assay.contracts.wire.AnswerVerdict;
 import network.assay.contracts.wire.SignedStruct;
+import network.assay.oracle.node.error.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,12 +33,19 @@ final class AnswerVotes {
   /** How long a decided answer is awaited although "undecided" already has a quorum. */
   private static final Duration VERDICT_TIMEOUT = Duration.ofSeconds(10);
 
+  /** A member whose last call failed is asked again after this. */
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
   private final Committee committee;
   private final Eip712Domain domain;
   private final AnswerProposals.Accepted accepted;
   private final long startedNs = System.nanoTime();
   private final Map<Integer, AnswerVerdict> verdicts = new ConcurrentHashMap<>();
   private final Set<Integer> asking = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, Failure> failures = new ConcurrentHashMap<>();
+
+  /** A member's last call, which failed. */
+  private record Failure(String reason, long atNs) {}
 
   /** An answer that the router will accept. */
   record Quorum(ModelAnswer answer, QuorumSignatures signatures) {}
@@ -54,8 +63,13 @@ final class AnswerVotes {
   /** Asks each member that has neither given a verdict nor an open call. Does not wait. */
   void ask(BiFunction<Address, AnswerProposal, AnswerVerdict> member, Executor executor) {
     IntStream.range(0, committee.n())
-        .filter(index -> !verdicts.containsKey(index) && asking.add(index))
+        .filter(index -> !verdicts.containsKey(index) && !hasJustFailed(index) && asking.add(index))
         .forEach(index -> executor.execute(() -> ask(member, index)));
+  }
+
+  private boolean hasJustFailed(int index) {
+    Failure last = failures.get(index);
+    return last != null && System.nanoTime() - last.atNs() < RETRY.toNanos();
   }
 
   private void ask(BiFunction<Address, AnswerProposal, AnswerVerdict> member, int index) {
@@ -64,15 +78,42 @@ final class AnswerVotes {
       if (verdict.getAccepted() || !verdict.getRefusal().isEmpty()) {
         verdicts.put(index, verdict);
       }
+      failures.remove(index);
     } catch (RuntimeException e) {
+      failures.put(index, new Failure(reasonOf(e), System.nanoTime()));
       LOG.debug("Oracle {} gave no verdict on an answer: {}", index, e.getMessage());
     } finally {
       asking.remove(index);
     }
   }
 
+  private static String reasonOf(RuntimeException failure) {
+    return Optional.ofNullable(Status.trailersFromThrowable(failure))
+        .map(trailers -> trailers.get(Refusal.REASON))
+        .orElse("");
+  }
+
+  /** Whether members are still working, and could complete a quorum. */
+  boolean isPending() {
+    long agreed = verdicts.values().stream().filter(AnswerVerdict::getAccepted).count();
+    long working = committee.n() - verdicts.size() - failures.size();
+    return working > 0 && agreed + working >= committee.quorum();
+  }
+
+  /** Whether so many members lack the model that no question to it can be answered. */
+  boolean lacksModel() {
+    long lacking =
+        failures.values().stream()
+            .filter(each -> each.reason().equals(QuestionContext.MODEL_NOT_LOADED))
+            .count();
+    return committee.n() - lacking < committee.quorum();
+  }
+
   /** The best answer that has a quorum. */
   Optional<Quorum> quorum(Set<Address> removed) {
+    if (verdicts.size() < committee.quorum()) {
+      return Optional.empty();
+    }
     boolean isPatient =
         verdicts.size() < committee.n()
             && System.nanoTime() - startedNs < VERDICT_TIMEOUT.toNanos();

@@ -36,8 +36,8 @@ public final class InferenceAudits implements AutoCloseable {
       Auditors auditors,
       int confirmations,
       InstantSource clock,
-      Optional<Questions.Router> router) {
-    /** For a network without an AnswerRouter. */
+      Optional<Routers> routers) {
+    /** For a network without a router for questions. */
     public Parts(List<Market> markets, Auditors auditors, int confirmations, InstantSource clock) {
       this(markets, auditors, confirmations, clock, Optional.empty());
     }
@@ -73,7 +73,10 @@ public final class InferenceAudits implements AutoCloseable {
       markets.getLast().reruns.start();
     }
     questions =
-        parts.router().map(router -> new Questions(markets.getFirst().context, router, peers));
+        parts
+            .routers()
+            .map(routers ->
+                new Questions(markets.getFirst().context, routers, peers, parts.clock()));
   }
 
   /** The responses that wait for their re-run. */

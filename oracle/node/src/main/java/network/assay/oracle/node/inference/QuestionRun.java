@@ -1,14 +1,12 @@
 package network.assay.oracle.node.inference;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.protocol.Committee;
-import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.wire.AnswerProposal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,35 +27,37 @@ final class QuestionRun implements Runnable {
   private static final long TURN_BLOCKS = 3;
 
   private final Questions node;
-  private final AuditContext context;
+  private final QuestionContext context;
+  private final AuditContext audits;
+  private final OpenQuestion question;
   private final AnswerCalls.Asked asked;
   private final AnswerProposals proposals;
-  private final Map<AnswerProposal, AnswerVotes> votes = new HashMap<>();
-  private OptionalLong firstAcceptedNs = OptionalLong.empty();
+  private final Map<AnswerProposal, AnswerVotes> votes = new LinkedHashMap<>();
+  private Optional<Instant> quorumFound = Optional.empty();
   private boolean tookOver;
   private boolean triedRefund;
-  private volatile boolean open = true;
 
-  QuestionRun(
-      Questions node, AuditContext context, AnswerCalls.Asked asked, AnswerProposals proposals) {
+  QuestionRun(Questions node, QuestionContext context, OpenQuestion question) {
     this.node = node;
     this.context = context;
-    this.asked = asked;
-    this.proposals = proposals;
+    this.audits = context.audits();
+    this.question = question;
+    this.asked = question.asked();
+    this.proposals = new AnswerProposals(context, question);
+  }
+
+  OpenQuestion question() {
+    return question;
   }
 
   AnswerProposals proposals() {
     return proposals;
   }
 
-  void stop() {
-    open = false;
-  }
-
   @Override
   public void run() {
     try {
-      while (open) {
+      while (!question.isOver()) {
         Thread.sleep(tryStep() ? POLL : RETRY);
       }
     } catch (InterruptedException e) {
@@ -77,23 +77,72 @@ final class QuestionRun implements Runnable {
 
   /** Returns whether it sent a transaction. */
   private boolean step() {
-    Committee committee = context.chain().committee(context.chain().currentEpoch());
-    if (!context.isSeated(committee.epoch())) {
+    Committee committee = audits.chain().committee(audits.chain().currentEpoch());
+    long overdueS = audits.view().nowS() - asked.deadlineS();
+    if (!audits.isSeated(committee.epoch())) {
+      question.stopAwaitingPeers();
       return false;
     }
-    Duration wait = waitForTurn(committee);
-    long overdueS = context.view().nowS() - asked.deadlineS();
     if (overdueS > 0) {
-      return overdueS > wait.toSeconds() && refund();
+      question.stopAwaitingPeers();
+      return overdueS > waitForTurn(committee).toSeconds() && refund();
     }
-    if (!tookOver
-        && proposals.sinceTakeover().compareTo(wait) > 0
-        && context.auditors().find(asked.question().model()).isPresent()) {
+    Optional<AnswerVotes.Quorum> quorum = collect(committee);
+    if (quorum.isPresent()) {
+      question.stopAwaitingPeers();
+      context.unpaid().quorumFound(asked.question().model());
+      return deliverInTurn(committee, quorum.get());
+    }
+    boolean isVoting = votes.values().stream().anyMatch(AnswerVotes::isPending);
+    if (!isVoting && !votes.isEmpty()) {
+      giveUpVotes();
+    }
+    if (!isVoting || !question.awaitsPeers()) {
+      takeOverIfDue();
+    }
+    return false;
+  }
+
+  /** A proposal that too few peers sign blocks nothing, because all are put to the vote. */
+  private Optional<AnswerVotes.Quorum> collect(Committee committee) {
+    votes.values().removeIf(each -> each.epoch() != committee.epoch());
+    for (AnswerProposals.Accepted each : proposals.accepted()) {
+      AnswerVotes round =
+          votes.computeIfAbsent(
+              each.proposal(),
+              _ -> new AnswerVotes(committee, context.routers().domain(asked), each));
+      Optional<AnswerVotes.Quorum> quorum = round.quorum(audits.chain().removedKeys());
+      if (quorum.isPresent()) {
+        return quorum;
+      }
+      round.ask(node::askMember, audits.executor());
+    }
+    return Optional.empty();
+  }
+
+  /** The votes go on, because a peer may come back, but other questions no longer wait for them. */
+  private void giveUpVotes() {
+    question.stopAwaitingPeers();
+    if (votes.values().stream().anyMatch(AnswerVotes::lacksModel)) {
+      context.unpaid().quorumMissing(asked.question().model());
+    }
+  }
+
+  private void takeOverIfDue() {
+    if (!tookOver && !question.awaitsProvider() && context.hasModel(asked)) {
       tookOver = true;
-      proposals.takeOver(Keccak.hash(context.key().address().toArray()));
+      proposals.takeOver();
     }
-    List<AnswerProposals.Accepted> accepted = proposals.accepted();
-    return !accepted.isEmpty() && (hasWaited(wait) || tookOver) && deliver(committee, accepted);
+  }
+
+  private boolean deliverInTurn(Committee committee, AnswerVotes.Quorum quorum) {
+    Instant found = quorumFound.orElseGet(question::now);
+    quorumFound = Optional.of(found);
+    if (question.now().isBefore(found.plus(waitForTurn(committee)))) {
+      return false;
+    }
+    node.transactions().deliver(asked, quorum);
+    return true;
   }
 
   /**
@@ -101,34 +150,10 @@ final class QuestionRun implements Runnable {
    */
   private Duration waitForTurn(Committee committee) {
     int place =
-        (committee.indexOf(context.key().address()) + Byte.toUnsignedInt(asked.id().toArray()[0]))
+        (committee.indexOf(audits.key().address()) + Byte.toUnsignedInt(asked.id().toArray()[0]))
             % committee.n();
     return Duration.ofSeconds(
-        place * Math.max(TURN_MIN_S, TURN_BLOCKS * context.view().deadlines().blockS()));
-  }
-
-  private boolean hasWaited(Duration wait) {
-    if (firstAcceptedNs.isEmpty()) {
-      firstAcceptedNs = OptionalLong.of(System.nanoTime());
-    }
-    return System.nanoTime() - firstAcceptedNs.orElseThrow() >= wait.toNanos();
-  }
-
-  /** A proposal that too few peers sign blocks nothing, because all are put to the vote. */
-  private boolean deliver(Committee committee, List<AnswerProposals.Accepted> accepted) {
-    votes.values().removeIf(each -> each.epoch() != committee.epoch());
-    for (AnswerProposals.Accepted each : accepted) {
-      AnswerVotes round =
-          votes.computeIfAbsent(
-              each.proposal(), _ -> new AnswerVotes(committee, node.domain(), each));
-      round.ask(node::askMember, context.executor());
-      Optional<AnswerVotes.Quorum> quorum = round.quorum(context.chain().removedKeys());
-      if (quorum.isPresent()) {
-        node.deliver(quorum.get());
-        return true;
-      }
-    }
-    return false;
+        place * Math.max(TURN_MIN_S, TURN_BLOCKS * audits.view().deadlines().blockS()));
   }
 
   private boolean refund() {
@@ -136,7 +161,7 @@ final class QuestionRun implements Runnable {
       return false;
     }
     triedRefund = true;
-    node.refund(asked.id());
+    node.transactions().refund(asked);
     return true;
   }
 }

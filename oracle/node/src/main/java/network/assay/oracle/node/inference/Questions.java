@@ -1,74 +1,79 @@
 package network.assay.oracle.node.inference;
 
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.answers.ModelAnswer;
-import network.assay.contracts.service.dispute.Retries;
 import network.assay.contracts.wire.AnswerProposal;
 import network.assay.contracts.wire.AnswerVerdict;
+import network.assay.oracle.inference.answers.QuestionOrder;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.Wire;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the questions of the AnswerRouter. It stores nothing: the chain lists what is open, and a
+ * Answers the questions of both routers. It stores nothing: the chain lists what is open, and a
  * second signature on one question does no harm. Thread-safe.
  */
-public final class Questions implements AutoCloseable {
+final class Questions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Questions.class);
 
-  /** Later questions wait until earlier ones have ended. */
-  private static final int OPEN_MAX = 256;
+  /** Questions further back in the order wait until earlier ones have ended. */
+  private static final int WAITING_MAX = 256;
 
-  /** Nobody pays for a refund's gas. Beyond this ration, the asker has to send it. */
-  private static final int REFUNDS_A_DAY_MAX = 50;
+  private static final int REFUNDING_MAX = 64;
 
-  private final AuditContext context;
-  private final Router router;
+  /** Leaves room for the questions that are started, or that a peer asks about. */
+  private static final int RUNS_MAX = 4 * WAITING_MAX;
+
+  /** A question is not started in the last fifth of its time, so that started ones are paid. */
+  private static final int LATE_PARTS = 5;
+
+  private final QuestionContext context;
   private final Peers peers;
-  private final Map<Bytes32, QuestionRun> runs = new ConcurrentHashMap<>();
-  private final ExecutorService worker =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().daemon().name("assay-answers").factory());
+  private final InstantSource clock;
+  private final QuestionOrder order;
+  private final QuestionTransactions transactions;
+  private final Map<Bytes32, QuestionRun> runs = new HashMap<>();
   private final AtomicBoolean reading = new AtomicBoolean();
-  private long day;
-  private int refunds;
+  private Map<Bytes32, QuestionOrder.Ranked> open = Map.of();
 
-  /** The contract, its open questions, and the sender of this oracle's transactions. */
-  public record Router(AnswerCalls calls, Supplier<List<AnswerCalls.Asked>> open, Retries sender) {}
-
-  Questions(AuditContext context, Router router, Peers peers) {
-    this.context = context;
-    this.router = router;
+  Questions(AuditContext audits, Routers routers, Peers peers, InstantSource clock) {
+    this.context =
+        new QuestionContext(
+            audits,
+            routers,
+            new QuestionQueue(),
+            new UnpaidWork(clock),
+            new QuestionReports(audits.metrics()));
     this.peers = peers;
+    this.clock = clock;
+    this.order = new QuestionOrder(clock);
+    this.transactions = new QuestionTransactions(audits, routers);
+    context.queue().start();
   }
 
   /** Does not wait. */
   void onBlock() {
     if (reading.compareAndSet(false, true)) {
-      context.executor().execute(this::readOpen);
+      context.audits().executor().execute(this::readOpen);
     }
   }
 
   private void readOpen() {
     try {
-      follow(router.open().get());
+      follow(context.routers().open(), context.audits().view().nowS());
     } catch (RuntimeException e) {
       LOG.debug("The open questions cannot be read: {}", e.getMessage());
     } finally {
@@ -76,36 +81,76 @@ public final class Questions implements AutoCloseable {
     }
   }
 
-  /** Questions that can be answered come first, so that cheap refunds cannot crowd them out. */
-  private void follow(List<AnswerCalls.Asked> open) {
-    Map<Bytes32, AnswerCalls.Asked> wanted = new LinkedHashMap<>();
-    long nowS = context.view().nowS();
-    open.stream()
-        .sorted(Comparator.comparing(each -> !isAnswerable(each, nowS, context.auditors())))
-        .limit(OPEN_MAX)
-        .forEach(each -> wanted.put(each.id(), each));
-    for (Bytes32 id : Set.copyOf(runs.keySet())) {
-      if (!wanted.containsKey(id)) {
-        Optional.ofNullable(runs.remove(id)).ifPresent(QuestionRun::stop);
+  private void follow(List<AnswerCalls.Asked> listed, long nowS) {
+    listed.forEach(this::reportMissingModel);
+    context.reports().listed(listed, nowS);
+    List<QuestionOrder.Ranked> ranked = order.rank(listed, nowS);
+    // Without gas for the delivery, this oracle only joins what a peer has started.
+    boolean canDeliver = !listed.isEmpty() && context.audits().market().hasSpareGas();
+    Stream<QuestionOrder.Ranked> startable =
+        ranked.stream().filter(each -> canDeliver && isStartable(each.asked(), nowS));
+    Stream<QuestionOrder.Ranked> expired =
+        ranked.stream().filter(each -> nowS > each.asked().deadlineS());
+    update(ranked, ids(startable.limit(WAITING_MAX)), ids(expired.limit(REFUNDING_MAX)), nowS);
+  }
+
+  private static Set<Bytes32> ids(Stream<QuestionOrder.Ranked> questions) {
+    return questions.map(each -> each.asked().id()).collect(Collectors.toSet());
+  }
+
+  private void reportMissingModel(AnswerCalls.Asked asked) {
+    Bytes32 model = asked.question().model();
+    Auditors auditors = context.audits().auditors();
+    boolean isLoading = auditors.find(model).isEmpty() && auditors.isExpected(model);
+    try {
+      if (!isLoading) {
+        var _ = context.auditor(model);
+      }
+    } catch (Refusal refusal) {
+      context.reports().refused(asked, String.valueOf(refusal.getMessage()));
+    }
+  }
+
+  private boolean isStartable(AnswerCalls.Asked asked, long nowS) {
+    return context.hasModel(asked)
+        && asked.deadlineS() - nowS >= context.routers().timeoutS(asked) / LATE_PARTS;
+  }
+
+  private synchronized void update(
+      List<QuestionOrder.Ranked> ranked, Set<Bytes32> startable, Set<Bytes32> expired, long nowS) {
+    open = ranked.stream().collect(Collectors.toMap(each -> each.asked().id(), each -> each));
+    for (QuestionRun run : List.copyOf(runs.values())) {
+      OpenQuestion question = run.question();
+      Bytes32 id = question.asked().id();
+      boolean isInProgress =
+          question.isStarted() && open.containsKey(id) && nowS <= question.asked().deadlineS();
+      if (!isInProgress && !startable.contains(id) && !expired.contains(id)) {
+        question.end();
+        runs.remove(id);
       }
     }
-    wanted.forEach((id, asked) -> runs.computeIfAbsent(id, _ -> start(asked)));
+    Stream.concat(startable.stream(), expired.stream()).forEach(this::join);
+    runs.forEach((id, run) -> run.question().allowStart(startable.contains(id)));
   }
 
-  /** An engine that audits in slow passes cannot generate an answer token by token. */
-  static boolean isAnswerable(AnswerCalls.Asked asked, long nowS, Auditors auditors) {
-    return nowS <= asked.deadlineS()
-        && auditors
-            .find(asked.question().model())
-            .filter(auditor -> auditor.auditsInOnePass().isEmpty())
-            .isPresent();
+  /** Starts the run of an open question, unless it has one. */
+  private synchronized void join(Bytes32 id) {
+    QuestionOrder.Ranked ranked = open.get(id);
+    if (ranked != null && !runs.containsKey(id) && runs.size() < RUNS_MAX) {
+      QuestionRun run = new QuestionRun(this, context, new OpenQuestion(ranked, clock));
+      runs.put(id, run);
+      context.audits().executor().execute(run);
+    }
   }
 
-  private QuestionRun start(AnswerCalls.Asked asked) {
-    QuestionRun run =
-        new QuestionRun(this, context, asked, new AnswerProposals(context, asked, worker));
-    context.executor().execute(run);
-    return run;
+  private synchronized QuestionRun runOf(AnswerProposal proposal, boolean isFromPeer) {
+    Bytes32 id = Wire.bytes32(proposal.getQuestion());
+    if (isFromPeer) {
+      join(id);
+    }
+    return Optional.ofNullable(runs.get(id))
+        .orElseThrow(() ->
+            Refusal.notNow("QUESTION_NOT_OPEN", "This oracle works on no question with this id."));
   }
 
   /**
@@ -115,30 +160,29 @@ public final class Questions implements AutoCloseable {
     return endorse(proposal, Bytes32.ZERO).toBuilder().clearSignatures().build();
   }
 
+  /**
+   * Returns this oracle's verdict, or an empty one while it works.
+   *
+   * @param source a peer's pin, or zero for the public port
+   */
   AnswerVerdict endorse(AnswerProposal proposal, Bytes32 source) {
-    QuestionRun run = runs.get(Wire.bytes32(proposal.getQuestion()));
-    if (run == null) {
-      throw Refusal.notNow("QUESTION_NOT_OPEN", "This oracle knows no open question with this id.");
-    }
+    QuestionRun run = runOf(proposal, !source.isZero());
+    Eip712Domain domain = context.routers().domain(run.question().asked());
     return run.proposals()
         .offer(proposal, source)
-        .map(this::signed)
+        .map(verdict -> signed(verdict, domain))
         .orElse(AnswerVerdict.getDefaultInstance());
   }
 
-  private AnswerVerdict signed(AnswerJudge.Verdict verdict) {
+  private AnswerVerdict signed(AnswerJudge.Verdict verdict, Eip712Domain domain) {
     return AnswerVerdict.newBuilder()
         .setAccepted(verdict.refusal().isEmpty())
         .setRefusal(verdict.refusal())
         .addAllSignatures(
             verdict.answers().stream()
-                .map(answer -> Wire.struct(answer, context.key().sign(answer.digest(domain()))))
+                .map(each -> Wire.struct(each, context.audits().key().sign(each.digest(domain))))
                 .toList())
         .build();
-  }
-
-  Eip712Domain domain() {
-    return router.calls().domain();
   }
 
   AnswerVerdict askMember(Address oracle, AnswerProposal proposal) {
@@ -148,40 +192,13 @@ public final class Questions implements AutoCloseable {
         stub -> stub.endorse(proposal));
   }
 
-  /** Callbacks can be large, so answers stop before they use the gas that audits and jobs need. */
-  void deliver(AnswerVotes.Quorum quorum) {
-    ModelAnswer answer = quorum.answer();
-    if (context.market().hasSpareGas() && isOpen(answer.id())) {
-      // The id binds the signatures, because a later attempt can have others.
-      String purpose = "answer/" + Keccak.hash(quorum.signatures().signatures());
-      router.sender().send(purpose, id -> router.calls().deliver(id, answer, quorum.signatures()));
-      context.metrics().count("answers_delivered");
-      LOG.info("Delivered the answer to question {}: {}.", answer.id(), answer.status());
-    }
-  }
-
-  void refund(Bytes32 question) {
-    if (context.market().hasSpareGas() && isOpen(question) && takeRefund()) {
-      router
-          .sender()
-          .send("refund-question/" + question, id -> router.calls().refund(id, question));
-    }
-  }
-
-  private boolean isOpen(Bytes32 question) {
-    return router.calls().statusOf(question) == ModelAnswer.Status.OPEN;
-  }
-
-  private synchronized boolean takeRefund() {
-    long today = TimeUnit.SECONDS.toDays(context.view().nowS());
-    refunds = today == day ? refunds + 1 : 1;
-    day = today;
-    return refunds <= REFUNDS_A_DAY_MAX;
+  QuestionTransactions transactions() {
+    return transactions;
   }
 
   @Override
-  public void close() {
-    runs.values().forEach(QuestionRun::stop);
-    worker.shutdownNow();
+  public synchronized void close() {
+    runs.values().forEach(run -> run.question().end());
+    context.queue().close();
   }
 }

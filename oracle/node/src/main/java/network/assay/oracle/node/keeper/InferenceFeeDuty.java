@@ -68,10 +68,10 @@ final class InferenceFeeDuty implements Duty {
     // The network's fee arrives with the oracles', so an idle market needs no further read.
     Stream<Duty.Call> routing =
         calls.isEmpty() ? Stream.empty() : FeeDuty.routing(contracts).stream();
-    AnswerCalls.of(contracts)
-        .ifPresent(router ->
-            calls.addAll(
-                payments(router::oracleFees, router::payOracles, "pay-answers-", current)));
+    for (AnswerCalls router : AnswerCalls.all(contracts)) {
+      String name = router.isSecond() ? "pay-second-answers-" : "pay-answers-";
+      calls.addAll(payments(router::oracleFees, router::payOracles, name, current));
+    }
     return new Duty.Plan(
         Stream.concat(routing, calls.stream()).toList(), nowS + paying.getFirst().params().voteS());
   }

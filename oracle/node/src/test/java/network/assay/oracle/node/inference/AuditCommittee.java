@@ -52,6 +52,11 @@ final class AuditCommittee implements AutoCloseable {
   final TestCommittee nodes;
   final FakeMarket market;
   final List<FakeAuditor> auditors = Stream.generate(FakeAuditor::new).limit(4).toList();
+  Optional<Routers> routers = Optional.empty();
+
+  /** The oracles' own time, if it does not follow the chain's. */
+  volatile Optional<Instant> stoppedClock = Optional.empty();
+
   private final Map<Integer, ManagedChannel> ingresses = new HashMap<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -66,11 +71,12 @@ final class AuditCommittee implements AutoCloseable {
   }
 
   void start(List<Integer> oracles, int confirmations, Optional<HardwareRules> hardware) {
-    InstantSource clock = () -> Instant.ofEpochSecond(market.nowS());
+    InstantSource clock = () -> stoppedClock.orElseGet(() -> Instant.ofEpochSecond(market.nowS()));
     for (int oracle : oracles) {
       nodes.audit(
           oracle,
-          new InferenceAudits.Parts(List.of(market), auditors.get(oracle), confirmations, clock),
+          new InferenceAudits.Parts(
+              List.of(market), auditors.get(oracle), confirmations, clock, routers),
           hardware);
       var _ = nodes.start(oracle);
     }

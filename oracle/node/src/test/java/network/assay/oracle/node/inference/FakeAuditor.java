@@ -11,21 +11,24 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
+import network.assay.oracle.inference.answers.NextTokens;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Assessment;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestCodec;
+import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.verify.Finding;
 
 /** One oracle's only model. A response's output names the finding. */
-final class FakeAuditor implements Auditor, RequestCodec, Auditors {
+final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextTokens.Source {
   static final Bytes32 MODEL = Keccak.hashUtf8("model");
   static final long PROMPT_TAG = 77;
   static final String HONEST = "honest";
@@ -73,6 +76,17 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors {
   volatile boolean distinctPrompts;
 
   volatile boolean isStrict;
+
+  /** The model that answers questions. */
+  volatile Function<Call, NextTokens> nextTokens =
+      _ -> {
+        throw RequestRefused.invalid("model", "Only a chat model can answer a question.");
+      };
+
+  @Override
+  public NextTokens nextTokens(Call call) {
+    return nextTokens.apply(call);
+  }
 
   void reset() {
     isStrict = false;

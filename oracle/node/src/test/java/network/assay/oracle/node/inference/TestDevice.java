@@ -56,6 +56,7 @@ final class TestDevice {
   /** Multiplies the prices. */
   private final long scale;
 
+  private final PrivateKey key;
   private final Eip712Domain domain;
 
   TestDevice(long budget, long expiry) {
@@ -68,13 +69,25 @@ final class TestDevice {
 
   TestDevice(
       Eip712Domain domain, Address consumer, Bytes32 model, long budget, long expiry, long scale) {
+    this(KEY, domain, consumer, model, budget, expiry, scale);
+  }
+
+  TestDevice(
+      PrivateKey key,
+      Eip712Domain domain,
+      Address consumer,
+      Bytes32 model,
+      long budget,
+      long expiry,
+      long scale) {
+    this.key = key;
     this.scale = scale;
     this.domain = domain;
     session =
         new InferenceSession(
             consumer,
             SIGNER.address(),
-            KEY.address(),
+            key.address(),
             model,
             1_000_000 * scale,
             2_000_000 * scale,
@@ -104,6 +117,23 @@ final class TestDevice {
         transcript,
         Optional.empty(),
         AMOUNT.multiply(BigInteger.valueOf(scale)));
+  }
+
+  /** A response to a question's request. */
+  Opening answer(byte[] body, String output, int... tokens) {
+    var transcript =
+        new Transcript(
+            new int[1],
+            tokens,
+            Collections.nCopies(tokens.length, TopLogits.NONE),
+            Sampler.VLLM_CPU);
+    return serve(
+        new Payload(Keccak.hashUtf8("salt " + SALTS.incrementAndGet()), body),
+        output,
+        InferenceRules.FULL.flags(),
+        transcript.encode(),
+        Optional.empty(),
+        AMOUNT);
   }
 
   /** A turn whose 16 prompt tokens are all cached and free. The device bills so many as cached. */
@@ -162,7 +192,7 @@ final class TestDevice {
     WindowEntry entry =
         WindowEntry.newBuilder()
             .setRequest(Wire.struct(request, request.sign(domain, SIGNER)))
-            .setResponse(Wire.struct(response, response.sign(domain, KEY)))
+            .setResponse(Wire.struct(response, response.sign(domain, key)))
             .setSession(ByteString.copyFrom(session.words()))
             .build();
     return new Opening(

@@ -36,7 +36,13 @@ public final class OpenQuestions implements Supplier<List<AnswerCalls.Asked>> {
   private BigInteger count = BigInteger.ZERO;
   private long readUpTo = UNKNOWN;
 
-  public OpenQuestions(RpcEndpoints rpc, AnswerCalls router) {
+  /** The open questions of all these routers. */
+  public static Supplier<List<AnswerCalls.Asked>> of(RpcEndpoints rpc, List<AnswerCalls> routers) {
+    List<OpenQuestions> all = routers.stream().map(each -> new OpenQuestions(rpc, each)).toList();
+    return () -> all.stream().flatMap(each -> each.get().stream()).toList();
+  }
+
+  private OpenQuestions(RpcEndpoints rpc, AnswerCalls router) {
     this.router = router;
     this.rpc = rpc;
     this.watched = rpc.watch(List.of(router.address()), this::read);
@@ -69,10 +75,11 @@ public final class OpenQuestions implements Supplier<List<AnswerCalls.Asked>> {
   }
 
   private List<AnswerCalls.Asked> search(long fromBlock, long nowS) {
+    List<ChainLog> logs =
+        rpc.logs().all(LogFilter.of(List.of(router.address())), Math.max(0, fromBlock));
     Map<Bytes32, AnswerCalls.Asked> found = new LinkedHashMap<>();
-    for (ChainLog log :
-        rpc.logs().all(LogFilter.of(List.of(router.address())), Math.max(0, fromBlock))) {
-      AnswerCalls.Asked.of(log).ifPresent(question -> found.put(question.id(), question));
+    router.questionsIn(logs).forEach(question -> found.put(question.id(), question));
+    for (ChainLog log : logs) {
       log.decode(AnswerRouterAbi.Answered.TYPE).ifPresent(event -> found.remove(event.id()));
       log.decode(AnswerRouterAbi.QuestionRefunded.TYPE)
           .ifPresent(event -> found.remove(event.id()));

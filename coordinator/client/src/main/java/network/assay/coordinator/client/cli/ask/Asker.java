@@ -77,6 +77,7 @@ final class Asker {
           switch (status()) {
             case DECIDED -> "decided";
             case STEERABLE -> "a text, which its provider could steer between nearly tied words";
+            case CUT -> "a text that was cut at its limit";
             case UNDECIDED -> "undecided: honest hardware could give more than one answer";
             case NONE, OPEN, REFUNDED -> "refunded: no answer came in time";
           };

@@ -1,0 +1,69 @@
+package network.assay.oracle.node.inference;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.client.answers.internal.OpenQuestions;
+import network.assay.contracts.client.rpc.RpcEndpoints;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.answers.ModelAnswer;
+import network.assay.contracts.service.dispute.Retries;
+
+/** The routers of the address book. */
+public final class DeployedRouters implements Routers {
+  private final List<AnswerCalls> routers;
+  private final Supplier<List<AnswerCalls.Asked>> open;
+  private final Map<AnswerCalls, Supplier<Long>> timeouts = new HashMap<>();
+  private final Retries sender;
+
+  public DeployedRouters(RpcEndpoints rpc, List<AnswerCalls> routers, Retries sender) {
+    this.routers = routers;
+    this.open = OpenQuestions.of(rpc, routers);
+    this.sender = sender;
+    routers.forEach(each -> timeouts.put(each, rpc.watch(List.of(each.address()), each::timeoutS)));
+  }
+
+  private AnswerCalls routerOf(AnswerCalls.Asked asked) {
+    return routers.stream()
+        .filter(each -> each.isSecond() == asked.question().rule().isSecondRouter())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Override
+  public List<AnswerCalls.Asked> open() {
+    return open.get();
+  }
+
+  @Override
+  public Eip712Domain domain(AnswerCalls.Asked asked) {
+    return routerOf(asked).domain();
+  }
+
+  @Override
+  public long timeoutS(AnswerCalls.Asked asked) {
+    return Objects.requireNonNull(timeouts.get(routerOf(asked))).get();
+  }
+
+  @Override
+  public boolean isOpen(AnswerCalls.Asked asked) {
+    return routerOf(asked).statusOf(asked.id()) == ModelAnswer.Status.OPEN;
+  }
+
+  @Override
+  public void deliver(AnswerCalls.Asked asked, ModelAnswer answer, QuorumSignatures signatures) {
+    // The id binds the signatures, because a later attempt can have others.
+    String purpose = "answer/" + Keccak.hash(signatures.signatures());
+    sender.send(purpose, id -> routerOf(asked).deliver(id, answer, signatures));
+  }
+
+  @Override
+  public void refund(AnswerCalls.Asked asked) {
+    sender.send("refund-question/" + asked.id(), id -> routerOf(asked).refund(id, asked.id()));
+  }
+}

@@ -1,0 +1,40 @@
+package network.assay.oracle.node.inference;
+
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.oracle.inference.workload.Auditor;
+import network.assay.oracle.node.error.Refusal;
+
+/** What the work on all questions shares. */
+record QuestionContext(
+    AuditContext audits,
+    Routers routers,
+    QuestionQueue queue,
+    UnpaidWork unpaid,
+    QuestionReports reports) {
+  static final String MODEL_NOT_LOADED = "MODEL_NOT_LOADED";
+
+  /** An engine that audits in slow passes cannot generate an answer token by token. */
+  static boolean canAnswer(Auditor auditor) {
+    return auditor.auditsInOnePass().isEmpty();
+  }
+
+  /** Refuses a model with which this oracle cannot answer. */
+  SupervisedAuditor auditor(Bytes32 model) {
+    SupervisedAuditor auditor = audits.auditor(model);
+    if (!canAnswer(auditor)) {
+      throw Refusal.unavailable(
+          MODEL_NOT_LOADED,
+          "This oracle reads model " + model + " from disk, which is too slow for questions.");
+    }
+    return auditor;
+  }
+
+  boolean hasModel(AnswerCalls.Asked asked) {
+    return audits
+        .auditors()
+        .find(asked.question().model())
+        .filter(QuestionContext::canAnswer)
+        .isPresent();
+  }
+}

@@ -1,0 +1,97 @@
+package network.assay.oracle.node.inference;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import network.assay.oracle.inference.answers.QuestionOrder;
+
+/**
+ * The one thread that runs the model for questions. A question pays only if it is answered, so the
+ * queue avoids work that would end in a refund:
+ *
+ * <ul>
+ *   <li>All oracles take the questions in the same order.
+ *   <li>An oracle starts a question only while it has time left, and while few of its earlier ones
+ *       wait for peers. The fastest oracle therefore cannot run ahead of a quorum.
+ *   <li>A question that a peer has started is always joined.
+ *   <li>Work that no fee covers runs only when nothing else waits.
+ * </ul>
+ *
+ * <p>Thread-safe.
+ */
+final class QuestionQueue implements AutoCloseable {
+  /** With two, the thread has work while the signatures for the last answer travel. */
+  private static final int UNFINISHED_MAX = 2;
+
+  /** Time and peers' votes also let a task start, and neither wakes the thread. */
+  private static final Duration RECHECK = Duration.ofMillis(100);
+
+  private static final Comparator<Task> ORDER =
+      Comparator.comparing((Task task) -> task.unpaid().getAsBoolean())
+          .thenComparing(task -> task.question().ranked(), QuestionOrder.Ranked.ORDER);
+
+  private final List<Task> waiting = new ArrayList<>();
+  private final Set<OpenQuestion> unfinished = new HashSet<>();
+  private final Thread worker =
+      Thread.ofPlatform().daemon().name("assay-answers").unstarted(this::work);
+
+  /**
+   * A part of the work on one question.
+   *
+   * @param unpaid whether the question's fee does not cover it
+   * @param work must not throw
+   */
+  record Task(OpenQuestion question, BooleanSupplier unpaid, Runnable work) {}
+
+  void start() {
+    worker.start();
+  }
+
+  synchronized void add(Task task) {
+    waiting.add(task);
+    notifyAll();
+  }
+
+  private void work() {
+    try {
+      while (true) {
+        take().work().run();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized Task take() throws InterruptedException {
+    Optional<Task> next = next();
+    while (next.isEmpty()) {
+      wait(waiting.isEmpty() ? 0 : RECHECK.toMillis());
+      next = next();
+    }
+    Task task = next.get();
+    waiting.remove(task);
+    task.question().start();
+    unfinished.add(task.question());
+    return task;
+  }
+
+  /** Of equal tasks, this is the one that arrived first. */
+  private Optional<Task> next() {
+    waiting.removeIf(task -> task.question().isOver());
+    unfinished.removeIf(question -> !question.awaitsPeers());
+    boolean hasRoom = unfinished.size() < UNFINISHED_MAX;
+    return waiting.stream()
+        .filter(task -> task.question().isStarted() || (hasRoom && task.question().mayStart()))
+        .min(ORDER);
+  }
+
+  @Override
+  public void close() {
+    worker.interrupt();
+  }
+}

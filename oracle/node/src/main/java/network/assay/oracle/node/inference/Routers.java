@@ -1,0 +1,25 @@
+package network.assay.oracle.node.inference;
+
+import java.util.List;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.answers.ModelAnswer;
+
+/** The routers for questions, as an oracle uses them. */
+public interface Routers {
+  /** The questions that are neither answered nor refunded, in the order of the chain. */
+  List<AnswerCalls.Asked> open();
+
+  /** The domain of the router that this question was sent to. */
+  Eip712Domain domain(AnswerCalls.Asked asked);
+
+  /** How long a new question to the same router can be answered. */
+  long timeoutS(AnswerCalls.Asked asked);
+
+  boolean isOpen(AnswerCalls.Asked asked);
+
+  void deliver(AnswerCalls.Asked asked, ModelAnswer answer, QuorumSignatures signatures);
+
+  void refund(AnswerCalls.Asked asked);
+}
