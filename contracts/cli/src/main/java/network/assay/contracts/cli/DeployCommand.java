@@ -83,7 +83,7 @@ final class DeployCommand implements Callable<Integer> {
       names = "--upgrade",
       paramLabel = "FILE",
       description =
-          "Replace the markets and the court of this deployment. Each run takes the steps that are due.")
+          "Add this release's new and fixed contracts to a deployment. Each run takes the steps that are due.")
   private @Nullable Path upgraded;
 
   @Option(
@@ -215,6 +215,9 @@ final class DeployCommand implements Callable<Integer> {
     if (Files.exists(book) && !upgrade.hasWritten(DeploymentFile.read(book))) {
       throw new ConfigProblem(
           "The address book " + book + " belongs to other contracts. Name a new file with --out.");
+    }
+    if (Files.exists(book)) {
+      progress("This upgrade is already complete. There is nothing to send.");
     }
     Optional<Deployment> done = withDeployer(rpc, signer, upgrade::advance);
     PrintWriter text = spec.commandLine().getOut();

@@ -83,6 +83,7 @@ class UpgradeCommandTest {
 
     assertThat(plan.path("transactions").findValuesAsString("contract"))
         .contains("JobMarket", "Settlement", "RateMarket", "DisputeCourt", "InferenceMarket")
+        .contains("AnswerRouter", "AnswerRouterV2")
         .doesNotContain("TokenVault", "StakeManager", "OracleCommittee", "OracleStake");
     assertThat(plan.path("proposals").findValuesAsString("state"))
         .containsExactly("UNPROPOSED", "LATER");

@@ -18,7 +18,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "upgrade",
     sortOptions = false,
-    description = "Replace the markets and the court. Each run takes the steps that are due.")
+    description =
+        "Add this release's new and fixed contracts. Each run takes the steps that are due.")
 final class UpgradeCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private NetworkOptions network = new NetworkOptions();
@@ -51,8 +52,7 @@ final class UpgradeCommand implements Callable<Integer> {
     Path book = session.book().orElseThrow();
     arguments.addAll(List.of("--upgrade", book.toString()));
     arguments.addAll(List.of("--state", network.state().toString()));
-    String upgraded = session.deployment().chainId() + "-upgraded.json";
-    arguments.addAll(List.of("--out", book.resolveSibling(upgraded).toString()));
+    arguments.addAll(List.of("--out", newBook(book, session.deployment().chainId()).toString()));
     arguments.add(signer.planOnly() ? "--plan" : "--yes");
     if (network.json()) {
       arguments.add("--json");
@@ -60,11 +60,21 @@ final class UpgradeCommand implements Callable<Integer> {
     return arguments;
   }
 
+  /** The usual name, unless the old address book has it from an earlier upgrade. */
+  private static Path newBook(Path old, long chainId) {
+    Path usual = old.resolveSibling(chainId + "-upgraded.json");
+    return usual.equals(old) ? old.resolveSibling(chainId + "-upgraded-2.json") : usual;
+  }
+
   private static void write(Session session, Address deployer, SafeFile safe) {
     NetworkFile file = session.network().orElseThrow();
     Upgrade upgrade =
         new Upgrade(session.rpc(), deployer, session.deployment(), file.plan(deployer));
-    for (Upgrade.Proposal proposal : upgrade.proposals()) {
+    List<Upgrade.Proposal> proposals = upgrade.proposals();
+    if (proposals.isEmpty()) {
+      session.progress("This upgrade needs no proposal, so no file was written for the Safe.");
+    }
+    for (Upgrade.Proposal proposal : proposals) {
       if (proposal.state() == Upgrade.State.UNPROPOSED) {
         ContractCall call = new ContractCall(proposal.timelock(), proposal.data().orElseThrow());
         session.governor().simulate(safe.safe(), call);

@@ -8,6 +8,7 @@ import network.assay.contracts.bindings.abi.InferenceMarketAbi;
 import network.assay.contracts.bindings.abi.NetworkReportsAbi;
 import network.assay.contracts.bindings.abi.RateMarketAbi;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
+import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.client.assay.ContractReader;
@@ -52,6 +53,9 @@ final class KnownFaults {
           at.find("NetworkReports").ifPresent(this::reports);
           at.find(InferenceCalls.CONTRACT).ifPresent(market -> inferenceMarket(market, FIX));
           at.find(InferenceCalls.PREVIOUS).ifPresent(this::replacedInferenceMarket);
+          if (at.find(AnswerCalls.SECOND_CONTRACT).isEmpty()) {
+            at.find(AnswerCalls.CONTRACT).ifPresent(this::onlyAnswerRouter);
+          }
           if (at.isUpgraded()) {
             leftByUpgrade();
           }
@@ -163,6 +167,17 @@ final class KnownFaults {
     } else if (held.signum() > 0) {
       inferenceMarket(market, " It is retired, and still holds " + Units.dollars(held) + ".");
     }
+  }
+
+  private void onlyAnswerRouter(Address router) {
+    fault(
+        "lost callbacks",
+        "On the answer router %s, whoever delivers an answer can make its callback fail, and it is never repeated."
+            .formatted(router));
+    fault(
+        "order of choices",
+        "For the answer router %s, oracles read the choices in one order, so another order can give another DECIDED answer."
+            .formatted(router));
   }
 
   private void leftByUpgrade() {

@@ -53,6 +53,10 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
           "SponsorPool",
           "SponsorDistributor");
 
+  /** The first terms of both answer routers. Governance can change them. */
+  static final Structs.AnswerDeliveryTerms ANSWER_TERMS =
+      new Structs.AnswerDeliveryTerms(10_000L, 10L, 100_000L, 30_000L, 600L);
+
   /** An argument that is the address of another part of the deployment. */
   private Address link(String argument) {
     return a.add(argument, address(argument));
@@ -362,7 +366,7 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("guardian"));
   }
 
-  /** For both routers. Governance can change these first terms. */
+  /** For both routers. */
   String answerRouter() {
     Arguments changeable = a.withoutViews();
     return AnswerRouterAbi.constructor(
@@ -371,11 +375,14 @@ record Constructors(DeploymentSteps steps, DeploymentPlan plan, Arguments a) {
         link("oracleStake"),
         link("governor"),
         new Structs.AnswerDeliveryTerms(
-            changeable.add("oracleFee", 10_000L, "token base units for a question"),
-            changeable.add("byteFee", 10L, "token base units for each of its bytes"),
-            changeable.add("gasFee", 100_000L, "token base units for a million gas"),
-            changeable.add("providerFee", 30_000L, "token base units for an answer"),
-            changeable.add("timeoutS", 600L, "seconds until a refund")));
+            changeable.add(
+                "oracleFee", ANSWER_TERMS.oracleFee(), "token base units for a question"),
+            changeable.add(
+                "byteFee", ANSWER_TERMS.byteFee(), "token base units for each of its bytes"),
+            changeable.add("gasFee", ANSWER_TERMS.gasFee(), "token base units for a million gas"),
+            changeable.add(
+                "providerFee", ANSWER_TERMS.providerFee(), "token base units for an answer"),
+            changeable.add("timeoutS", ANSWER_TERMS.timeoutS(), "seconds until a refund")));
   }
 
   String governance() {

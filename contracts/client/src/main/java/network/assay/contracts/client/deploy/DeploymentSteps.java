@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import network.assay.contracts.bindings.abi.DepositAddressAbi;
 import network.assay.contracts.bindings.abi.TestDollarAbi;
@@ -35,13 +36,19 @@ public final class DeploymentSteps {
   private final Address deployer;
   private final DeploymentPlan plan;
   private final Optional<Deployment> upgraded;
+  private final Set<String> createdByUpgrade;
   private final Bytes32 fingerprint;
   private final List<DeploymentStep> steps = new ArrayList<>();
 
-  private DeploymentSteps(Address deployer, DeploymentPlan plan, Optional<Deployment> upgraded) {
+  private DeploymentSteps(
+      Address deployer,
+      DeploymentPlan plan,
+      Optional<Deployment> upgraded,
+      Set<String> createdByUpgrade) {
     this.deployer = deployer;
     this.plan = plan;
     this.upgraded = upgraded;
+    this.createdByUpgrade = createdByUpgrade;
     String kind =
         upgraded.map(old -> "assay/upgrade/1|" + old.market()).orElse("assay/deployment/2");
     this.fingerprint = Keccak.hashUtf8(kind + "|" + plan + "|" + Bytecode.HASH);
@@ -57,12 +64,13 @@ public final class DeploymentSteps {
 
   /** The steps of this plan when this account carries it out. */
   public static DeploymentSteps of(Address deployer, DeploymentPlan plan) {
-    return new DeploymentSteps(deployer, plan, Optional.empty());
+    return new DeploymentSteps(deployer, plan, Optional.empty(), Set.of());
   }
 
   /** Only the contracts that an {@link Upgrade} creates, wired to those that it keeps. */
-  static DeploymentSteps upgrading(Address deployer, DeploymentPlan plan, Deployment old) {
-    return new DeploymentSteps(deployer, plan, Optional.of(old));
+  static DeploymentSteps upgrading(
+      Address deployer, DeploymentPlan plan, Deployment old, UpgradeScope scope) {
+    return new DeploymentSteps(deployer, plan, Optional.of(old), scope.created(old));
   }
 
   /** The contracts in the order in which they are created. */
@@ -97,7 +105,7 @@ public final class DeploymentSteps {
   }
 
   boolean isKept(String name) {
-    return upgraded.isPresent() && !Upgrade.created(upgraded.get()).contains(name);
+    return upgraded.isPresent() && !createdByUpgrade.contains(name);
   }
 
   Address deployer() {

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import network.assay.contracts.bindings.abi.AnswerRouterAbi;
 import network.assay.contracts.bindings.abi.Bounds;
 import network.assay.contracts.bindings.abi.RewardDistributorAbi;
 import network.assay.contracts.bindings.abi.StakeManagerAbi;
@@ -12,7 +12,6 @@ import network.assay.contracts.bindings.abi.TimelockControllerAbi;
 import network.assay.contracts.bindings.abi.TokenVaultAbi;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
-import network.assay.contracts.client.assay.CatalogCalls;
 import network.assay.contracts.client.assay.ContractReader;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.DeploymentPlan;
@@ -26,38 +25,19 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 
 /**
- * Adds today's inference market and the AnswerRouter to a released deployment. If that predates the
- * liability window, it also replaces the job markets, the settlement and the court. All progress is
- * read from the chain, so any run continues where the last one ended.
+ * Adds to a released deployment the contracts that it lacks, and replaces the faulty ones; see
+ * {@link UpgradeScope}. All progress is read from the chain, so any run continues where the last
+ * one ended.
  */
 public final class Upgrade {
-  /** The fixed contracts, those that are immutably wired to them, and all newer ones. */
-  private static final Set<String> CREATED =
-      Set.of(
-          "JobMarket",
-          "JobExits",
-          "Settlement",
-          "RateMarket",
-          "RateExits",
-          "DisputeCourt",
-          "OpeningDemands",
-          "PanelDraw",
-          "CallbackRouter",
-          "Lens",
-          CatalogCalls.CONTRACT,
-          InferenceCalls.CONTRACT,
-          "InferenceClearing",
-          "NetworkReports",
-          "ReportFeed",
-          "SponsorPool",
-          "SponsorDistributor",
-          AnswerCalls.CONTRACT);
-
   /** The timelock's timestamp of an operation that was executed. */
   private static final long EXECUTED_MARK = 1;
 
   private static final String OLD_MARKET_STAYS =
       "The old inference market keeps its faults, and stays open until governance retires it.";
+
+  private static final String TERMS_DIFFER =
+      "The second answer router starts with the default terms, not those that governance set for the first.";
 
   private final RpcEndpoints rpc;
   private final ContractReader reader;
@@ -65,6 +45,7 @@ public final class Upgrade {
   private final Deployment old;
   private final Address account;
   private final Address timelock;
+  private final UpgradeScope scope;
   private final DeploymentPlan fitted;
   private final DeploymentSteps steps;
   private final UpgradeProposals proposals;
@@ -111,30 +92,42 @@ public final class Upgrade {
     this.old = old;
     this.account = account;
     this.timelock = old.place("TimelockController");
-    requireUpgradable();
-    old.find(InferenceCalls.PREVIOUS).ifPresent(this::requireRetired);
-    UpgradeLimits limits = UpgradeLimits.read(contracts, reader);
-    limits.requireInferenceFits(plan);
-    boolean jobsKept = hasInference(old);
-    this.fitted = jobsKept ? plan : limits.fit(plan);
-    this.warnings = jobsKept ? List.of(OLD_MARKET_STAYS) : UpgradeLimits.changes(plan, fitted);
-    this.steps = DeploymentSteps.upgrading(account, fitted, old);
-    this.proposals =
-        new UpgradeProposals(old, steps, !jobsKept && plan.governors().publisher().isZero());
-    if (proposals.replacesPublisher()) {
+    requireThisChain();
+    this.scope = UpgradeScope.of(contracts);
+    this.fitted = fit(plan);
+    this.warnings = differencesFrom(plan);
+    this.steps = DeploymentSteps.upgrading(account, fitted, old, scope);
+    boolean replacesPublisher =
+        scope == UpgradeScope.ALL_MARKETS && plan.governors().publisher().isZero();
+    this.proposals = new UpgradeProposals(old, steps, replacesPublisher);
+    if (replacesPublisher) {
       requireNoForeignRoot();
     }
   }
 
-  /** The contracts that an upgrade of this deployment creates. */
-  static Set<String> created(Deployment old) {
-    return hasInference(old)
-        ? Set.of(InferenceCalls.CONTRACT, "InferenceClearing", AnswerCalls.CONTRACT)
-        : CREATED;
+  private DeploymentPlan fit(DeploymentPlan plan) {
+    if (scope == UpgradeScope.ROUTERS_ONLY) {
+      return plan;
+    }
+    old.find(InferenceCalls.PREVIOUS).ifPresent(this::requireRetired);
+    UpgradeLimits limits = UpgradeLimits.read(contracts, reader);
+    limits.requireInferenceFits(plan);
+    return scope == UpgradeScope.ALL_MARKETS ? limits.fit(plan) : plan;
   }
 
-  private static boolean hasInference(Deployment book) {
-    return book.find(InferenceCalls.CONTRACT).isPresent();
+  private List<String> differencesFrom(DeploymentPlan plan) {
+    return switch (scope) {
+      case ALL_MARKETS -> UpgradeLimits.changes(plan, fitted);
+      case INFERENCE_MARKET -> List.of(OLD_MARKET_STAYS);
+      case ROUTERS_ONLY -> hasChangedTerms() ? List.of(TERMS_DIFFER) : List.of();
+    };
+  }
+
+  private boolean hasChangedTerms() {
+    return old.find(AnswerCalls.CONTRACT)
+        .map(router -> reader.read(router, AnswerRouterAbi.terms()))
+        .filter(terms -> !terms.equals(Constructors.ANSWER_TERMS))
+        .isPresent();
   }
 
   /** The oracles cannot continue a root whose leaves they do not have. */
@@ -149,17 +142,11 @@ public final class Upgrade {
     }
   }
 
-  private void requireUpgradable() {
+  private void requireThisChain() {
     if (old.chainId() != rpc.chainId() || !rpc.hasCode(old.market())) {
       throw new IllegalArgumentException(
           "The address book's market %s of chain %d does not exist on this endpoint, which serves chain %d."
               .formatted(old.market(), old.chainId(), rpc.chainId()));
-    }
-    if (hasInference(old)
-        ? contracts.inference().clearing().bond(Address.ZERO).isPresent()
-        : contracts.market().liabilityWindowS() > 0) {
-      throw new IllegalArgumentException(
-          "The market " + old.market() + " already has the fixes. There is nothing to upgrade.");
     }
   }
 
@@ -187,9 +174,9 @@ public final class Upgrade {
     return warnings;
   }
 
-  /** Both proposals in order, as the chain shows them now. */
+  /** Both proposals in order, as the chain shows them now. None if only routers are added. */
   public List<Proposal> proposals() {
-    return List.of(announcement(), activation());
+    return scope == UpgradeScope.ROUTERS_ONLY ? List.of() : List.of(announcement(), activation());
   }
 
   /**
@@ -199,6 +186,9 @@ public final class Upgrade {
    * @return the new address book, or empty while a proposal waits for its delay or a proposer
    */
   public Optional<Deployment> advance(Deployer deployer) {
+    if (scope == UpgradeScope.ROUTERS_ONLY) {
+      return Optional.of(book(withOld(deployer.create(steps, _ -> true))));
+    }
     // Settlement's constructor requires the announcement. The rest can be inspected before it.
     var _ = deployer.create(steps, step -> !step.name().equals("Settlement"));
     if (!push(deployer, announcement())) {
@@ -274,14 +264,14 @@ public final class Upgrade {
 
   /** Whether an address book is the result of this upgrade. */
   public boolean hasWritten(Deployment book) {
-    return book.find(InferenceCalls.CONTRACT)
-        .equals(Optional.of(steps.at(InferenceCalls.CONTRACT)));
+    return steps.list().stream()
+        .allMatch(step -> book.find(step.name()).equals(Optional.of(step.address())));
   }
 
   /** The new address book without the contracts of the older build, whose sources differ. */
   public Deployment createdPart(Deployment book) {
     Map<String, Deployment.Contract> created = new LinkedHashMap<>(book.contracts());
-    created.keySet().retainAll(created(old));
+    created.keySet().retainAll(scope.created(old));
     return book(created);
   }
 

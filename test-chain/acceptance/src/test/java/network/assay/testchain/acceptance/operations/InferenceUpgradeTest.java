@@ -80,7 +80,7 @@ class InferenceUpgradeTest {
     }
   }
 
-  /** Its market is the current one, so an upgrade has nothing to replace. */
+  /** Its market is the current one, so it trades without an upgrade. */
   @Test
   @Timeout(3_600)
   void release040TradesOnItsOwnMarket(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)

@@ -1,7 +1,6 @@
 package network.assay.testchain.acceptance.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -122,7 +121,7 @@ class ReleasedDataTest {
     unpack("3562fd2f");
     Map<String, Rows> stored = opensWhole();
     assertThat(doctor()).doesNotContain("de007ee").contains("inference self-refund");
-    anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouter();
+    anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouters();
 
     modelAndReadingsDecode();
     reportsRecompute(3, 1);
@@ -139,7 +138,7 @@ class ReleasedDataTest {
     assertThat(doctor())
         .doesNotContain("de007ee", "inference self-refund")
         .contains("inference debt");
-    anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouter();
+    anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouters();
     modelAndReadingsDecode();
     reportsRecompute(2, 1);
     thirdFormatOpens().theWindowsAndTheDepositFinish();
@@ -157,7 +156,6 @@ class ReleasedDataTest {
     records.theOraclesGasIsAccountedFor(
         opensWhole("content", "gas_balance.wei", "gas_day.spent_wei"));
     assertThat(doctor()).doesNotContain("de007ee", "inference self-refund", "inference debt");
-    assertThatThrownBy(this::upgradeSteps).hasMessageContaining("nothing to upgrade");
     modelAndReadingsDecode();
     reportsRecompute(8, 4);
     records.theCheckpointIsListedWithItsCalibration();
@@ -168,6 +166,23 @@ class ReleasedDataTest {
     rental.itIsListedAsBefore();
     rental.itsVolumeIsServedWhole();
     thirdFormatOpens();
+  }
+
+  @Test
+  void release040GetsOnlyTheSecondRouter() throws Exception {
+    unpack("ba69dd80");
+    assertThat(doctor()).contains("lost callbacks", "order of choices");
+    RouterUpgrade upgrade = RouterUpgrade.of(data, contracts.deployment());
+    upgrade.thePlanHasOneTransactionAndNoProposal();
+
+    Deployment upgraded = upgrade.oneRunAddsTheRouterAndKeepsTheRest();
+    contracts = new AssayContracts(data.chain.rpc(), upgraded);
+    assertThat(doctor()).doesNotContain("lost callbacks", "order of choices");
+    new FourthFormat(data, contracts).theContractsQuestionHasItsAnswer();
+
+    upgrade.laterRunsSendNothing();
+    upgrade.aSecondUpgradeKeepsAnOpenPreviousMarket();
+    upgrade.governanceSetsTheTermsOfBothRouters(contracts);
   }
 
   /** It mostly waits for blocks, and the default tier finishes the same payments of 0.3.0. */
@@ -193,10 +208,10 @@ class ReleasedDataTest {
     return records;
   }
 
-  private void anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouter() {
+  private void anUpgradeCreatesOnlyTheInferenceMarketAndTheAnswerRouters() {
     assertThat(upgradeSteps())
         .extracting(DeploymentStep::name)
-        .containsExactly("InferenceMarket", "InferenceClearing", "AnswerRouter");
+        .containsExactly("InferenceMarket", "InferenceClearing", "AnswerRouter", "AnswerRouterV2");
   }
 
   private List<DeploymentStep> upgradeSteps() {
