@@ -19,7 +19,8 @@ export const SHARDS = {
   },
   kills: { about: "killed processes, hostile peers and payments", classes: /Kill|Hostile|Reorganised/ },
   soak: { about: "a network under continual faults", classes: /\.SoakTest/ },
-  guides: { about: "the manual's commands", classes: /\.acceptance\.guides\./ },
+  guides: { about: "the manual's commands", classes: /\.acceptance\.guides\.|\.AnswerKitTest/ },
+  indexer: { about: "the Ponder example against the explorer", classes: /\.acceptance\.indexer\./ },
   install: { about: "package, Kubernetes, backups and released programs", classes: /\.(install|operations)\./ },
   renderer: {
     about: "a hostile consumer against vLLM's renderer, and the reference server",
