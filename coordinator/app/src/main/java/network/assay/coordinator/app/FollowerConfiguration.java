@@ -5,6 +5,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.follow.ChainFollower;
 import network.assay.contracts.client.follow.FollowerConfig;
@@ -14,6 +16,7 @@ import network.assay.contracts.client.send.TransactionSender;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.app.chain.ContractsChain;
 import network.assay.coordinator.app.figures.FiguresFeed;
+import network.assay.coordinator.app.figures.QuestionFeed;
 import network.assay.coordinator.app.follower.BlockListener;
 import network.assay.coordinator.app.follower.ChangePublisher;
 import network.assay.coordinator.app.follower.JobProjection;
@@ -26,6 +29,7 @@ import network.assay.coordinator.app.store.ChangeNotifier;
 import network.assay.coordinator.app.store.Lease;
 import network.assay.coordinator.app.store.LeaseManager;
 import network.assay.coordinator.app.store.NotifyingTransactions;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -91,6 +95,27 @@ class FollowerConfiguration {
     Lease lease = leases.lease("figures");
     return new LeasedFollower(
         lease, () -> FiguresFeed.follower(lease, rpc, at, poll.multipliedBy(4)));
+  }
+
+  @Bean
+  @Nullable LeasedFollower firstRouterFollower(LeaseManager leases, RpcEndpoints rpc) {
+    return AnswerCalls.of(new AssayContracts(rpc, at))
+        .map(router -> questionFollower(router, leases, rpc))
+        .orElse(null);
+  }
+
+  @Bean
+  @Nullable LeasedFollower secondRouterFollower(LeaseManager leases, RpcEndpoints rpc) {
+    return AnswerCalls.second(new AssayContracts(rpc, at))
+        .map(router -> questionFollower(router, leases, rpc))
+        .orElse(null);
+  }
+
+  private LeasedFollower questionFollower(
+      AnswerCalls router, LeaseManager leases, RpcEndpoints rpc) {
+    QuestionFeed feed = new QuestionFeed(router);
+    Lease lease = leases.lease(feed.name());
+    return new LeasedFollower(lease, () -> feed.follower(lease, rpc, at, poll.multipliedBy(4)));
   }
 
   @Bean

@@ -17,6 +17,7 @@ import network.assay.coordinator.app.figures.FiguresService;
 import network.assay.coordinator.app.figures.FiguresService.Asked;
 import network.assay.coordinator.app.figures.JobLine;
 import network.assay.coordinator.app.figures.NodeLine;
+import network.assay.coordinator.app.figures.QuestionTotals;
 import network.assay.coordinator.app.figures.Sums;
 import network.assay.coordinator.app.json.Decimal;
 import network.assay.coordinator.app.json.JobId;
@@ -95,6 +96,12 @@ public class FiguresController {
   SettledJobs jobs(@ModelAttribute Period period, @ModelAttribute Selection selection) {
     List<JobLine> jobs = lines(period, selection);
     return new SettledJobs(jobs.stream().map(SettledJob::of).toList(), next(jobs).orElse(null));
+  }
+
+  @Operation(summary = "The routers' questions of a period, counted by status, and their fees")
+  @GetMapping("/v1/network/questions")
+  QuestionTotals questions(@ModelAttribute Period period) {
+    return desk.questions(period.toAsked());
   }
 
   @Operation(summary = "The steps as CSV")

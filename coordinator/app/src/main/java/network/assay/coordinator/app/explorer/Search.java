@@ -15,6 +15,7 @@ public final class Search {
           path("/explorer/receipts/", "id", "inference_receipts WHERE id=?"),
           path("/explorer/receipts/", "request", "network_events WHERE request=?"),
           path("/explorer/windows/", "window_id", "network_events WHERE window_id=?"),
+          path("/explorer/questions/", "id", "network_questions WHERE id=?"),
           path(
               "/explorer/accounts/",
               "account",
@@ -44,8 +45,10 @@ public final class Search {
     String sql =
         "SELECT EXISTS (SELECT FROM network_events WHERE tx=?) OR EXISTS (SELECT FROM network_jobs WHERE "
             + JobStep.IN_TRANSACTION
+            + ") OR EXISTS (SELECT FROM network_questions WHERE "
+            + QuestionLine.IN_TRANSACTION
             + ")";
-    return tx.sql(sql, hash.hex(), hash.hex()).query(Boolean.class).single();
+    return tx.sql(sql, hash.hex(), hash.hex(), hash.hex()).query(Boolean.class).single();
   }
 
   /** Every address has a page, which may be empty. */

@@ -49,18 +49,24 @@ public final class FiguresFeed implements ChainHandler {
     Set<Address> wanted = new HashSet<>(at.marketAddresses());
     wanted.addAll(Set.of(at.settlement(), at.devices()));
     wanted.addAll(inferenceMarkets(at));
-    FollowerConfig f = FollowerConfig.of("figures", wanted, at.deployBlock());
-    FollowerConfig ours =
-        new FollowerConfig(
-            f.name(),
-            f.addresses(),
-            f.startBlock(),
-            f.windowBlocks(),
-            f.rangeBlocksMax(),
-            pollInterval,
-            f.staleAfter().plus(pollInterval));
     return new ChainFollower(
-        rpc, new JdbcCheckpointStore("figures", lease.transactions()), new FiguresFeed(at), ours);
+        rpc,
+        new JdbcCheckpointStore("figures", lease.transactions()),
+        new FiguresFeed(at),
+        config("figures", wanted, at, pollInterval));
+  }
+
+  static FollowerConfig config(
+      String name, Set<Address> contracts, Deployment at, Duration pollInterval) {
+    FollowerConfig defaults = FollowerConfig.of(name, contracts, at.deployBlock());
+    return new FollowerConfig(
+        name,
+        contracts,
+        defaults.startBlock(),
+        defaults.windowBlocks(),
+        defaults.rangeBlocksMax(),
+        pollInterval,
+        defaults.staleAfter().plus(pollInterval));
   }
 
   private record Step(long jobId, AssayEvent event, String tx) {}

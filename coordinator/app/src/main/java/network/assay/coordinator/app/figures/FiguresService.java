@@ -112,6 +112,12 @@ public final class FiguresService {
     return keep(new Reports(asked, max), (tx, span, _) -> ReportLine.of(tx, span, max), asked);
   }
 
+  private record Questions(Asked span) {}
+
+  public QuestionTotals questions(Asked asked) {
+    return keep(new Questions(asked), (tx, span, _) -> QuestionTotals.of(tx, span), asked);
+  }
+
   /** One device, with its scored hours newest first. */
   public record Device(
       NodeLine node, WorkCounts work, List<DeviceHour> hours, Optional<MeasuredDay> measured) {}

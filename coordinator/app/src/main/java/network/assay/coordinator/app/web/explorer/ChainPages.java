@@ -10,6 +10,7 @@ import network.assay.coordinator.app.explorer.Earnings;
 import network.assay.coordinator.app.explorer.JobStep;
 import network.assay.coordinator.app.explorer.MarketEvent;
 import network.assay.coordinator.app.explorer.ModelActivity;
+import network.assay.coordinator.app.explorer.QuestionLine;
 import network.assay.coordinator.app.explorer.Spending;
 import network.assay.coordinator.app.explorer.WindowLine;
 import network.assay.coordinator.app.figures.FiguresService;
@@ -33,10 +34,15 @@ public class ChainPages {
 
   public record WindowView(WindowLine line, List<TimelineStep> steps, List<AuditLine> audits) {}
 
-  public record TransactionView(List<TimelineStep> steps, List<JobStep> jobs) {}
+  public record TransactionView(
+      List<TimelineStep> steps, List<JobStep> jobs, List<QuestionView> questions) {}
 
   public record AccountView(
-      long sinceS, Spending spending, Optional<Earnings> earnings, List<JobLine> jobs) {}
+      long sinceS,
+      Spending spending,
+      Optional<Earnings> earnings,
+      List<JobLine> jobs,
+      List<QuestionView> questions) {}
 
   public ChainPages(FiguresService figures) {
     this.figures = figures;
@@ -92,13 +98,16 @@ public class ChainPages {
     TransactionView view =
         figures.recent(
             new Key("transaction", hash),
-            (tx, _) ->
+            (tx, span) ->
                 new TransactionView(
                     TimelineStep.of(MarketEvent.ofTransaction(tx, hash)),
-                    JobStep.ofTransaction(tx, hash)));
-    if (view.steps.isEmpty() && view.jobs.isEmpty()) {
+                    JobStep.ofTransaction(tx, hash),
+                    QuestionView.of(QuestionLine.ofTransaction(tx, hash), span)));
+    if (view.steps.isEmpty() && view.jobs.isEmpty() && view.questions.isEmpty()) {
       throw PathIds.unknown(
-          "No transaction " + hash + " has changed a job, a session or a window of this network.");
+          "No transaction "
+              + hash
+              + " has changed a job, a session, a window or a question of this network.");
     }
     model.addAttribute("hash", hash);
     model.addAttribute("view", view);
@@ -118,7 +127,8 @@ public class ChainPages {
                     span.fromS(),
                     Spending.of(tx, span, address),
                     Earnings.of(tx, span, address),
-                    JobLine.ofAccount(tx, span, address, JOBS_SHOWN))));
+                    JobLine.ofAccount(tx, span, address, JOBS_SHOWN),
+                    QuestionView.of(QuestionLine.ofAsker(tx, address), span))));
     return "explorer/account";
   }
 }

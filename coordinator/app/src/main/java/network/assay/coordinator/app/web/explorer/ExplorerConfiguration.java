@@ -15,6 +15,7 @@ import org.springframework.web.bind.annotation.ModelAttribute;
   ChainPages.class,
   CommitteePage.class,
   ModelPage.class,
+  QuestionPages.class,
   ReceiptPage.class,
   SearchPage.class,
   ExplorerConfiguration.Names.class
