@@ -78,8 +78,9 @@ public final class ModelDirectory implements AutoCloseable {
     return models;
   }
 
+  /** The model that a buyer means. */
   public Optional<ListedModel> find(String nameOrId) {
-    return ModelCatalog.resolve(listed(), nameOrId);
+    return ModelCatalog.resolveForBuyer(listed(), nameOrId);
   }
 
   /** Empty if this version cannot run models of that kind. */

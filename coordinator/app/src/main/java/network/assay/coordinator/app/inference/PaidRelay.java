@@ -21,6 +21,7 @@ import network.assay.contracts.protocol.inference.InferenceSession;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.contracts.protocol.inference.SessionClose;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.PromptPieces;
 import network.assay.oracle.inference.routing.Router;
@@ -164,7 +165,9 @@ public final class PaidRelay {
     InferenceSession terms = session.terms();
     var holder =
         new Conversations.Holder(
-            terms.consumer(), new Router.Target(terms.device(), terms.model()));
+            terms.consumer(),
+            CacheScope.of(ask.body()),
+            new Router.Target(terms.device(), terms.model()));
     return book.cache(terms)
         .map(cache ->
             conversations.begin(

@@ -65,7 +65,6 @@ class InferenceApiTest extends RigTest {
     assertThat(market.at("/offers/0/evidence").binaryValue()).isEqualTo("quote".getBytes(UTF_8));
     assertThat(rig.get("/v1/inference/offers?model=acme/echo-1").json()).isEqualTo(market);
     assertThat(rig.get("/v1/inference/offers?model=ACME/Echo-1").json()).isEqualTo(market);
-    assertThat(market.at("/offers/0/mayThink")).hasToString("false");
     rig.get("/v1/inference/offers?model=other").assertError(404, "UNKNOWN_MODEL");
   }
 

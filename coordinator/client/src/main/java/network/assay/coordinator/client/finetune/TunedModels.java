@@ -120,7 +120,9 @@ public record TunedModels(ProgramMarket market, OwnTransaction wallet) {
     }
     // After a failure the folder stays, so that it can be listed with assay models add.
     CacheFiles.deleteTree(merged);
-    boolean ownsName = new ModelCatalog(market.contracts()).find(name).equals(Optional.of(listed));
+    boolean ownsName =
+        ModelCatalog.resolveForBuyer(new ModelCatalog(market.contracts()).listed(), name)
+            .equals(Optional.of(listed));
     return new Listing(ownsName ? name : listed.id().hex(), distinct);
   }
 

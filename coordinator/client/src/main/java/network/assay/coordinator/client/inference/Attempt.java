@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRequest;
@@ -179,7 +180,9 @@ record Attempt(
     byte[] output = receipt.content().orElseThrow().output();
     Usage usage = Exchange.usage(receipt);
     try {
-      if (format.isCancelled(output) && purchase.signed().replacesCutAnswer(offer.device())) {
+      boolean cancelled = format.isCancelled(output);
+      boolean traceOnly = purchase.endsInCutTrace(cancelled);
+      if (cancelled && !traceOnly && purchase.signed().replacesCutAnswer(offer.device())) {
         throw new RequestRefused(
             502,
             Errors.COORDINATOR_UNREACHABLE,
@@ -187,8 +190,8 @@ record Attempt(
             "The answer was cut off when the connection broke.");
       }
       if (format.streams()) {
-        format
-            .finish(output, usage)
+        format.finish(output, usage).stream()
+            .flatMap(event -> traceOnly ? CutTrace.traceOf(event).stream() : Stream.of(event))
             .forEach(event -> purchase.send(AnswerLabels.withCost(event, offer, receipt)));
       }
       ObjectNode whole = AnswerLabels.withCost(format.whole(output, usage), offer, receipt);
@@ -204,7 +207,7 @@ record Attempt(
     try {
       client.receipts().begin(exchange.id());
       slot.start();
-      return exchange.run(client.api(), queues, text -> pass(text, format));
+      return receiveWithinBudget(exchange, format);
     } catch (RuntimeException e) {
       if (e instanceof RequestRefused refused && !Errors.MAY_BE_CHARGED.contains(refused.code())) {
         client.budget().refuse(reservation);
@@ -215,19 +218,46 @@ record Attempt(
     }
   }
 
+  /**
+   * Closing the connection cancels the generation. The repeated request then returns what the
+   * device has signed, and costs nothing more.
+   */
+  private InferenceReceipt receiveWithinBudget(Exchange exchange, ResponseFormat format) {
+    Optional<TraceWatch> watch = purchase.watchTrace();
+    try {
+      return exchange.run(client.api(), queues, text -> pass(text, format, watch));
+    } catch (BudgetPassed _) {
+      purchase.passThinkingBudget();
+      return exchange.run(client.api(), true, _ -> purchase.requireCaller());
+    }
+  }
+
   /** An empty text is a keep-alive. */
-  private void pass(String text, ResponseFormat format) {
+  private void pass(String text, ResponseFormat format, Optional<TraceWatch> watch) {
     purchase.requireCaller();
     if (!text.isEmpty()) {
       slot.token();
-      if (format.streams()) {
-        format
-            .delta(text)
-            .ifPresent(event -> purchase.send(AnswerLabels.withProvider(event, offer)));
+      if (format.streams() || watch.isPresent()) {
+        format.delta(text).ifPresent(chunk -> passChunk(chunk, format.streams(), watch));
       }
     } else if (devices > 1 && slot.isSilent(queues ? QUEUE_TIME : Duration.ZERO)) {
       throw new RequestRefused(
           504, Errors.DEVICE_SILENT, "", "Device " + offer.device() + " sent no token in time.");
     }
+  }
+
+  private void passChunk(ObjectNode chunk, boolean streams, Optional<TraceWatch> watch) {
+    boolean passed = watch.isPresent() && watch.get().isPassedBy(chunk);
+    if (streams) {
+      purchase.send(AnswerLabels.withProvider(chunk, offer));
+    }
+    if (passed) {
+      throw new BudgetPassed();
+    }
+  }
+
+  /** Ends the reading of a response whose trace has passed the thinking budget. */
+  private static final class BudgetPassed extends RuntimeException {
+    private static final long serialVersionUID = 1L;
   }
 }

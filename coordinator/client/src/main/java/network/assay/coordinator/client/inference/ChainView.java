@@ -12,7 +12,7 @@ import network.assay.oracle.inference.workload.RequestRefused;
 
 /** What the client reads from the chain itself instead of believing the coordinator. */
 interface ChainView {
-  /** The listed model with this name or id. */
+  /** The listed model that a buyer means by this name or id. */
   Optional<ListedModel> model(String nameOrId);
 
   /** The most that a session can be charged in all. It is final once the session is closed. */
@@ -27,7 +27,7 @@ interface ChainView {
       @Override
       public Optional<ListedModel> model(String nameOrId) {
         try {
-          return catalog.find(nameOrId);
+          return ModelCatalog.resolveForBuyer(catalog.listed(), nameOrId);
         } catch (RpcException e) {
           throw new RequestRefused(
               503, "CHAIN_UNAVAILABLE", "", "The model catalog cannot be read: " + e.getMessage());

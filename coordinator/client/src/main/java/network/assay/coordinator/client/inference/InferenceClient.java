@@ -156,7 +156,7 @@ public final class InferenceClient implements AutoCloseable {
 
   Purchase.Caller caller(Consumer<ObjectNode> listener, String key) {
     return new Purchase.Caller(
-        listener, () -> {}, () -> false, this::warnOfIgnored, this::warnOfCut, key);
+        listener, () -> {}, () -> false, this::warnOfIgnored, this::warnOfCut, _ -> {}, key);
   }
 
   /**

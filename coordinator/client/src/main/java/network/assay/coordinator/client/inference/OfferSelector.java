@@ -3,6 +3,7 @@ package network.assay.coordinator.client.inference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,9 +23,11 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.cache.BoundedMap;
 import network.assay.contracts.protocol.inference.Enclave;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.verify.Finding;
@@ -35,6 +39,7 @@ import tools.jackson.databind.JsonNode;
 /** Finds the offers that the consumer accepts, and trusts the coordinator for none of the terms. */
 final class OfferSelector {
   private static final int OFFERS_MAX = 1_000;
+  private static final int SPELLINGS_MAX = 4_096;
   private static final Pattern MODEL_ID = Pattern.compile("0x[0-9a-fA-F]{64}");
 
   private static final Duration LISTING_AGE_MAX = Duration.ofSeconds(2);
@@ -42,12 +47,8 @@ final class OfferSelector {
   /** How long a model's id and an accepted enclave are not checked again. */
   private static final Duration CHECK_AGE_MAX = Duration.ofMinutes(1);
 
-  /**
-   * An offer, with the slots that other consumers held when it was listed.
-   *
-   * @param mayThink false only if the coordinator states that the model writes no reasoning trace
-   */
-  record Listed(ModelOffer offer, int takenElsewhere, boolean mayThink) {}
+  /** An offer, with the slots that other consumers held when it was listed. */
+  record Listed(ModelOffer offer, int takenElsewhere) {}
 
   /** The model that a name means. Empty if none was found. */
   private record Owner(Optional<Bytes32> id, Instant readAt) {}
@@ -56,11 +57,12 @@ final class OfferSelector {
   private record Listing(List<Listed> offers, Map<Address, String> objections, Instant readAt) {}
 
   private final Map<String, Listing> listings = new ConcurrentHashMap<>();
-  private final Map<String, Bytes32> modelIds = new ConcurrentHashMap<>();
+  private final Map<String, ListedModel> models = new ConcurrentHashMap<>();
   private final Map<String, Owner> owners = new ConcurrentHashMap<>();
 
   /** An open session needs no chain, so a model that was found stays known through an outage. */
-  private final Map<String, LastKnown<Optional<Bytes32>>> catalog = new ConcurrentHashMap<>();
+  private final Map<String, LastKnown<Optional<ListedModel>>> catalog =
+      Collections.synchronizedMap(BoundedMap.lru(SPELLINGS_MAX));
 
   private final Set<Bytes32> acceptedEnclaves = ConcurrentHashMap.newKeySet();
   private volatile Instant checkedAt = Instant.EPOCH;
@@ -80,15 +82,27 @@ final class OfferSelector {
   /** Every acceptable offer, cheapest first. */
   List<ModelOffer> all() {
     expireChecks();
-    Map<String, Optional<Bytes32>> ids = new HashMap<>();
+    Map<String, Optional<ListedModel>> found = new HashMap<>();
+    Function<String, Optional<ListedModel>> lookup =
+        name -> found.computeIfAbsent(name, this::inCatalog);
     return listed(Optional.empty()).stream()
         .map(Listed::offer)
-        .filter(offer ->
-            settings.chain.isEmpty()
-                || ids.computeIfAbsent(offer.name(), this::catalogId)
-                    .equals(Optional.of(offer.model())))
+        .filter(offer -> settings.chain.isEmpty() || hasItsName(offer, lookup))
         .filter(offer -> objection(offer).isEmpty())
         .toList();
+  }
+
+  /** A model whose lower-case name yields to another spelling stays on sale, by its id. */
+  private static boolean hasItsName(
+      ModelOffer offer, Function<String, Optional<ListedModel>> lookup) {
+    Predicate<ListedModel> named = model -> model.manifest().name().equals(offer.name());
+    return lookup
+        .apply(offer.name())
+        .filter(owner ->
+            named.test(owner)
+                ? owner.id().equals(offer.model())
+                : lookup.apply(offer.model().hex()).filter(named).isPresent())
+        .isPresent();
   }
 
   /**
@@ -145,7 +159,8 @@ final class OfferSelector {
         && isYounger(known.readAt, known.id.isPresent() ? CHECK_AGE_MAX : LISTING_AGE_MAX)) {
       return known.id;
     }
-    Optional<Bytes32> id = settings.chain.isPresent() ? catalogId(name) : offeredId(name);
+    Optional<Bytes32> id =
+        settings.chain.isPresent() ? inCatalog(name).map(ListedModel::id) : offeredId(name);
     owners.put(name, new Owner(id, settings.clock.instant()));
     return id;
   }
@@ -175,7 +190,7 @@ final class OfferSelector {
   private Listing read(String model) {
     expireChecks();
     Optional<Bytes32> id = requiredId(model);
-    // A coordinator of release 0.4.0 or earlier gives each spelling of a name to its own model.
+    // A coordinator of release 0.4.0 or earlier matches names exactly.
     List<Listed> offers = listed(Optional.of(id.map(Bytes32::hex).orElse(model)));
     if (offers.isEmpty() && settings.chain.isEmpty()) {
       throw Errors.modelNotFound(
@@ -197,7 +212,7 @@ final class OfferSelector {
   private void expireChecks() {
     if (!isYounger(checkedAt, CHECK_AGE_MAX)) {
       checkedAt = settings.clock.instant();
-      modelIds.clear();
+      models.clear();
       owners.clear();
       acceptedEnclaves.clear();
     }
@@ -214,28 +229,33 @@ final class OfferSelector {
           .filter(MODEL_ID.asMatchPredicate())
           .map(Bytes32::fromHex);
     }
-    return Optional.of(
-        modelIds.computeIfAbsent(
-            model,
-            _ ->
-                catalogId(model)
-                    .orElseThrow(() ->
-                        Errors.modelNotFound(
-                            "The model \""
-                                + model
-                                + "\" is not listed. GET /v1/models lists the models."))));
+    return Optional.of(required(model).id());
   }
 
-  private Optional<Bytes32> catalogId(String spelling) {
-    String model = spelling.toLowerCase(Locale.ROOT);
-    LastKnown<Optional<Bytes32>> reading =
+  /** The model's manifest on chain. Empty without an RPC endpoint. */
+  Optional<Manifest> manifest(String model) {
+    return settings.chain.map(_ -> required(model).manifest());
+  }
+
+  private ListedModel required(String model) {
+    return models.computeIfAbsent(
+        model,
+        _ ->
+            inCatalog(model)
+                .orElseThrow(() ->
+                    Errors.modelNotFound(
+                        "The model \""
+                            + model
+                            + "\" is not listed. GET /v1/models lists the models.")));
+  }
+
+  private Optional<ListedModel> inCatalog(String model) {
+    LastKnown<Optional<ListedModel>> reading =
         catalog.getOrDefault(
-            model,
-            new LastKnown<>(
-                () -> settings.chain.flatMap(chain -> chain.model(model)).map(ListedModel::id)));
-    Optional<Bytes32> id = reading.get();
-    catalog.compute(model, (_, _) -> id.isPresent() ? reading : null);
-    return id;
+            model, new LastKnown<>(() -> settings.chain.flatMap(chain -> chain.model(model))));
+    Optional<ListedModel> found = reading.get();
+    catalog.compute(model, (_, _) -> found.isPresent() ? reading : null);
+    return found;
   }
 
   private List<Listed> listed(Optional<String> model) {
@@ -246,7 +266,10 @@ final class OfferSelector {
           .path("offers")
           .valueStream()
           .limit(OFFERS_MAX)
-          .map(offer -> withLoad(ModelOffer.parse(offer, listing), offer))
+          .map(offer ->
+              withLoad(
+                  ModelOffer.parse(offer, listing),
+                  offer.path("freeSlots").asInt(Integer.MAX_VALUE)))
           .sorted(Comparator.comparing(each -> each.offer.prices().amount(1_000_000, 1_000_000)))
           .toList();
     } catch (ProtocolException | JacksonException | IllegalArgumentException e) {
@@ -254,15 +277,13 @@ final class OfferSelector {
     }
   }
 
-  private Listed withLoad(ModelOffer offer, JsonNode entry) {
-    int freeSlots = entry.path("freeSlots").asInt(Integer.MAX_VALUE);
+  private Listed withLoad(ModelOffer offer, int freeSlots) {
     return new Listed(
         offer,
         Math.clamp(
             (long) offer.slots() - freeSlots - router.figures(offer.target()).running(),
             0,
-            offer.slots()),
-        entry.path("mayThink").asBoolean(true));
+            offer.slots()));
   }
 
   private void requireOurNetwork(JsonNode listing) {

@@ -3,6 +3,7 @@ package network.assay.coordinator.client.inference;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import network.assay.contracts.protocol.inference.Payload;
@@ -12,7 +13,6 @@ import network.assay.coordinator.client.inference.internal.RequestImages;
 import network.assay.oracle.inference.chat.request.HistoryRepair;
 import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
 import network.assay.oracle.inference.routing.RequestShape;
-import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Workload;
 import tools.jackson.core.JacksonException;
@@ -22,8 +22,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A client's request as it is signed, with the workload of its model. */
-record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape) {
+/**
+ * A client's request as it is signed, with the workload of its model.
+ *
+ * @param thinkingBudget present only if it can bind
+ */
+record PreparedRequest(
+    ApiRequest request,
+    Workload workload,
+    RequestShape shape,
+    Optional<ThinkingBudget> thinkingBudget) {
   private static final JsonMapper JSON =
       JsonMapper.builder(
               JsonFactory.builder()
@@ -47,23 +55,14 @@ record PreparedRequest(ApiRequest request, Workload workload, RequestShape shape
         workload.readsImages()
             ? new RequestImages(new ImageFetcher(allowed), repair).inline(tree, given.body())
             : withoutEarlierImages(tree, given.body(), repair);
-    byte[] cleaned =
-        workload.clean(
-            withoutNeedlessBudget(client, tree, bounded(body, Payload.BODY_BYTES_MAX)), ignored);
+    byte[] cleaned = workload.clean(bounded(body, Payload.BODY_BYTES_MAX), ignored);
     // The scope comes last, so that no field of the client can replace it.
     byte[] signed = bounded(KeyScopes.apply(key, given.route(), cleaned), Payload.BODY_BYTES_MAX);
     return new PreparedRequest(
         new ApiRequest(given.route(), signed, given.audit(), given.device()),
         workload,
-        RequestShape.of(tree, body.length));
-  }
-
-  private static byte[] withoutNeedlessBudget(Purchase.Context client, JsonNode tree, byte[] body) {
-    boolean needless =
-        ThinkingBudget.of(new Fields(tree, "")).isPresent()
-            && client.offers().of(tree.path("model").stringValue(), _ -> true).stream()
-                .noneMatch(OfferSelector.Listed::mayThink);
-    return needless ? ThinkingBudget.remove(body) : body;
+        RequestShape.of(tree, body.length),
+        ThinkingBudget.binding(tree, signed, workload));
   }
 
   /** An earlier photo can make a request too large for the cleaning that would remove it. */

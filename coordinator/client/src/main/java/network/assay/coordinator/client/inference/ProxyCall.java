@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Choices;
 import network.assay.oracle.inference.chat.request.HistoryRepair;
@@ -66,15 +67,22 @@ final class ProxyCall implements ApiCall {
   }
 
   private Completion buy(String route, byte[] json, Consumer<ObjectNode> chunks) {
-    Completion completion =
-        client.buy(
-            new ApiRequest(route, json, audit, Optional.empty()),
-            new Purchase.Caller(
-                chunks, reply::expectEvents, reply::isGone, this::ignore, this::reportCut, key));
-    cost = cost.add(completion.receipt().cost());
-    reply.header("Assay-Receipt", receipts.add(completion.receipt().id().hex()).toString());
+    return client.buy(
+        new ApiRequest(route, json, audit, Optional.empty()),
+        new Purchase.Caller(
+            chunks,
+            reply::expectEvents,
+            reply::isGone,
+            this::ignore,
+            this::reportCut,
+            this::reportPaid,
+            key));
+  }
+
+  private void reportPaid(InferenceReceipt receipt) {
+    cost = cost.add(receipt.cost());
+    reply.header("Assay-Receipt", receipts.add(receipt.id().hex()).toString());
     reply.header("Assay-Cost", cost.toString());
-    return completion;
   }
 
   private void reportCut(String sentence) {

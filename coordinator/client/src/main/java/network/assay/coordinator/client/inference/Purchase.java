@@ -18,10 +18,14 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Eip712Domain;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.CacheTerms;
+import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.coordinator.client.keys.internal.NamedKey;
+import network.assay.oracle.inference.chat.request.internal.ThinkingBudget;
+import network.assay.oracle.inference.conversation.internal.CacheScope;
 import network.assay.oracle.inference.conversation.internal.Conversations;
 import network.assay.oracle.inference.conversation.internal.PromptPieces;
+import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.routing.RequestShape;
 import network.assay.oracle.inference.routing.Router;
 import network.assay.oracle.inference.workload.RequestCodec;
@@ -68,6 +72,7 @@ final class Purchase {
    * @param onStream called once it is known that the response will be a stream
    * @param ignored receives the fields that are removed from the request
    * @param cut receives a sentence if the model did not read all of an input
+   * @param paid receives the receipt of each response that is used
    * @param key the name of the API key that pays
    */
   record Caller(
@@ -76,7 +81,12 @@ final class Purchase {
       BooleanSupplier gone,
       Consumer<String> ignored,
       Consumer<String> cut,
-      String key) {}
+      Consumer<InferenceReceipt> paid,
+      String key) {
+    Caller withListener(Consumer<ObjectNode> other) {
+      return new Caller(other, onStream, gone, ignored, cut, paid, key);
+    }
+  }
 
   private final Context client;
   private final ApiRequest request;
@@ -93,6 +103,8 @@ final class Purchase {
   private final SignedRequests signed = new SignedRequests();
   private final RequestShape shape;
   private final PromptPieces pieces;
+  private final Bytes32 scope;
+  private final Optional<ThinkingBudget> thinkingBudget;
   private final long startNs = System.nanoTime();
   private Optional<RequestRefused> lastFailure = Optional.empty();
 
@@ -106,6 +118,8 @@ final class Purchase {
   private double lowestCost;
   private boolean mayRetry;
   private boolean eventSent;
+  private boolean thinkingBudgetPassed;
+  private boolean traceCut;
 
   Purchase(Context client, ApiRequest given, ObjectNode tree, Caller caller)
       throws InterruptedException {
@@ -120,6 +134,26 @@ final class Purchase {
     this.workload = prepared.workload();
     this.shape = prepared.shape();
     this.pieces = new PromptPieces(tree);
+    this.scope = CacheScope.of(request.body());
+    this.thinkingBudget = prepared.thinkingBudget();
+  }
+
+  /** The purchase of the answer after a cut trace, under the same limits. */
+  private Purchase(Purchase first, CutTrace trace) {
+    this.client = first.client;
+    this.caller =
+        first.caller.withListener(chunk -> first.caller.listener.accept(trace.joinChunk(chunk)));
+    this.limits = first.limits;
+    this.guidedChoice = first.guidedChoice;
+    this.model = first.model;
+    this.workload = first.workload;
+    this.request =
+        trace.answerRequest(
+            first.request, workload.usageBound(first.request.body()).orElseThrow().outputTokens());
+    this.shape = first.shape;
+    this.pieces = first.pieces;
+    this.scope = first.scope;
+    this.thinkingBudget = Optional.empty();
   }
 
   private PreparedRequest prepare(ApiRequest given, JsonNode tree) throws InterruptedException {
@@ -154,15 +188,67 @@ final class Purchase {
 
   /** A sealed prompt must not reach the coordinator, so it is counted here. */
   long inputTokens() {
+    return inputTokens(request.body());
+  }
+
+  private long inputTokens(byte[] body) {
     return client.settings().enclaveRules.isPresent()
-        ? client
-            .codecs()
-            .of(workload, suitable().getFirst().offer().model())
-            .inputTokens(request.body())
-        : client.api().inputTokens(model, request.body());
+        ? client.codecs().of(workload, suitable().getFirst().offer().model()).inputTokens(body)
+        : client.api().inputTokens(model, body);
   }
 
   Completion run() throws InterruptedException {
+    thinkingBudget.ifPresent(this::requireHoldable);
+    Completion completion = buy();
+    if (traceCut) {
+      // The trace is paid, so no fallback model may start again.
+      eventSent = true;
+      CutTrace trace = new CutTrace(completion);
+      return trace.join(new Purchase(this, trace).run());
+    }
+    guidedChoice.ifPresent(choice -> choice.unquoteWhole(completion.response()));
+    return completion;
+  }
+
+  /** A checkpoint need not stream its trace, and its template may ignore the switch. */
+  private void requireHoldable(ThinkingBudget budget) {
+    if (!ModelKind.of(workload.kind()).isUsedAsPublished()) {
+      return;
+    }
+    Optional<Boolean> thinks = client.offers().manifest(model).map(ThinkingBudget::appliesTo);
+    if (thinks.orElse(true)) {
+      throw budget.refuse(
+          "The proxy cannot end a checkpoint's trace"
+              + (thinks.isEmpty() ? ", and needs --rpc to see whether this one writes any" : ""));
+    }
+  }
+
+  /** A new watch for one attempt, if the request has a budget that can bind. */
+  Optional<TraceWatch> watchTrace() {
+    return thinkingBudget
+        .filter(_ -> !ModelKind.of(workload.kind()).isUsedAsPublished())
+        .map(budget -> new TraceWatch(budget.tokens(), this::textTokens));
+  }
+
+  private long textTokens(String text) {
+    ObjectNode raw = MarketApi.JSON.createObjectNode().put("model", model).put("prompt", text);
+    return inputTokens(MarketApi.JSON.writeValueAsBytes(raw));
+  }
+
+  void passThinkingBudget() {
+    thinkingBudgetPassed = true;
+  }
+
+  /**
+   * Notes how a response ended, and returns whether it needs a second one for the answer. A device
+   * may have finished before the cancellation reached it.
+   */
+  boolean endsInCutTrace(boolean cancelled) {
+    traceCut = thinkingBudgetPassed && cancelled;
+    return traceCut;
+  }
+
+  private Completion buy() throws InterruptedException {
     if (request.audit() && client.settings().enclaveRules.isPresent()) {
       throw RequestRefused.invalid(
           "", "A sealed request cannot be audited: no oracle can read it.");
@@ -176,7 +262,7 @@ final class Purchase {
       requireCaller();
       try {
         Completion completion = attempt();
-        guidedChoice.ifPresent(choice -> choice.unquoteWhole(completion.response()));
+        caller.paid.accept(completion.receipt());
         return completion;
       } catch (RequestRefused refused) {
         failures += refused.code().equals(Router.BUSY) ? 0 : 1;
@@ -289,7 +375,8 @@ final class Purchase {
   /** Each key is a holder of its own, so that no discount reveals another key's prompt. */
   private Conversations.Holder holder(ModelOffer offer) {
     byte[] hash = Keccak.hashUtf8(key()).toArray();
-    return new Conversations.Holder(Address.of(Arrays.copyOf(hash, Address.SIZE)), offer.target());
+    return new Conversations.Holder(
+        Address.of(Arrays.copyOf(hash, Address.SIZE)), scope, offer.target());
   }
 
   String key() {

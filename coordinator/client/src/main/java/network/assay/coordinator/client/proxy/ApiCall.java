@@ -59,7 +59,8 @@ public interface ApiCall {
           }
         });
     // A budget also holds in the spelling of another API.
-    ThinkingBudget.of(request()).ifPresent(tokens -> chat.put(ThinkingBudget.FIELD, tokens));
+    ThinkingBudget.of(request())
+        .ifPresent(budget -> chat.put(ThinkingBudget.FIELD, budget.tokens()));
     return chat;
   }
 }

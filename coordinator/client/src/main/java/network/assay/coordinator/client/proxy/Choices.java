@@ -59,7 +59,7 @@ public final class Choices {
       boolean isLast = choices.size() == requests.size() - 1;
       ObjectNode whole = numbered(call.chat(request, chunk -> pass(numbered(chunk), isLast)));
       choices.add(whole.at("/choices/0"));
-      add(usage, whole.path("usage"));
+      addUsage(usage, whole.path("usage"));
       if (isLast && call.streams()) {
         call.event("", "[DONE]");
       } else if (isLast) {
@@ -72,7 +72,7 @@ public final class Choices {
   private void pass(ObjectNode chunk, boolean isLast) {
     if (chunk.path("usage") instanceof ObjectNode total) {
       if (isLast) {
-        add(total, usage);
+        addUsage(total, usage);
         finishingChunks.forEach(this::send);
         send(chunk);
       }
@@ -93,10 +93,11 @@ public final class Choices {
     return envelope.put("id", id);
   }
 
-  private static void add(ObjectNode total, JsonNode counts) {
+  /** Adds the counts and the cost of one usage to another. */
+  public static void addUsage(ObjectNode total, JsonNode counts) {
     counts.forEachEntry((name, count) -> {
       if (count.isObject()) {
-        add(total.withObjectProperty(name), count);
+        addUsage(total.withObjectProperty(name), count);
       } else if (count.isBigDecimal()) {
         total.put(name, total.path(name).asDecimal(BigDecimal.ZERO).add(count.asDecimal()));
       } else {

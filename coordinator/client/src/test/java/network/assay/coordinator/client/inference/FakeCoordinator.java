@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.client.assay.InferenceCalls;
@@ -100,6 +102,12 @@ public final class FakeCoordinator implements AutoCloseable {
 
   volatile boolean disconnected;
 
+  /** Counts the tokens of a request. */
+  volatile ToLongFunction<JsonNode> counter = _ -> USAGE.inputTokens();
+
+  /** Receives each request's body before a device answers it. */
+  volatile Consumer<byte[]> onRequest = _ -> {};
+
   /** Runs after each delta. */
   volatile Runnable pause = () -> {};
 
@@ -160,7 +168,12 @@ public final class FakeCoordinator implements AutoCloseable {
               json(
                   exchange,
                   200,
-                  MarketApi.JSON.createObjectNode().put("inputTokens", USAGE.inputTokens()));
+                  MarketApi.JSON
+                      .createObjectNode()
+                      .put(
+                          "inputTokens",
+                          counter.applyAsLong(
+                              MarketApi.JSON.readTree(body.path("request").binaryValue()))));
           case "sessions" -> json(exchange, 200, open(body));
           case "sessions/id" -> json(exchange, 200, end(Bytes32.fromHex(path.get(4)), body));
           case "receipts/id" ->
@@ -226,7 +239,10 @@ public final class FakeCoordinator implements AutoCloseable {
     if (devices.stream().anyMatch(each -> each.model.hex().equals(nameOrId))) {
       return device.model.hex().equals(nameOrId);
     }
-    if (exactNames && !nameOrId.startsWith("0x")) {
+    boolean isExact =
+        !nameOrId.equals(nameOrId.toLowerCase(Locale.ROOT))
+            && devices.stream().anyMatch(each -> each.modelName.equals(nameOrId));
+    if (isExact || (exactNames && !nameOrId.startsWith("0x"))) {
       return device.modelName.equals(nameOrId);
     }
     return device.model.equals(MODEL)
@@ -276,6 +292,7 @@ public final class FakeCoordinator implements AutoCloseable {
         request.sealed()
             ? PayloadSealing.open(FakeDevice.SEAL_SECRET, id, sent)
             : Payload.parse(sent);
+    onRequest.accept(payload.body());
     InferenceReceipt receipt =
         device.answer(session, new SignedMessage<>(request, signature(body)), payload);
     receipts.put(id, receipt);

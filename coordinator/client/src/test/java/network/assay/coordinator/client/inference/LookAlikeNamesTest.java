@@ -55,12 +55,13 @@ class LookAlikeNamesTest {
   }
 
   private InferenceClient open(boolean withRpc) throws IOException {
-    List<ListedModel> catalog = List.of(listed(FIRST, LISTED), listed(LATER, LOWER_CASE));
+    List<ListedModel> catalog =
+        List.of(listed(FIRST, market.dear.modelName), listed(LATER, market.cheap.modelName));
     ChainView chain =
         new ChainView() {
           @Override
           public Optional<ListedModel> model(String nameOrId) {
-            return ModelCatalog.resolve(catalog, nameOrId);
+            return ModelCatalog.resolveForBuyer(catalog, nameOrId);
           }
 
           @Override
@@ -144,7 +145,26 @@ class LookAlikeNamesTest {
         assertThat(get(proxy, "/models/" + spelling).path("id").asString()).isEqualTo(LISTED);
       }
       assertThat(get(proxy, "/models").findValuesAsString("id"))
-          .isEqualTo(withRpc ? List.of(LISTED) : List.of(LATER.hex(), LISTED));
+          .isEqualTo(List.of(LATER.hex(), LISTED));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLaterModelKeepsAnExactNameWithCapitals(boolean withRpc) throws Exception {
+    market.dear.modelName = LOWER_CASE;
+    market.cheap.modelName = LISTED;
+    try (InferenceClient client = open(withRpc);
+        ProxyServer proxy = ProxyServer.start(client, 0, false)) {
+      assertThat(buy(client, LISTED, NamedKey.OWNER)).isEqualTo(LATER);
+      assertThat(buy(client, LOWER_CASE, NamedKey.OWNER)).isEqualTo(FIRST);
+      assertThat(buy(client, "ACME/ECHO", NamedKey.OWNER)).isEqualTo(FIRST);
+      assertThat(get(proxy, "/models").findValuesAsString("id"))
+          .containsExactly(LISTED, LOWER_CASE);
+      createKey(client, "named", LISTED);
+      assertThat(buy(client, LISTED, "named")).isEqualTo(LATER);
+      assertThatThrownBy(() -> buy(client, LOWER_CASE, "named"))
+          .hasMessageContaining("may use only");
     }
   }
 

@@ -137,7 +137,6 @@ class RequestLimitsTest {
         "/messages/count_tokens",
         "'model':'acme/echo','provider':{'only':['nobody']}," + HELLO,
         400);
-    ask("/messages", "'stop':['x'],'stop_sequences':[]", 400);
     ask(
         "/responses",
         "'response_format':{'type':'json_object'},'text':{'format':{'type':'text'}}",
@@ -176,35 +175,23 @@ class RequestLimitsTest {
   }
 
   @Test
-  void aThinkingBudgetLowersTheSignedLimit() throws Exception {
-    for (String api : List.of(CHAT, "/messages", "/responses")) {
-      ask(
-          api,
-          "'thinking':{'type':'enabled','budget_tokens':90},'reasoning':{'max_tokens':75}",
-          200);
-      assertThat(market.payloads.getLast()).contains("\"max_tokens\":75").doesNotContain("budget");
+  void theStringsOfBothStopFieldsEndTheAnswer() throws Exception {
+    Map<String, String> merged =
+        Map.of(
+            "'stop':[],'stop_sequences':['y']", "['y']",
+            "'stop':null,'stop_sequences':['y']", "['y']",
+            "'stop':['x'],'stop_sequences':[]", "['x']",
+            "'stop':['x'],'stop_sequences':null", "['x']",
+            "'stop':'x','stop_sequences':['y']", "['x','y']",
+            "'stop':['x','y'],'stop_sequences':['y','z']", "['x','y','z']");
+    for (String api : APIS.keySet()) {
+      for (Map.Entry<String, String> stops : merged.entrySet()) {
+        ask(api, stops.getKey(), 200);
+        assertThat(market.payloads.getLast().replace('"', '\''))
+            .contains("'stop':" + stops.getValue());
+      }
+      assertThat(ask(api, "'stop_sequences':[1]", 400)).contains("stop_sequences[0]");
     }
-    ask(CHAT, "'reasoning':{'max_tokens':72},'provider':{'require_parameters':true}", 200);
-    assertThat(market.payloads.getLast()).contains("\"max_tokens\":72");
-  }
-
-  @Test
-  void claudeCodesBudgetJustBelowItsLimitIsServed() throws Exception {
-    ask("/messages", "'thinking':{'type':'enabled','budget_tokens':79}", 200);
-    assertThat(market.payloads.getLast())
-        .contains("\"max_tokens\":79", "\"reasoning_effort\":\"medium\"");
-  }
-
-  @Test
-  void aThinkingBudgetDoesNotShortenTheAnswerOfAModelThatDoesNotThink() throws Exception {
-    market.listingEdit =
-        listing ->
-            listing.path("offers").forEach(offer -> ((ObjectNode) offer).put("mayThink", false));
-    ask("/messages", "'thinking':{'type':'enabled','budget_tokens':5}", 200);
-    ask(CHAT, "'reasoning':{'max_tokens':5},'thinking_token_budget':5", 200);
-    assertThat(market.payloads)
-        .hasSize(2)
-        .allMatch(payload -> payload.contains("\"max_tokens\":80"));
   }
 
   @Test

@@ -41,7 +41,6 @@ import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.inference.workload.Workload;
 import network.assay.oracle.models.Workloads;
-import network.assay.oracle.models.chat.ChatCodec;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.oracle.models.llama.RerunOptions;
@@ -355,11 +354,6 @@ class ChatWorkloadTest {
       assertThat(transcript(answer).prompt()).endsWith('(', '(', '\n');
       assertThat(judge.audit(call, answer)).isInstanceOf(Finding.Accepted.class);
       assertThat(text(answer(engine, call))).isEqualTo("7");
-    }
-    try (ChatCodec withMarkers = new ChatCodec(thinker);
-        ChatCodec withoutMarkers = new ChatCodec(model)) {
-      assertThat(withMarkers.mayThink()).isTrue();
-      assertThat(withoutMarkers.mayThink()).isFalse();
     }
   }
 

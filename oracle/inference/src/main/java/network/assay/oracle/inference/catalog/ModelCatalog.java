@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Names are not unique. A name means the governor's entry if there is one, and otherwise the
  * oldest listed entry, so a later registrar cannot take over a name. An entry that degrades a hub
- * model comes last. A checkpoint's name means only the governor's entry. Names that differ only in
- * letter case are the same name.
+ * model comes last. A checkpoint's name means only the governor's entry. Names match exactly,
+ * except in {@link #resolveForBuyer}.
  */
 public final class ModelCatalog {
   /** Selects the models that the governor lists. No model can have this name. */
@@ -171,6 +172,23 @@ public final class ModelCatalog {
     return listed.stream()
         .filter(model ->
             model.id().hex().equalsIgnoreCase(nameOrId)
+                || (model.mayOwnName() && model.manifest().name().equals(nameOrId)))
+        .findFirst();
+  }
+
+  /**
+   * Looks up what a buyer's request names. OpenRouter's clients send names in lower case, so such a
+   * name means the first-ranked model that has it in any letter case. So does a spelling that no
+   * model has. Any other name is exact.
+   */
+  public static Optional<ListedModel> resolveForBuyer(List<ListedModel> listed, String nameOrId) {
+    Optional<ListedModel> exact = resolve(listed, nameOrId);
+    if (exact.isPresent() && !nameOrId.equals(nameOrId.toLowerCase(Locale.ROOT))) {
+      return exact;
+    }
+    return listed.stream()
+        .filter(model ->
+            model.id().hex().equalsIgnoreCase(nameOrId)
                 || (model.mayOwnName() && model.manifest().name().equalsIgnoreCase(nameOrId)))
         .findFirst();
   }
@@ -178,7 +196,7 @@ public final class ModelCatalog {
   /** Why {@link #resolve} finds no model, and what to use instead. */
   public static String whyUnknown(List<ListedModel> listed, String name) {
     return listed.stream()
-        .filter(model -> model.manifest().name().equalsIgnoreCase(name))
+        .filter(model -> model.manifest().name().equals(name))
         .findFirst()
         .map(model ->
             "The checkpoint %s has no name until the governor lists it. Use its id, %s."

@@ -23,15 +23,7 @@ public interface RequestCodec extends AutoCloseable {
     return true;
   }
 
-  /** Whether an answer of the model can have a reasoning trace. */
-  default boolean mayThink() {
-    return false;
-  }
-
-  /**
-   * The same as {@link #usageMax(byte[])} under the rules that the call names, instead of the
-   * current ones.
-   */
+  /** The same under the rules that the call names, instead of the current ones. */
   default Usage usageMax(Call call) {
     return usageMax(call.body());
   }

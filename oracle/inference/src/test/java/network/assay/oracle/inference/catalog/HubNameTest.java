@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelFile;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,12 +22,29 @@ class HubNameTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"Acme/Tiny", "acme/tiny", "ACME/TINY"})
-  void everySpellingMeansTheModelThatRanksFirst(String spelling) {
-    ListedModel first = listed("Acme/Tiny");
-    ListedModel later = listed("acme/tiny");
-    assertThat(ModelCatalog.resolve(List.of(first, later), spelling)).contains(first);
-    assertThat(ModelCatalog.resolve(List.of(first, later), later.id().hex())).contains(later);
+  @CsvSource({
+    "foo, Foo, Foo, Foo, Foo",
+    "foo, Foo, foo, foo, foo",
+    "foo, Foo, FOO,    , foo",
+    "Foo, foo, foo, foo, Foo",
+    "Foo, foo, Foo, Foo, Foo",
+    "Foo, FOO, FOO, FOO, FOO",
+    "Foo, FOO, foo,    , Foo",
+    "Foo, foo, bar,    ,    ",
+  })
+  void onlyABuyersLowerCaseNameYieldsToAnEarlierModel(
+      String first,
+      String later,
+      String spelling,
+      @Nullable String forNode,
+      @Nullable String forBuyer) {
+    List<ListedModel> listed = List.of(listed(first), listed(later));
+    assertThat(ModelCatalog.resolve(listed, spelling))
+        .isEqualTo(Optional.ofNullable(forNode).map(HubNameTest::listed));
+    assertThat(ModelCatalog.resolveForBuyer(listed, spelling))
+        .isEqualTo(Optional.ofNullable(forBuyer).map(HubNameTest::listed));
+    assertThat(ModelCatalog.resolveForBuyer(listed, listed.getLast().id().hex()))
+        .contains(listed.getLast());
   }
 
   @ParameterizedTest

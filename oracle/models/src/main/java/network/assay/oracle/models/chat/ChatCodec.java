@@ -81,11 +81,6 @@ public final class ChatCodec implements PromptCodec {
   }
 
   @Override
-  public boolean mayThink() {
-    return markers.isPresent();
-  }
-
-  @Override
   public long inputTokens(byte[] requestBody) {
     return parse(requestBody, InferenceRules.VERSION, PromptDate.UNKNOWN, Bytes32.ZERO)
         .tokens()

@@ -114,11 +114,6 @@ public final class CheckpointCodec implements RequestCodec, AnswerTokens {
   }
 
   @Override
-  public boolean mayThink() {
-    return !settings.reasoningParser().isEmpty();
-  }
-
-  @Override
   public boolean countsExactly() {
     return false;
   }

@@ -91,26 +91,18 @@ final class OpenAiRoutes {
     return model.map(listed -> {
       Workload workload = workload(listed, request.getRequestURI());
       Set<String> ignored = new TreeSet<>();
-      byte[] cleaned =
-          workload.clean(
-              mayThink(listed) ? body : ThinkingBudget.remove(body),
-              field -> ignored.add(field.replace(' ', '_')));
+      byte[] cleaned = workload.clean(body, field -> ignored.add(field.replace(' ', '_')));
+      byte[] signed =
+          listed.manifest().modelKind().needsOwnEngine() && namesNobody(request)
+              ? withTokenLimit(cleaned)
+              : cleaned;
+      ThinkingBudget.refuseForOnePayment(body, signed, workload, listed.manifest());
       return new Target(
           name,
           workload,
-          new Purchases.Ask(
-              listed,
-              listed.manifest().modelKind().needsOwnEngine() && namesNobody(request)
-                  ? withTokenLimit(cleaned)
-                  : cleaned,
-              wantsAudit(request),
-              deposit(request)),
+          new Purchases.Ask(listed, signed, wantsAudit(request), deposit(request)),
           ignored);
     });
-  }
-
-  private boolean mayThink(ListedModel model) {
-    return inference.models().loaded(model.id()).map(each -> each.codec().mayThink()).orElse(true);
   }
 
   private Workload workload(ListedModel model, String route) {

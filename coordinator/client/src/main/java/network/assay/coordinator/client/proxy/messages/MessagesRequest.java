@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.proxy.ApiCall;
 import network.assay.coordinator.client.proxy.Turns;
+import network.assay.oracle.inference.chat.request.internal.LimitFields;
 import network.assay.oracle.inference.workload.Fields;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -19,7 +20,6 @@ final class MessagesRequest {
           "messages",
           "system",
           "max_tokens",
-          "stop_sequences",
           "tools",
           "tool_choice",
           "output_config",
@@ -55,10 +55,7 @@ final class MessagesRequest {
           .stringValueOpt()
           .ifPresent(effort -> chat.put("reasoning_effort", effort));
     }
-    if (chat.hasNonNull("stop") && request.node().has("stop_sequences")) {
-      throw request.get("stop").refuse("cannot be combined with \"stop_sequences\"");
-    }
-    request.node().optional("stop_sequences").ifPresent(stops -> chat.set("stop", stops));
+    LimitFields.mergeStops(chat);
     DeferredTools.offered(request).forEach(tool -> addTool(call, chat, tool));
     if (chat.has("tools") && !request.get("tool_choice").isAbsent()) {
       choose(chat, request.get("tool_choice"));

@@ -3,7 +3,6 @@ package network.assay.oracle.inference.chat.request;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -68,7 +67,9 @@ public final class RequestCleaner {
     JsonNode templateArguments = request.path(CheckpointRequest.TEMPLATE_ARGUMENTS).deepCopy();
     HistoryRepair repair = new HistoryRepair(ignored);
     repair.replaceLoneSurrogates(request);
-    OptionalLong budget = ThinkingBudget.of(new Fields(request, ""));
+    // The buyer holds any other budget, because no signed request can state one.
+    boolean zeroBudget =
+        ThinkingBudget.of(new Fields(request, "")).filter(each -> each.tokens() == 0).isPresent();
     request.remove(ThinkingBudget.FIELD);
     LimitFields.translate(request);
     // OpenRouter's switch for the usage, which every answer has.
@@ -91,8 +92,8 @@ public final class RequestCleaner {
     keepTemplateArguments(templateArguments);
     if (continues) {
       continueWithoutThinking();
-    } else {
-      budget.ifPresent(this::limitThinking);
+    } else if (zeroBudget && request.hasNonNull("messages")) {
+      stopThinking();
     }
     keepOnly(request.path("stream_options"), "stream_options.", ChatRequest.STREAM_FIELDS);
     keepOnly(request.path("response_format"), "response_format.", Set.of("type", "json_schema"));
@@ -129,23 +130,6 @@ public final class RequestCleaner {
   private void continueWithoutThinking() {
     request.put(PromptForm.CONTINUE, true);
     stopThinking();
-  }
-
-  private void limitThinking(long tokens) {
-    if (!request.hasNonNull("messages")) {
-      return; // A raw prompt's answer has no trace.
-    }
-    if (tokens == 0) {
-      stopThinking();
-    } else if (mayThink()) {
-      ThinkingBudget.enforce(request, tokens);
-    }
-  }
-
-  /** A checkpoint's template is free to ignore the switches. */
-  private boolean mayThink() {
-    return target != Target.GGUF
-        || !request.path("reasoning_effort").stringValueOpt().orElse("none").equals("none");
   }
 
   private void stopThinking() {

@@ -35,8 +35,15 @@ public final class Conversations {
   /** The share of the lifetime within which a request should still arrive in time. */
   private static final double LIFETIME_SHARE = 0.95;
 
-  /** A consumer's prompts on one offer. */
-  public record Holder(Address consumer, Router.Target target) {}
+  /** A consumer's prompts on one offer, in one {@link CacheScope}. */
+  public record Holder(Address consumer, Bytes32 scope, Router.Target target) {
+    private Wallet wallet() {
+      return new Wallet(consumer, target);
+    }
+  }
+
+  /** A consumer's scopes share one entry, so that many scopes cannot evict other consumers. */
+  private record Wallet(Address consumer, Router.Target target) {}
 
   /** Consecutive turns of one session, and what they have cost. */
   private record Run(Bytes32 session, long number, int turns, BigInteger spent) {
@@ -47,14 +54,16 @@ public final class Conversations {
 
   private static final class Response {
     final Bytes32 id;
+    final Bytes32 scope;
     final PromptPieces prompt;
     final long expiresAtMs;
 
     /** Only one request continues a run, so that its spending is known exactly. */
     Optional<Run> run;
 
-    Response(Bytes32 id, PromptPieces prompt, long expiresAtMs, Run run) {
+    Response(Bytes32 id, Bytes32 scope, PromptPieces prompt, long expiresAtMs, Run run) {
       this.id = id;
+      this.scope = scope;
       this.prompt = prompt;
       this.expiresAtMs = expiresAtMs;
       this.run = Optional.of(run);
@@ -63,8 +72,8 @@ public final class Conversations {
 
   private final LongSupplier clockMs;
 
-  /** Each holder's responses, newest first. */
-  private final Map<Holder, Deque<Response>> recent = BoundedMap.lru(HOLDERS_MAX);
+  /** Each wallet's responses, newest first. */
+  private final Map<Wallet, Deque<Response>> recent = BoundedMap.lru(HOLDERS_MAX);
 
   public Conversations(LongSupplier clockMs) {
     this.clockMs = clockMs;
@@ -105,11 +114,12 @@ public final class Conversations {
   }
 
   private Optional<Response> best(Holder holder, PromptPieces prompt) {
-    Deque<Response> responses = recent.getOrDefault(holder, new ArrayDeque<>());
+    Deque<Response> responses = recent.getOrDefault(holder.wallet(), new ArrayDeque<>());
     long nowMs = clockMs.getAsLong();
     responses.removeIf(each -> each.expiresAtMs <= nowMs);
     // Of equal ones, the first and so the newest is taken.
     return responses.stream()
+        .filter(each -> each.scope.equals(holder.scope()))
         .max(Comparator.comparingInt(each -> prompt.sharedWith(each.prompt)))
         .filter(each -> prompt.sharedWith(each.prompt) > 0);
   }
@@ -150,12 +160,15 @@ public final class Conversations {
           clockMs.getAsLong() + Math.round(LIFETIME_SHARE * 1_000 * terms.lifetimeS());
       TurnOutput.parse(output)
           .ifPresent(parsed ->
-              remember(new Response(parsed.id(), prompt, expiresAtMs, run.after(amount))));
+              remember(
+                  new Response(
+                      parsed.id(), holder.scope(), prompt, expiresAtMs, run.after(amount))));
     }
 
     private void remember(Response response) {
       synchronized (Conversations.this) {
-        Deque<Response> responses = recent.computeIfAbsent(holder, _ -> new ArrayDeque<>());
+        Deque<Response> responses =
+            recent.computeIfAbsent(holder.wallet(), _ -> new ArrayDeque<>());
         predecessor
             .filter(earlier -> prompt.sharedWith(earlier.prompt) == earlier.prompt.size())
             .ifPresent(responses::remove);
@@ -167,13 +180,13 @@ public final class Conversations {
     }
 
     /**
-     * After {@link #NOT_CACHED}, forgets all of the holder's responses. The device has probably
+     * After {@link #NOT_CACHED}, forgets the responses of all scopes. The device has probably
      * restarted, and the next attempt must not miss again.
      */
     public void refused(RequestRefused refusal) {
       synchronized (Conversations.this) {
         if (refusal.code().equals(NOT_CACHED)) {
-          recent.remove(holder);
+          recent.remove(holder.wallet());
         }
       }
     }

@@ -21,31 +21,31 @@ class ThinkingBudgetTest {
       quoteCharacter = '"',
       textBlock =
           """
-          'reasoning':{'max_tokens':50}                                   | 50 | true
-          'max_tokens':90,'thinking':{'type':'enabled','budget_tokens':50}| 50 | true
-          'max_completion_tokens':90,'reasoning':{'max_tokens':50}        | 50 | true
-          'max_tokens':90,'think':true,'thinking_token_budget':50         | 50 | true
+          'reasoning':{'max_tokens':50}                                   | 0  | true
+          'max_tokens':90,'thinking':{'type':'enabled','budget_tokens':50}| 90 | true
+          'max_completion_tokens':90,'reasoning':{'max_tokens':50}        | 90 | true
+          'max_tokens':90,'think':true,'thinking_token_budget':50         | 90 | true
           'max_tokens':40,'reasoning':{'max_tokens':50}                   | 40 | true
           'max_tokens':90,'reasoning':{'max_tokens':-1}                   | 90 | true
           'max_tokens':90,'reasoning':{'enabled':true,'max_tokens':0}     | 90 | false
           'max_tokens':90,'reasoning':{'enabled':false,'max_tokens':50}   | 90 | false
           'max_tokens':90,'thinking_token_budget':50                      | 90 | false
           """)
-  void aTraceCannotExceedItsBudget(String fields, int maxTokens, boolean thinks) {
+  void aBudgetLeavesTheTokenLimitAlone(String fields, int maxTokens, boolean thinks) {
     ChatRequest request = ChatRequest.parse(clean(fields, RequestCleaner.Target.GGUF));
-    assertThat(request.maxTokens()).hasValue(maxTokens);
+    assertThat(request.maxTokens().orElse(0)).isEqualTo(maxTokens);
     assertThat(request.thinks()).isEqualTo(thinks);
   }
 
   @Test
-  void aBudgetHoldsForACheckpointThatThinksByDefault() {
+  void aBudgetOfZeroSwitchesOffACheckpointThatThinksByDefault() {
     JsonNode request =
         JsonMapper.shared()
             .readTree(
                 clean(
-                    "'max_tokens':90,'thinking_token_budget':50",
-                    RequestCleaner.Target.CHECKPOINT));
-    assertThat(request.path("max_tokens").asInt()).isEqualTo(50);
+                    "'max_tokens':90,'thinking_token_budget':0", RequestCleaner.Target.CHECKPOINT));
+    assertThat(request.path("max_tokens").asInt()).isEqualTo(90);
+    assertThat(request.at("/chat_template_kwargs/enable_thinking")).hasToString("false");
     assertThat(request.has("thinking_token_budget")).isFalse();
   }
 }

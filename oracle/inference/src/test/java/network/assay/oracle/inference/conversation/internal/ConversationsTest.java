@@ -36,7 +36,7 @@ class ConversationsTest {
 
   private static Conversations.Holder holder(String model) {
     return new Conversations.Holder(
-        Address.ZERO, new Router.Target(Address.ZERO, Keccak.hashUtf8(model)));
+        Address.ZERO, Bytes32.ZERO, new Router.Target(Address.ZERO, Keccak.hashUtf8(model)));
   }
 
   private static JsonNode request(String topic, int turns) {
@@ -62,6 +62,27 @@ class ConversationsTest {
             .encode(),
         BigInteger.TEN);
     return turn.signed();
+  }
+
+  @Test
+  void aTurnContinuesOnlyAResponseOfItsOwnScope() {
+    var scoped = new Conversations.Holder(HOME.consumer(), Keccak.hashUtf8("scope"), HOME.target());
+    play("a", 1);
+
+    Conversations.Turn other =
+        conversations.begin(scoped, SESSION, new PromptPieces(request("a", 2)), TERMS);
+    assertThat(other.signed().predecessor()).isEqualTo(Bytes32.ZERO);
+    Bytes32 id = Keccak.hashUtf8("scoped");
+    other.answered(
+        new TurnOutput("{}".getBytes(UTF_8), id, PrefixChain.Proof.NONE).encode(), BigInteger.TEN);
+
+    assertThat(play("a", 3).predecessor()).isEqualTo(Keccak.hashUtf8("a1"));
+    assertThat(
+            conversations
+                .begin(scoped, SESSION, new PromptPieces(request("a", 4)), TERMS)
+                .signed()
+                .predecessor())
+        .isEqualTo(id);
   }
 
   @Test

@@ -3,6 +3,7 @@ package network.assay.oracle.inference.chat.request.internal;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JacksonException;
@@ -28,6 +29,9 @@ public final class LimitFields {
 
   /** Python's clients unpack this argument. A request that still has it may hide limits in it. */
   private static final String WRAPPER = "extra_body";
+
+  /** Bounds the merging. The request's parser then applies its own, lower limit. */
+  private static final int STOP_ITEMS_MAX = 256;
 
   private static final String STOPS = "stop_sequences";
   private static final List<String> SCHEMAS = List.of("guided_json", "json_schema");
@@ -73,7 +77,7 @@ public final class LimitFields {
   /** Replaces the limits that OpenAI's fields can express, and refuses the others. */
   public static void translate(ObjectNode request) {
     translateTokenLimits(request);
-    translateStops(request);
+    mergeStops(request);
     translateSchemas(request);
     refuse(request, request.propertyNames());
   }
@@ -154,15 +158,20 @@ public final class LimitFields {
     }
   }
 
-  private static void translateStops(ObjectNode request) {
-    Fields stops = new Fields(request, "").get(STOPS);
-    if (limitsNothing(stops)) {
-      return;
+  /** Moves {@code stop_sequences} into {@code stop}, so that the strings of both end the answer. */
+  public static void mergeStops(ObjectNode request) {
+    Fields fields = new Fields(request, "");
+    if (!limitsNothing(fields.get(STOPS))) {
+      List<String> merged =
+          Stream.of(fields.get("stop"), fields.get(STOPS))
+              .flatMap(stops ->
+                  stops.node().isString() ? Stream.of(stops) : stops.items(STOP_ITEMS_MAX).stream())
+              .map(Fields::text)
+              .distinct()
+              .toList();
+      merged.forEach(request.putArray("stop")::add);
     }
-    if (request.hasNonNull("stop")) {
-      throw stops.refuse("cannot be combined with \"stop\"");
-    }
-    request.set("stop", request.remove(STOPS));
+    request.remove(STOPS);
   }
 
   private static long tokens(Fields limit) {

@@ -1,73 +1,104 @@
 package network.assay.oracle.inference.chat.request.internal;
 
-import java.util.List;
-import java.util.OptionalLong;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelKind;
 import network.assay.oracle.inference.workload.Fields;
-import tools.jackson.core.JacksonException;
+import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.oracle.inference.workload.Workload;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
- * The limit on a reasoning trace, as OpenRouter, Anthropic and vLLM spell it.
+ * The limit on a reasoning trace, as OpenRouter, Anthropic and vLLM spell it. A signed request has
+ * no such limit, so the buyer must hold it or refuse the request.
  *
- * <p>A signed request has one limit, for the trace and the answer together, so a budget lowers that
- * limit. Ending a stream at the budget would not hold it: a delta is not a token, a checkpoint need
- * not stream its trace, and a device is paid until it notices the end.
+ * @param field where the request states it
  */
-public final class ThinkingBudget {
+public record ThinkingBudget(String field, long tokens) {
   /** The spelling of vLLM, which does not switch thinking on. */
   public static final String FIELD = "thinking_token_budget";
 
   private static final long UNLIMITED = -1;
 
-  private ThinkingBudget() {}
+  /** A budget this close to the token limit leaves no room for an answer after a cut trace. */
+  private static final int MARGIN_TOKENS = 8;
 
   /** The lowest budget that a request states. Refuses a malformed one. */
-  public static OptionalLong of(Fields request) {
-    return List.of(
+  public static Optional<ThinkingBudget> of(Fields request) {
+    return Stream.of(
             request.get("reasoning").get("max_tokens"),
             request.get("thinking").get("budget_tokens"),
             request.get(FIELD))
-        .stream()
-        .filter(budget -> !budget.isAbsent())
-        .mapToLong(budget -> budget.integer(UNLIMITED, Integer.MAX_VALUE))
-        .filter(tokens -> tokens != UNLIMITED)
-        .min();
-  }
-
-  /** Lowers the request's token limit to the budget. The lowest of a request's limits holds. */
-  public static void enforce(ObjectNode request, long tokens) {
-    String name =
-        request.hasNonNull("max_completion_tokens") ? "max_completion_tokens" : "max_tokens";
-    Fields limit = new Fields(request, "").get(name);
-    if (limit.isAbsent() || limit.integer(1, Integer.MAX_VALUE) > tokens) {
-      request.put(name, tokens);
-    }
+        .filter(given -> !given.isAbsent())
+        .map(given -> new ThinkingBudget(given.path(), given.integer(UNLIMITED, Integer.MAX_VALUE)))
+        .filter(budget -> budget.tokens != UNLIMITED)
+        .min(Comparator.comparingLong(ThinkingBudget::tokens));
   }
 
   /**
-   * Removes the budgets of a request to a model that writes no trace. They hold anyway, and must
-   * not shorten the answer.
+   * The request's budget, if thinking is on and the token limit does not hold the budget anyway.
+   *
+   * @param given the request as the client wrote it
+   * @param signed the same request after cleaning
    */
-  public static byte[] remove(byte[] body) {
-    JsonNode tree;
-    try {
-      tree = JsonMapper.shared().readTree(body);
-    } catch (JacksonException _) {
-      // The request's parser names the fault.
-      return body;
+  public static Optional<ThinkingBudget> binding(JsonNode given, byte[] signed, Workload workload) {
+    ModelKind kind = ModelKind.of(workload.kind());
+    if (!kind.isChat()) {
+      return Optional.empty();
     }
-    if (!(tree instanceof ObjectNode request) || of(new Fields(request, "")).isEmpty()) {
-      return body;
+    return of(new Fields(given, ""))
+        .filter(_ -> thinks(JsonMapper.shared().readTree(signed), kind))
+        .filter(budget ->
+            budget.tokens + MARGIN_TOKENS
+                < workload.usageBound(signed).orElseThrow().outputTokens());
+  }
+
+  /** A converted model thinks only on request, and a checkpoint unless it is told not to. */
+  private static boolean thinks(JsonNode signed, ModelKind kind) {
+    if (!signed.hasNonNull("messages")) {
+      return false;
     }
-    if (request.get("reasoning") instanceof ObjectNode reasoning) {
-      reasoning.remove("max_tokens");
+    boolean byEffort =
+        signed
+            .path("reasoning_effort")
+            .stringValueOpt()
+            .map(effort -> !effort.equals("none"))
+            .orElse(kind.isUsedAsPublished());
+    JsonNode switches = signed.path("chat_template_kwargs");
+    return switches.path("enable_thinking").booleanValue(byEffort)
+        || switches.path("thinking").booleanValue(byEffort);
+  }
+
+  /** Whether a model's manifest says how to tell a trace from an answer. Otherwise it has none. */
+  public static boolean appliesTo(Manifest manifest) {
+    String setting = manifest.modelKind().isUsedAsPublished() ? "reasoningParser" : "reasoning";
+    return !manifest.settings().getOrDefault(setting, "").isEmpty();
+  }
+
+  /** Refuses a budget that can bind, for a buyer who cannot pay for a second response. */
+  public static void refuseForOnePayment(
+      byte[] given, byte[] signed, Workload workload, Manifest manifest) {
+    if (!manifest.modelKind().isChat() || !appliesTo(manifest)) {
+      return;
     }
-    if (request.get("thinking") instanceof ObjectNode thinking) {
-      thinking.remove("budget_tokens");
+    Optional<ThinkingBudget> budget =
+        binding(JsonMapper.shared().readTree(given), signed, workload);
+    if (budget.isPresent()) {
+      throw budget
+          .get()
+          .refuse(
+              "An x402 payment buys one response, and a cut trace needs a second one for the answer");
     }
-    request.remove(FIELD);
-    return JsonMapper.shared().writeValueAsBytes(request);
+  }
+
+  /** The refusal of a request whose budget cannot be held. The reason has no final full stop. */
+  public RequestRefused refuse(String reason) {
+    return RequestRefused.invalid(
+        field,
+        "\"%s\" cannot be held. %s. Remove the budget or raise it to \"max_tokens\", which limits the trace and the answer together, or set it to 0 to switch thinking off."
+            .formatted(field, reason));
   }
 }
