@@ -62,3 +62,15 @@ tests:
       - eval_time: 18m
         alertname: OracleAuditsBehind
         exp_alerts: [{exp_labels: {severity: ticket, instance: a}, exp_annotations: {summary: "Re-runs are piling up, which delays providers' pay: raise inference.workers"}}]
+  # One question expires at "a", while "b" only refuses questions.
+  - interval: 1m
+    input_series:
+      - {series: 'assay_oracle_questions_expired_total{instance="a"}', values: '0x9 1x90'}
+      - {series: 'assay_oracle_questions_expired_total{instance="b"}', values: '0x100'}
+      - {series: 'assay_oracle_questions_refused_total{instance="b"}', values: '0+50x100'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OracleQuestionsExpire, exp_alerts: []}
+      - eval_time: 15m
+        alertname: OracleQuestionsExpire
+        exp_alerts: [{exp_labels: {severity: ticket, instance: a}, exp_annotations: {summary: "A question that this oracle could answer expired; the log names it and its model"}}]
+      - {eval_time: 80m, alertname: OracleQuestionsExpire, exp_alerts: []}

@@ -86,3 +86,8 @@ groups:
         for: 15m
         labels: {severity: ticket}
         annotations: {summary: "Re-runs are piling up, which delays providers' pay: raise inference.workers"}
+      # Refused questions have no alert, because anyone can ask one.
+      - alert: OracleQuestionsExpire
+        expr: increase(assay_oracle_questions_expired_total[1h]) > 0
+        labels: {severity: ticket}
+        annotations: {summary: "A question that this oracle could answer expired; the log names it and its model"}

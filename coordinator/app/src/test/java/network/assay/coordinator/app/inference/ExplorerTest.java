@@ -54,6 +54,7 @@ class ExplorerTest extends RigTest {
     "/explorer, No window is committed yet",
     "/explorer/audits?show=failed, No failed audits",
     "/explorer, Tokens sold",
+    "/explorer/questions, No question to show yet",
     "/market?model=absent, No model on offer matches",
     "/explorer/accounts/0x00000000000000000000000000000000000000Aa, bought nothing",
     "/network, Nothing was sold"
@@ -64,7 +65,7 @@ class ExplorerTest extends RigTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"receipts", "windows", "transactions", "models", "accounts"})
+  @ValueSource(strings = {"receipts", "windows", "transactions", "models", "accounts", "questions"})
   void anUnknownOrMalformedIdIsNotFound(String kind) {
     assertThat(open("/explorer/" + kind + "/" + UNKNOWN).status()).isEqualTo(404);
     assertThat(open("/explorer/" + kind + "/0x12").raw().body()).contains("hexadecimal digits");

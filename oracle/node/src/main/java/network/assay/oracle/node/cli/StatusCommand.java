@@ -35,7 +35,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private static void print(OperatorStatus now, PrintWriter out) {
+  static void print(OperatorStatus now, PrintWriter out) {
     out.println(now.health() + "  oracle " + now.oracle());
     now.reasons().forEach(reason -> out.println("  " + reason));
     out.printf(
@@ -57,6 +57,7 @@ public final class StatusCommand implements Callable<Integer> {
     now.auditBacklog()
         .ifPresent(
             count -> out.println("  audits   " + count + " responses wait for their re-run"));
+    now.questions().ifPresent(counts -> out.println("  answers  " + questions(counts)));
     out.println("  pay      " + now.credit().map(StatusCommand::pay).orElse("not known"));
     out.println("  gas      " + now.gas().map(StatusCommand::gas).orElse("not checked yet"));
     out.println("  at risk  " + now.stake().map(StatusCommand::stake).orElse("not checked yet"));
@@ -76,6 +77,16 @@ public final class StatusCommand implements Callable<Integer> {
         signed.contradictions() == 0
             ? "never two for one height"
             : signed.contradictions() + " CONTRADICTIONS: another process has this key, stop it");
+  }
+
+  private static String questions(OperatorStatus.Questions counts) {
+    return "questions: %d open; since the start %d delivered, %d refused, %d expired%s"
+        .formatted(
+            counts.open(),
+            counts.delivered(),
+            counts.refused(),
+            counts.expired(),
+            counts.refused() + counts.expired() == 0 ? "" : " (the log gives the reasons)");
   }
 
   private static String model(ModelLoader.Model model) {

@@ -16,16 +16,15 @@ final class QuestionReports {
 
   private final Metrics metrics;
   private final Set<Bytes32> reported = ConcurrentHashMap.newKeySet();
-  private volatile long open;
 
   QuestionReports(Metrics metrics) {
     this.metrics = metrics;
-    metrics.gauge("questions_open", () -> open);
   }
 
   /** Takes the questions that the chain lists now, including those that await their refund. */
   void listed(List<AnswerCalls.Asked> questions, long nowS) {
-    open = questions.stream().filter(asked -> nowS <= asked.deadlineS()).count();
+    metrics.setLevel(
+        "questions_open", questions.stream().filter(asked -> nowS <= asked.deadlineS()).count());
     reported.retainAll(questions.stream().map(AnswerCalls.Asked::id).collect(Collectors.toSet()));
     questions.stream().filter(asked -> nowS > asked.deadlineS()).forEach(this::expired);
   }

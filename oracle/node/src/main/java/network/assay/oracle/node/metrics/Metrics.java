@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
@@ -33,6 +34,7 @@ public final class Metrics {
   private final Map<String, Counter> counters = new ConcurrentHashMap<>();
   private final Map<Address, Counter> faults = new ConcurrentHashMap<>();
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
+  private final Map<String, AtomicLong> levels = new ConcurrentHashMap<>();
 
   public Metrics() {
     this(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
@@ -42,6 +44,7 @@ public final class Metrics {
     this.registry = registry;
     MetricNames.counters().forEach(name -> counters.put(name, counter(name)));
     timers.put("verify_seconds", timer("verify_seconds"));
+    setLevel("questions_open", 0);
   }
 
   private Counter counter(String name) {
@@ -91,6 +94,22 @@ public final class Metrics {
   /** {@code assay_oracle_NAME}: whole numbers, read at each scrape from memory. */
   public void gauge(String name, LongSupplier value) {
     measure(name, value::getAsLong);
+  }
+
+  /** Sets the gauge {@code assay_oracle_NAME}, which keeps this value until the next call. */
+  public void setLevel(String name, long value) {
+    levels.computeIfAbsent(name, this::newLevel).set(value);
+  }
+
+  public long level(String name) {
+    AtomicLong level = levels.get(name);
+    return level == null ? 0 : level.get();
+  }
+
+  private AtomicLong newLevel(String name) {
+    AtomicLong level = new AtomicLong();
+    gauge(name, level::get);
+    return level;
   }
 
   /** As {@link #gauge}, for what may be a fraction; NaN where it is not known. */

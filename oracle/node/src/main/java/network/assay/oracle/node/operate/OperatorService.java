@@ -98,7 +98,8 @@ public final class OperatorService {
             Objects.requireNonNullElse(inside.committees().alarm(), "")),
         models.map(ModelLoader::status),
         watch.credit(),
-        models.map(_ -> auditBacklog.getAsInt()));
+        models.map(_ -> auditBacklog.getAsInt()),
+        models.map(_ -> OperatorStatus.Questions.of(inside.metrics())));
   }
 
   private long chainTimeS() {

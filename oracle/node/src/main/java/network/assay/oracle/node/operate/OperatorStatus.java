@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.metrics.Metrics;
 
 /**
  * Everything about a running node on one page: what {@code assay oracle status --json} prints.
@@ -16,6 +17,7 @@ import network.assay.oracle.node.inference.ModelLoader;
  * @param models for inference audits; empty where inference is not configured
  * @param credit the operator's vault credit, which its pay is added to, in token base units
  * @param auditBacklog responses that wait for their re-run; empty where inference is not configured
+ * @param questions empty where inference is not configured
  */
 public record OperatorStatus(
     String health,
@@ -35,7 +37,25 @@ public record OperatorStatus(
     SignOnce signOnce,
     Optional<List<ModelLoader.Model>> models,
     Optional<BigInteger> credit,
-    Optional<Integer> auditBacklog) {
+    Optional<Integer> auditBacklog,
+    Optional<Questions> questions) {
+
+  /**
+   * The routers' questions. All but {@code open} count from the node's start.
+   *
+   * @param delivered answers that this oracle sent to the chain in its turn
+   * @param refused questions that this oracle cannot answer
+   * @param expired other questions that got no answer by their deadline
+   */
+  public record Questions(long open, long delivered, long refused, long expired) {
+    public static Questions of(Metrics metrics) {
+      return new Questions(
+          metrics.level("questions_open"),
+          metrics.counted("answers_delivered"),
+          metrics.counted("questions_refused"),
+          metrics.counted("questions_expired"));
+    }
+  }
 
   /** What the node is there for. */
   public enum Role {

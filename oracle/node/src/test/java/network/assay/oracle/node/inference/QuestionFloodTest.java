@@ -29,6 +29,7 @@ import network.assay.oracle.inference.chat.ChatOutput;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.operate.OperatorStatus;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -162,12 +163,17 @@ class QuestionFloodTest {
     Bytes32 question = routers.ask("asker", DIGIT);
     withoutProviders();
     committee.passBlocks();
+    await("the open question").until(() -> counts(0).open() == 1);
     committee.pass(2 * FakeRouters.TIMEOUT_S);
 
     await("the refund").until(() -> routers.refunded.contains(question));
     assertThat(evaluated).isEmpty();
-    assertThat(List.of(metric(0, "questions_refused"), metric(0, "questions_expired")))
-        .containsExactly(1L, 0L);
+    await("the counts in the status")
+        .until(() -> counts(0).equals(new OperatorStatus.Questions(0, 0, 1, 0)));
+  }
+
+  private OperatorStatus.Questions counts(int oracle) {
+    return OperatorStatus.Questions.of(committee.nodes.engine(oracle).metrics());
   }
 
   private TestDevice bondedDevice(String name) {
