@@ -13,6 +13,7 @@ updates:
       - /contracts
       - /contracts/script/vectors
       - /coordinator/app/web
+      - /docs/examples/indexer
       - /test-chain/acceptance/clients
       - /test-chain/devnet/hardhat
       - /test-chain/runner

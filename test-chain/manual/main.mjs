@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { ROOT } from "../runner/paths.mjs";
+import { isSource, ROOT } from "../runner/paths.mjs";
 
 const USAGE = `Usage: ./assay manual [--base PATH] [--source-url URL] [--json]
 
@@ -53,10 +53,10 @@ function runOrExit(program, args) {
 /** @param {import("./config.mjs").Options} options */
 function stage(options) {
   rmSync(PAGES, { recursive: true, force: true });
-  cpSync(DOCS, PAGES, { recursive: true });
+  cpSync(DOCS, PAGES, { recursive: true, filter: isSource });
   // Pages link to examples and schemas, which the site serves as they are.
   const assets = join(PAGES, "public");
-  cpSync(DOCS, assets, { recursive: true, filter: (path) => !path.endsWith(".md") });
+  cpSync(DOCS, assets, { recursive: true, filter: (path) => isSource(path) && !path.endsWith(".md") });
   cpSync(join(HERE, "node_modules", "mermaid", "dist", "mermaid.min.js"), join(assets, "mermaid.js"));
   cpSync(join(HERE, "diagrams.mjs"), join(assets, "diagrams.js"));
   cpSync(join(HERE, "config.mjs"), join(PAGES, ".vitepress", "site.mjs"));

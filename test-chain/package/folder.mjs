@@ -1,7 +1,7 @@
 // Fills the package's folder. docs/operate/install.md describes the layout.
 import * as fs from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { filesUnder, ROOT } from "../runner/paths.mjs";
+import { filesUnder, isSource, ROOT } from "../runner/paths.mjs";
 import { writeSbom } from "./sbom.mjs";
 import { COMMANDS, copy, exec, FAST_JVM, HERE, jdkTool, say, TIMESTAMP, VERSION, which } from "./support.mjs";
 
@@ -104,7 +104,7 @@ export function assemble(folder, postgres) {
   // With this link, the manual's `./assay ...` examples work in the unpacked folder.
   fs.symlinkSync("bin/assay", join(folder, "assay"));
   for (const name of ["README.md", "LICENSE", "CHANGELOG.md", "docs", "node-agent/programs"]) {
-    copy(join(ROOT, name), join(folder, name));
+    copy(join(ROOT, name), join(folder, name), isSource);
   }
   fs.writeFileSync(join(folder, "VERSION"), `${VERSION}\n`);
   copy(join(HERE, "systemd"), join(folder, "share", "systemd"));

@@ -66,8 +66,9 @@ export function tarOptions(owner) {
 /**
  * @param {string} from
  * @param {string} to
+ * @param {(path: string) => boolean} [filter]
  */
-export function copy(from, to) {
+export function copy(from, to, filter) {
   mkdirSync(dirname(to), { recursive: true });
-  cpSync(realpathSync(from), to, { recursive: true, verbatimSymlinks: true });
+  cpSync(realpathSync(from), to, { recursive: true, verbatimSymlinks: true, filter });
 }

@@ -28,3 +28,12 @@ export function filesUnder(folder, isIgnored = () => false, prefix = "") {
     return entry.isFile() ? [path] : [];
   });
 }
+
+/**
+ * False for what the indexer example leaves in docs/ when it runs: its packages, database and settings.
+ *
+ * @param {string} path
+ */
+export function isSource(path) {
+  return !/\/(node_modules|\.ponder|\.env\.local)$/.test(path);
+}

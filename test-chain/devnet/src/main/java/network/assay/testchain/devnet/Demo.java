@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import network.assay.contracts.client.assay.AssayEvent;
@@ -58,6 +59,15 @@ public final class Demo {
 
   /** Runs it all in one process; the folder keeps receipts, results and the log. */
   public static DemoReport run(TestChain.Kind kind, Path folder, Progress progress) {
+    return run(kind, folder, progress, (_, _) -> {});
+  }
+
+  /** The same, with a step that gets the network and the report before the network stops. */
+  public static DemoReport run(
+      TestChain.Kind kind,
+      Path folder,
+      Progress progress,
+      BiConsumer<Devnet, DemoReport> afterwards) {
     List<ProviderSetup> providers =
         List.of(
             ProviderSetup.honest("honest", PLAIN, HONEST_PRICE, 1).selling(TokenSales.honest()),
@@ -73,7 +83,9 @@ public final class Demo {
     try (Devnet devnet =
         Devnet.start(
             kind, folder, providers, progress, ShortCalendar.SECONDS, OptionalLong.of(15))) {
-      return new Demo(devnet, progress).run(model);
+      DemoReport report = new Demo(devnet, progress).run(model);
+      afterwards.accept(devnet, report);
+      return report;
     }
   }
 

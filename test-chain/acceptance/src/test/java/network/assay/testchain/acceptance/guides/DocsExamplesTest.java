@@ -158,7 +158,9 @@ class DocsExamplesTest {
     List<Example> examples = new ArrayList<>(Example.of("README.md"));
     try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
       for (String page : files.map(file -> root.relativize(file).toString()).sorted().toList()) {
-        if (page.endsWith(".md") && !OPERATOR_PAGES.matcher(page).matches()) {
+        if (page.endsWith(".md")
+            && !page.contains("/node_modules/")
+            && !OPERATOR_PAGES.matcher(page).matches()) {
           examples.addAll(Example.of(page));
         }
       }
