@@ -13,6 +13,8 @@
     <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId></dependency>
     <!-- Only embedding models need it, so users of the SDK do not inherit it. -->
     <dependency><groupId>com.microsoft.onnxruntime</groupId><artifactId>${onnxruntime.artifact}</artifactId><optional>true</optional></dependency>
+    <!-- Only ask's dry run needs the oracles' engines. -->
+    <dependency><groupId>network.assay</groupId><artifactId>assay-audit</artifactId><optional>true</optional></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>

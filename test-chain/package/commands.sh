@@ -107,6 +107,7 @@ starts_network() {
 # Whether the command line $@ installs llama.cpp, which runs chat models, if it is missing.
 wants_llama() {
   ! asks_for_help "$@" || return 1
+  case "$* " in "ask "*--vllm[\ =]*) return 1 ;; "ask "*"--dry-run "*) return 0 ;; esac
   case "$1 ${2:-}" in "bench inference" | "bench engines" | "bench gateway" | "bench conversations" | "bench cheats" | "models add" | "models prepare") return 0 ;; *) starts_network "$@" ;; esac
 }
 

@@ -50,7 +50,8 @@ class OutdatedNodesTest {
             Optional.of(version),
             Optional.of(oracles),
             Optional.of(devices),
-            Optional.of(deviceCount)));
+            Optional.of(deviceCount),
+            Optional.empty()));
   }
 
   @Test

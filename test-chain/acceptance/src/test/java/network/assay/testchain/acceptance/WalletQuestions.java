@@ -17,7 +17,12 @@ import tools.jackson.databind.json.JsonMapper;
 /** Runs {@code assay ask} from a new wallet with dollars and gas. */
 record WalletQuestions(Devnet devnet, String name) {
   /** What a run of the command printed. */
-  record Output(int code, String out, String err) {}
+  record Output(int code, String out, String err) {
+    JsonNode json() {
+      assertThat(code).as("%s", this).isZero();
+      return JsonMapper.shared().readTree(out);
+    }
+  }
 
   WalletQuestions {
     Address wallet = devnet.layout().key(name).address();
@@ -30,10 +35,15 @@ record WalletQuestions(Devnet devnet, String name) {
   }
 
   Output run(String... arguments) {
+    String key = "--key=" + devnet.layout().keyFile(name);
+    return runWithoutWallet(
+        Stream.concat(Stream.of(key), Stream.of(arguments)).toArray(String[]::new));
+  }
+
+  Output runWithoutWallet(String... arguments) {
     Stream<String> network =
         Stream.of(
             "ask",
-            "--key=" + devnet.layout().keyFile(name),
             "--deployment=" + devnet.layout().deployment(),
             "--rpc=" + devnet.chain().rpc(),
             "--orders=" + devnet.layout().folder().resolve(name + "-orders"));
@@ -49,8 +59,10 @@ record WalletQuestions(Devnet devnet, String name) {
   }
 
   JsonNode ask(String type, String question) {
-    Output output = run("--json", "--model=" + HubModels.CHAT, type, question);
-    assertThat(output.code()).as("%s", output).isZero();
-    return JsonMapper.shared().readTree(output.out());
+    return run("--json", "--model=" + HubModels.CHAT, type, question).json();
+  }
+
+  JsonNode show(String id) {
+    return runWithoutWallet("--json", "--show=" + id).json();
   }
 }

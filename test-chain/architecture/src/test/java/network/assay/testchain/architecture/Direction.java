@@ -64,7 +64,8 @@ final class Direction {
           entry("oracle/node", union(SHARED, Set.of(REPORT, COLLATERAL, AUDIT))),
           entry("oracle/tools", union(SHARED, Set.of(REPORT, COLLATERAL))),
           entry("coordinator/app", union(SHARED, Set.of(MATCH, PAY))),
-          entry("coordinator/client", union(SHARED, Set.of(PAY))));
+          // The audit module is optional there: only the dry run of a question uses it.
+          entry("coordinator/client", union(SHARED, Set.of(PAY, AUDIT))));
 
   private Direction() {}
 

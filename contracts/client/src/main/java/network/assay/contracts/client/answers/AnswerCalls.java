@@ -90,6 +90,9 @@ public final class AnswerCalls {
   /** An answer that is on chain. */
   public record Delivered(ModelAnswer answer, String transaction) {}
 
+  /** A question, and the transaction that asked it. */
+  public record Found(Asked asked, String transaction) {}
+
   private AnswerCalls(RpcEndpoints rpc, Address router, boolean isSecond) {
     this.rpc = rpc;
     this.reader = new ContractReader(rpc);
@@ -168,6 +171,21 @@ public final class AnswerCalls {
 
   public ModelAnswer.Status statusOf(Bytes32 question) {
     return ModelAnswer.Status.of(reader.read(router, AnswerRouterAbi.answerOf(question)).status());
+  }
+
+  /** A question that was sent to this router in this block or later. */
+  public Optional<Found> find(Bytes32 question, long fromBlock) {
+    if (statusOf(question) == ModelAnswer.Status.NONE) {
+      return Optional.empty();
+    }
+    LogFilter filter =
+        LogFilter.of(List.of(router))
+            .events(AnswerRouterAbi.Asked.TYPE, AnswerRouterV2Abi.LeadDemanded.TYPE)
+            .about(question.hex());
+    List<ChainLog> logs = rpc.logs().newest(filter, fromBlock, log -> Asked.of(log).isPresent());
+    return questionsIn(logs).stream()
+        .findFirst()
+        .map(asked -> new Found(asked, logs.getFirst().transactionHash()));
   }
 
   /** The answer to a question that was asked in this block or later. */

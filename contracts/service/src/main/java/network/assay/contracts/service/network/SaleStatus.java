@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.Bytes32;
  * @param oraclesUpTo040 the TLS pins of the answering oracles that state no release after 0.4.0
  * @param devicesUpTo040 the first {@link #DEVICES_MAX} devices whose offers state no such release
  * @param deviceCountUpTo040 the number of all such devices
+ * @param secondRouter the TLS pins of the oracles that answer the second router's questions
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record SaleStatus(
@@ -26,7 +27,8 @@ public record SaleStatus(
     Optional<String> version,
     Optional<List<Bytes32>> oraclesUpTo040,
     Optional<List<Address>> devicesUpTo040,
-    Optional<Integer> deviceCountUpTo040) {
+    Optional<Integer> deviceCountUpTo040,
+    Optional<List<Bytes32>> secondRouter) {
   public static final String PATH = "/v1/inference/status";
   public static final int DEVICES_MAX = 20;
 
@@ -47,6 +49,7 @@ public record SaleStatus(
    * @param auditors the TLS pins of the oracles that have loaded it
    * @param checkpoint whether every auditor and provider needs its own vLLM; absent before release
    *     0.4.0
+   * @param answerers those of the auditors that can answer questions with it; absent up to 0.4.0
    */
   @JsonIgnoreProperties(ignoreUnknown = true)
   public record ModelStatus(
@@ -54,5 +57,6 @@ public record SaleStatus(
       String name,
       List<Bytes32> auditors,
       OfferState offer,
-      Optional<Boolean> checkpoint) {}
+      Optional<Boolean> checkpoint,
+      Optional<List<Bytes32>> answerers) {}
 }

@@ -91,6 +91,10 @@ public final class AnswerBuyer {
 
   private void tryAnswer(AnswerCalls.Asked asked) {
     try {
+      if (!module.diagnosis().isAnswerable(asked.question())) {
+        LOG.info("No answer is bought for question {}: too few oracles can judge it.", asked.id());
+        return;
+      }
       module.models().find(asked.question().model().hex()).ifPresent(model -> answer(asked, model));
     } catch (RuntimeException e) {
       LOG.info("Question {} is left to the oracles: {}", asked.id(), e.getMessage());

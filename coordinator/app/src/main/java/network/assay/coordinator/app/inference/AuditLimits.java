@@ -29,7 +29,7 @@ final class AuditLimits {
 
   /** A model keeps its last limit while too few oracles answer. */
   void refresh() {
-    int quorum = 2 * ((oracles.count() - 1) / 3) + 1;
+    int quorum = oracles.quorum();
     Map<ByteString, List<Integer>> stated = new HashMap<>();
     for (AuditedModels answer : oracles.models().values()) {
       limitsOf(answer)

@@ -70,9 +70,9 @@ final class OracleAuditClient {
     return ask(channels.get(), TIMEOUT, stub -> stub.listModels(Accepted.getDefaultInstance()));
   }
 
-  /** How many oracles are configured. */
-  int count() {
-    return channels.get().size();
+  /** 2f+1 of the configured oracles. */
+  int quorum() {
+    return 2 * ((channels.get().size() - 1) / 3) + 1;
   }
 
   /** The seeds of a committed window that oracles reveal and that match its certificate. */

@@ -9,12 +9,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.answers.ModelQuestion;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.network.SaleStatus;
 import network.assay.contracts.wire.AuditedModels;
 import network.assay.oracle.inference.catalog.ListedModel;
 
-/** Collects what {@code assay doctor} needs to explain a missing offer. */
+/**
+ * Collects what {@code assay doctor} needs to explain a missing offer, and who can answer
+ * questions.
+ */
 public final class SaleDiagnosis {
   private static final int MODELS_MAX = 100;
 
@@ -52,14 +56,33 @@ public final class SaleDiagnosis {
                     model.manifest().name(),
                     auditors(loaded, model.id()),
                     inference.offers().bestState(model.id(), nowS),
-                    Optional.of(model.manifest().modelKind().needsOwnEngine())))
+                    Optional.of(model.manifest().modelKind().needsOwnEngine()),
+                    Optional.of(pins(loaded, oracle -> canAnswer(oracle, model.id())))))
             .toList(),
         Optional.of(pins(loaded, oracle -> !oracle.getSamplesByBlock())),
         Optional.of(AssayVersion.NUMBER),
         // A node's version is untrusted text, so the status does not repeat it.
         Optional.of(pins(loaded, oracle -> AssayVersion.isUpTo040(oracle.getVersion()))),
         Optional.of(oldDevices.stream().limit(SaleStatus.DEVICES_MAX).toList()),
-        Optional.of(oldDevices.size()));
+        Optional.of(oldDevices.size()),
+        Optional.of(pins(loaded, AuditedModels::getServesSecondRouter)));
+  }
+
+  /** Whether 2f+1 oracles say that they can answer this question. */
+  boolean isAnswerable(ModelQuestion question) {
+    boolean needsSecond = question.rule().isSecondRouter();
+    List<Bytes32> able =
+        pins(
+            loaded(),
+            oracle ->
+                canAnswer(oracle, question.model())
+                    && (!needsSecond || oracle.getServesSecondRouter()));
+    return able.size() >= oracles.quorum();
+  }
+
+  private static boolean canAnswer(AuditedModels oracle, Bytes32 model) {
+    ByteString id = ByteString.copyFrom(model.toArray());
+    return oracle.getModelsList().contains(id) && !oracle.getCannotAnswerList().contains(id);
   }
 
   private static List<Bytes32> auditors(Map<Bytes32, AuditedModels> loaded, Bytes32 model) {

@@ -52,6 +52,9 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
   volatile int contextTokens;
   volatile String version = "";
 
+  /** What it says about questions. A released oracle says nothing. */
+  volatile AuditedModels questions = AuditedModels.getDefaultInstance();
+
   private final int index;
   private final Server server;
 
@@ -160,6 +163,7 @@ final class FakeOracle extends OracleAuditsGrpc.OracleAuditsImplBase implements 
             .addModels(ByteString.copyFrom(EchoWorkload.MODEL.id().toArray()))
             .addContextTokens(contextTokens)
             .setVersion(version)
+            .mergeFrom(questions)
             .build());
     reply.onCompleted();
   }

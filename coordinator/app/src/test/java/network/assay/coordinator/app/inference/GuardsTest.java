@@ -2,9 +2,16 @@ package network.assay.coordinator.app.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.answers.AnswerRule;
+import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.contracts.service.network.SaleStatus;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.coordinator.app.flow.TestParties;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +45,38 @@ class GuardsTest extends RigTest {
     buyer.ask("one two three").assertError(400, "CONTEXT_LENGTH_EXCEEDED");
     assertThat(device.stored).isEmpty();
     assertThat(buyer.ask("one two").receipt().cost()).isPositive();
+  }
+
+  private void stateQuestions(AuditedModels firstTwo) {
+    rig.oracles.subList(0, 2).forEach(oracle -> oracle.questions = firstTwo);
+    // The coordinator reuses the oracles' answers for some seconds.
+    rig.clockMs.addAndGet(5_000);
+  }
+
+  @Test
+  void answersAreBoughtOnlyWhereAQuorumCanJudgeThem() {
+    SaleDiagnosis diagnosis = rig.module.diagnosis();
+    Bytes32 model = EchoWorkload.MODEL.id();
+    ModelQuestion first = ModelQuestion.text(model, "?", 8);
+    ModelQuestion second = first.under(AnswerRule.secondRouter(0));
+    AuditedModels upgraded = AuditedModels.newBuilder().setServesSecondRouter(true).build();
+
+    stateQuestions(upgraded);
+    assertThat(diagnosis.isAnswerable(first)).isTrue();
+    assertThat(diagnosis.isAnswerable(second)).isFalse();
+    assertThat(diagnosis.isAnswerable(ModelQuestion.text(Bytes32.ZERO, "?", 8))).isFalse();
+
+    rig.oracles.get(2).questions = upgraded;
+    stateQuestions(upgraded);
+    assertThat(diagnosis.isAnswerable(second)).isTrue();
+
+    stateQuestions(
+        AuditedModels.newBuilder().addCannotAnswer(ByteString.copyFrom(model.toArray())).build());
+    assertThat(diagnosis.isAnswerable(first)).isFalse();
+    SaleStatus status = diagnosis.of(Optional.of(model.hex()));
+    assertThat(status.secondRouter()).contains(List.of(FakeOracle.pin(2)));
+    assertThat(status.models().getFirst().answerers().orElseThrow())
+        .containsExactlyInAnyOrder(FakeOracle.pin(2), FakeOracle.pin(3));
   }
 
   @Test

@@ -78,16 +78,21 @@ final class AuditService extends OracleAuditsGrpc.OracleAuditsImplBase {
             .setRules(InferenceRules.VERSION)
             .setVersion(AssayVersion.NUMBER)
             .setSamplesByBlock(true)
-            .setOutOfGas(!context.market().hasGas());
+            .setOutOfGas(!context.market().hasGas())
+            .setServesSecondRouter(questions.filter(Questions::servesSecondRouter).isPresent());
     for (Bytes32 id : context.auditors().loaded()) {
       context
           .auditors()
           .findWorking(id)
-          .ifPresent(auditor ->
-              models
-                  .addModels(Wire.bytes(id))
-                  .addContextTokens(auditor.contextTokens().orElse(0))
-                  .addModelRules(auditor.rules()));
+          .ifPresent(auditor -> {
+            models
+                .addModels(Wire.bytes(id))
+                .addContextTokens(auditor.contextTokens().orElse(0))
+                .addModelRules(auditor.rules());
+            if (questions.isEmpty() || !QuestionContext.canAnswer(auditor)) {
+              models.addCannotAnswer(Wire.bytes(id));
+            }
+          });
     }
     return models.build();
   }

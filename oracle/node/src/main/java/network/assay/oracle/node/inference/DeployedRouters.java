@@ -41,6 +41,11 @@ public final class DeployedRouters implements Routers {
   }
 
   @Override
+  public boolean hasSecond() {
+    return routers.stream().anyMatch(AnswerCalls::isSecond);
+  }
+
+  @Override
   public Eip712Domain domain(AnswerCalls.Asked asked) {
     return routerOf(asked).domain();
   }

@@ -64,6 +64,10 @@ final class Questions implements AutoCloseable {
     context.queue().start();
   }
 
+  boolean servesSecondRouter() {
+    return context.routers().hasSecond();
+  }
+
   /** Does not wait. */
   void onBlock() {
     if (reading.compareAndSet(false, true)) {

@@ -11,6 +11,9 @@ public interface Routers {
   /** The questions that are neither answered nor refunded, in the order of the chain. */
   List<AnswerCalls.Asked> open();
 
+  /** Whether the oracle's address book has the second router. */
+  boolean hasSecond();
+
   /** The domain of the router that this question was sent to. */
   Eip712Domain domain(AnswerCalls.Asked asked);
 

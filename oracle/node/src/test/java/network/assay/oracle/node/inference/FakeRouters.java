@@ -47,6 +47,11 @@ final class FakeRouters implements Routers {
   }
 
   @Override
+  public boolean hasSecond() {
+    return true;
+  }
+
+  @Override
   public Eip712Domain domain(AnswerCalls.Asked question) {
     return FakeMarket.DOMAIN;
   }

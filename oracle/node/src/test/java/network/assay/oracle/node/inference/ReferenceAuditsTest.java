@@ -17,6 +17,7 @@ import network.assay.contracts.protocol.inference.AuditResult;
 import network.assay.contracts.protocol.inference.InferenceRules;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.wire.Accepted;
+import network.assay.contracts.wire.AuditedModels;
 import network.assay.contracts.wire.WindowProposal;
 import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
@@ -42,6 +43,7 @@ class ReferenceAuditsTest {
   @BeforeAll
   static void start() {
     committee = new AuditCommittee(folder);
+    committee.routers = Optional.of(new FakeRouters(committee.market));
     committee.start(AuditCommittee.CERTIFIERS, 0, Optional.empty());
   }
 
@@ -81,6 +83,17 @@ class ReferenceAuditsTest {
     var _ = committee.certify(0, proposal);
     assertThat(AuditCommittee.refusal(() -> committee.certify(1, proposal)))
         .isEqualTo("UNKNOWN_RULES");
+  }
+
+  @Test
+  void aModelThatIsReadFromDiskIsAnnouncedAsUnfitForQuestions() {
+    committee.auditors.get(1).measuresRatios = false;
+    AuditedModels fromDisk = committee.ingress(0).listModels(Accepted.getDefaultInstance());
+    AuditedModels inMemory = committee.ingress(1).listModels(Accepted.getDefaultInstance());
+
+    assertThat(fromDisk.getCannotAnswerList()).contains(fromDisk.getModels(0));
+    assertThat(inMemory.getCannotAnswerList()).isEmpty();
+    assertThat(inMemory.getServesSecondRouter()).isTrue();
   }
 
   @Test

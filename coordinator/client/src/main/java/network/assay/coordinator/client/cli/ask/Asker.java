@@ -2,15 +2,14 @@ package network.assay.coordinator.client.cli.ask;
 
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Locale;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.rpc.ChainLog;
 import network.assay.contracts.client.rpc.RpcException;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.answers.ModelAnswer;
@@ -30,105 +29,47 @@ final class Asker {
   private final Address owner;
   private final Consumer<String> progress;
 
-  /**
-   * How a question ended.
-   *
-   * @param delivered empty after a refund
-   */
-  record Ended(
-      AnswerCalls.Asked asked, String transaction, Optional<AnswerCalls.Delivered> delivered) {
-    private ModelAnswer.Status status() {
-      return delivered.map(each -> each.answer().status()).orElse(ModelAnswer.Status.REFUNDED);
-    }
-
-    private BigInteger cost() {
-      return delivered.isPresent() ? asked.fee() : BigInteger.ZERO;
-    }
-
-    /** The choice, the integer or the text. */
-    private Optional<Object> value() {
-      return delivered
-          .map(AnswerCalls.Delivered::answer)
-          .filter(answer -> answer.status() != ModelAnswer.Status.UNDECIDED)
-          .map(answer ->
-              switch (asked.question().kind()) {
-                case CHOICE -> asked.question().choices().get(Math.toIntExact(answer.number()));
-                case INTEGER -> answer.number();
-                case TEXT -> answer.text();
-              });
-    }
-
-    Map<String, Object> json() {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("id", asked.id().hex());
-      fields.put("status", status().name().toLowerCase(Locale.ROOT));
-      value().ifPresent(value -> fields.put("answer", value));
-      fields.put("cost", cost().toString());
-      fields.put("askTransaction", transaction);
-      delivered.ifPresent(each -> {
-        fields.put("transaction", each.transaction());
-        fields.put("answeredBy", each.answer().provider().isZero() ? "oracles" : "provider");
-      });
-      return fields;
-    }
-
-    String text() {
-      String meaning =
-          switch (status()) {
-            case DECIDED -> "decided";
-            case STEERABLE -> "a text, which its provider could steer between nearly tied words";
-            case CUT -> "a text that was cut at its limit";
-            case UNDECIDED -> "undecided: honest hardware could give more than one answer";
-            case NONE, OPEN, REFUNDED -> "refunded: no answer came in time";
-          };
-      // A model's text must not control the terminal.
-      String shown =
-          value().map(value -> value.toString().replaceAll("\\p{Cc}", " ")).orElse("none");
-      return String.join(
-          "\n",
-          "answer       " + shown,
-          "status       " + meaning,
-          "cost         " + Amounts.dollars(cost()),
-          "transaction  " + delivered.map(AnswerCalls.Delivered::transaction).orElse(transaction));
-    }
-  }
-
-  Asker(AssayContracts contracts, OwnTransaction wallet, Address owner, Consumer<String> progress) {
+  Asker(
+      AssayContracts contracts,
+      AnswerCalls router,
+      OwnTransaction wallet,
+      Address owner,
+      Consumer<String> progress) {
     this.contracts = contracts;
-    this.router =
-        AnswerCalls.of(contracts)
-            .orElseThrow(() ->
-                new ConsumerException(
-                    "NO_ANSWER_ROUTER",
-                    "This network has no AnswerRouter. Its team adds one with 'assay deploy --upgrade'."));
+    this.router = router;
     this.wallet = wallet;
     this.owner = owner;
     this.progress = progress;
   }
 
-  Ended ask(ModelQuestion question, BigInteger limit) {
+  QuestionState ask(ModelQuestion question, BigInteger limit) {
+    if (question.kind() == ModelQuestion.Kind.CHOICE) {
+      progress.accept("The choices are " + Shown.quoted(question.choices()) + ".");
+    }
     BigInteger fee = affordableFee(question, limit);
     progress.accept("Asking for " + Amounts.dollars(fee) + ".");
+    // The id is known only once the question is mined.
+    progress.accept(
+        "If this is interrupted, find your newest question with: assay ask --show " + owner);
     String id = "ask/" + UUID.randomUUID();
     String _ = wallet.send(at -> at.money().approve(id + "/approve", router.address(), fee));
     String transaction = wallet.send(_ -> router.ask(id, question));
-    AnswerCalls.Asked asked =
-        contracts
-            .rpc()
-            .read(
-                "the question's receipt",
-                node ->
-                    node.receipt(transaction)
-                        .orElseThrow(() ->
-                            new RpcException.Unavailable(
-                                node.name() + " lacks " + transaction, null)))
-            .logs()
-            .stream()
-            .flatMap(log -> AnswerCalls.Asked.of(log).stream())
-            .findFirst()
-            .orElseThrow();
+    AnswerCalls.Asked asked = router.questionsIn(logsOf(transaction)).getFirst();
     progress.accept("Question " + asked.id() + " is on chain.");
-    return new Ended(asked, transaction, await(asked));
+    progress.accept("Look it up with: assay ask --show " + asked.id());
+    return QuestionState.ended(asked, transaction, await(asked));
+  }
+
+  private List<ChainLog> logsOf(String transaction) {
+    return contracts
+        .rpc()
+        .read(
+            "the question's receipt",
+            node ->
+                node.receipt(transaction)
+                    .orElseThrow(() ->
+                        new RpcException.Unavailable(node.name() + " lacks " + transaction, null)))
+        .logs();
   }
 
   private BigInteger affordableFee(ModelQuestion question, BigInteger limit) {

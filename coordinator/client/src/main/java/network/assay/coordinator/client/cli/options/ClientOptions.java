@@ -126,9 +126,17 @@ public final class ClientOptions {
   }
 
   public URI coordinator() {
+    return namedCoordinator().orElse(LOCAL_COORDINATOR);
+  }
+
+  /** The coordinator of the options or of the network, without the local default. */
+  public Optional<URI> namedCoordinator() {
     return Optional.ofNullable(coordinator)
-        .or(() -> description().flatMap(NetworkDescription::coordinator))
-        .orElse(LOCAL_COORDINATOR);
+        .or(() -> description().flatMap(NetworkDescription::coordinator));
+  }
+
+  public boolean namesNetwork() {
+    return deployment != null || network() != null;
   }
 
   /** The address of the network. The same option also takes a container's traffic rule. */

@@ -33,7 +33,7 @@ import tools.jackson.dataformat.csv.CsvSchema;
  *
  * @param format for people, such as "CSV with semicolons"
  */
-record DataFile(String format, List<Row> rows) {
+public record DataFile(String format, List<Row> rows) {
   private static final byte[] PARQUET = "PAR1".getBytes(UTF_8);
   private static final Map<Character, String> SEPARATORS =
       Map.of(',', "CSV", ';', "CSV with semicolons", '\t', "CSV with tabs");
@@ -42,9 +42,9 @@ record DataFile(String format, List<Row> rows) {
   private static final List<String> LIST_FIELDS = List.of("data", "train", "examples", "rows");
 
   /** One example, and where it stands, such as "line 3". */
-  record Row(String place, JsonNode fields) {}
+  public record Row(String place, JsonNode fields) {}
 
-  static DataFile read(Path file, String name) {
+  public static DataFile read(Path file, String name) {
     byte[] bytes = JsonLines.bytes(file, name);
     try {
       if (bytes.length > PARQUET.length
