@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.PrintWriter;
 import network.assay.contracts.service.cli.CommandLines;
+import network.assay.testchain.bench.answers.AnswersBenchCommand;
 import network.assay.testchain.bench.attest.AttestBenchCommand;
 import network.assay.testchain.bench.cheats.CheatsBenchCommand;
 import network.assay.testchain.bench.economics.EconomicsBenchCommand;
@@ -11,7 +12,6 @@ import network.assay.testchain.bench.explorer.ExplorerBenchCommand;
 import network.assay.testchain.bench.footprint.FootprintBenchCommand;
 import network.assay.testchain.bench.gas.GasCommand;
 import network.assay.testchain.bench.gateway.GatewayBenchCommand;
-import network.assay.testchain.bench.inference.AnswersBenchCommand;
 import network.assay.testchain.bench.inference.CheckpointsBenchCommand;
 import network.assay.testchain.bench.inference.ConversationsBenchCommand;
 import network.assay.testchain.bench.inference.EnginesBenchCommand;
