@@ -332,7 +332,7 @@ class CheckpointsTest {
   }
 
   @Test
-  void smolVlmReadsAPhonesPhoto() throws Exception {
+  void smolVlmReadsAPhonesPhotoAndAnswersQuestions() throws Exception {
     String model = "HuggingFaceTB/SmolVLM-256M-Instruct";
     start(engine(model, EngineSetup.FLOAT32), List.of(), Map.of());
     BufferedImage photo = new BufferedImage(4032, 3024, BufferedImage.TYPE_INT_RGB);
@@ -356,5 +356,7 @@ class CheckpointsTest {
     assertThat(response.at("/output/0/content/0/text").asString()).containsIgnoringCase("red");
     assertThat(response.at("/usage/input_tokens").asInt()).isGreaterThan(800);
     assertEveryAnswerPassesAndIsPaid(1);
+
+    new CheckpointQuestions(devnet, model).assertChoicesAndATextAreAnswered();
   }
 }

@@ -4,10 +4,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceRules;
@@ -331,12 +336,29 @@ public final class CheckpointAuditor implements Auditor, NextTokens.Source {
             prompt,
             NextTokens.append(start, Renderer.ANY_TOKEN),
             rows.stream().map(TokenEngine.Row::top).toList());
+    int best = rows.getLast().top().ids()[0];
     return KnownLogits.constrained(
             List.of(rows.getLast()),
             masks.stream().skip(start.length).toList(),
-            (_, tokens) -> engine.score(input, start, tokens, cacheKey))
+            (_, tokens) ->
+                scoreAll(tokens, best, asked -> engine.score(input, start, asked, cacheKey)))
         .getFirst()
         .withUnlisted();
+  }
+
+  /**
+   * vLLM lists the model's best token first, and then cuts the list to the number of tokens that
+   * were asked for. Asking for the best one too keeps the last of the others in the list.
+   */
+  private static TopLogits scoreAll(
+      List<Integer> tokens, int best, Function<List<Integer>, TopLogits> scorer) {
+    Map<Integer, Float> logits = new TreeMap<>();
+    for (List<Integer> part :
+        tokens.stream().gather(Gatherers.windowFixed(Prediction.TOKENS - 1)).toList()) {
+      List<Integer> asked = Stream.concat(part.stream(), Stream.of(best)).toList();
+      logits.putAll(scorer.apply(asked).select(part::contains));
+    }
+    return TopLogits.sorted(logits);
   }
 
   /** Hashes the conversation and not its tokens, so that the tag needs no renderer. */
