@@ -53,7 +53,8 @@ contract AnswerRouterV2 is AnswerRouter, IAnswerRouterV2 {
 
     function _check(Question calldata question) internal view override returns (uint256 size, uint256 passes) {
         size = Questions.check(question);
-        Questions.checkDistinct(question);
+        // The model reads the choices twice: in the prompt and in the schema.
+        size += Questions.checkPlainChoices(question);
         return (size, Questions.orders(question));
     }
 

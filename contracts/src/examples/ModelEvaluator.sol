@@ -30,6 +30,8 @@ contract ModelEvaluator is AnswerReceiver {
     error NotEscrow(address got, address want);
     /// @notice The job has no criterion, or the submitted text does not hash to the deliverable.
     error NothingToEvaluate(uint256 jobId);
+    /// @notice Only a refunded question can be asked again, once, and with the same text.
+    error CannotAskAgain(bytes32 question);
 
     uint32 private constant CALLBACK_GAS = 300_000;
     bytes4 private constant HOOK_ID = this.beforeAction.selector ^ this.afterAction.selector;
@@ -40,6 +42,7 @@ contract ModelEvaluator is AnswerReceiver {
 
     mapping(uint256 jobId => string) public criterionOf;
     mapping(bytes32 question => uint256) public jobOf;
+    mapping(bytes32 question => bytes32) private _deliverableOf;
 
     modifier onlyClient() {
         if (msg.sender != client) revert NotClient(msg.sender, client);
@@ -63,10 +66,16 @@ contract ModelEvaluator is AnswerReceiver {
         if (msg.sender != address(escrow)) revert NotEscrow(msg.sender, address(escrow));
         if (selector != IJobEscrow.submit.selector) return;
         (bytes32 deliverable, bytes memory work) = _submission(data);
-        string memory criterion = criterionOf[jobId];
-        if (bytes(criterion).length == 0 || keccak256(work) != deliverable) revert NothingToEvaluate(jobId);
-        string memory prompt = string.concat(string(work), "\n\n", criterion);
-        jobOf[_ask(Questions.yesOrNo(model, prompt), CALLBACK_GAS)] = jobId;
+        if (bytes(criterionOf[jobId]).length == 0 || keccak256(work) != deliverable) revert NothingToEvaluate(jobId);
+        _evaluate(jobId, work);
+    }
+
+    /// @notice Anyone may call this after a refund. A client could otherwise keep the work by causing one timeout.
+    function askAgain(bytes32 question, bytes calldata work) external {
+        bool isRefunded = router.answerOf(question).status == AnswerStatus.REFUNDED;
+        if (!isRefunded || _deliverableOf[question] != keccak256(work)) revert CannotAskAgain(question);
+        delete _deliverableOf[question];
+        _evaluate(jobOf[question], work);
     }
 
     /// @notice Returns unspent tokens to the client.
@@ -83,6 +92,12 @@ contract ModelEvaluator is AnswerReceiver {
         if (answer.status != AnswerStatus.DECIDED) return;
         if (answer.number == 1) escrow.complete(jobOf[answer.id], answer.id, "");
         else escrow.reject(jobOf[answer.id], answer.id, "");
+    }
+
+    function _evaluate(uint256 jobId, bytes memory work) private {
+        string memory prompt = string.concat(string(work), "\n\n", criterionOf[jobId]);
+        bytes32 question = _ask(Questions.yesOrNo(model, prompt), CALLBACK_GAS);
+        (jobOf[question], _deliverableOf[question]) = (jobId, keccak256(work));
     }
 
     /// @dev The ERC's text passes (deliverable, optParams), and its reference contract puts the caller before them.

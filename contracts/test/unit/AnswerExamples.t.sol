@@ -14,6 +14,7 @@ interface IScoreFeed is IAggregatorFeed {
 interface IModelEvaluator {
     function setCriterion(uint256 jobId, string calldata criterion) external;
     function afterAction(uint256 jobId, bytes4 selector, bytes calldata data) external;
+    function askAgain(bytes32 question, bytes calldata work) external;
     function supportsInterface(bytes4 id) external view returns (bool);
 }
 
@@ -98,6 +99,26 @@ contract AnswerExamplesTest is AnswerWorld {
         _deliver(IAnswerDelivery.Outcome(tie, AnswerStatus.UNDECIDED, 0, "", address(0)));
         assertEq(abi.encode(completed[1], completed[2], completed[3]), abi.encode(yes, 0, 0));
         assertEq(abi.encode(rejected[1], rejected[2], rejected[3]), abi.encode(0, no, 0));
+    }
+
+    function test_aTimeoutDoesNotCostTheProviderItsPay() public {
+        bytes32 first = _submit(1, abi.encode(keccak256(WORK), WORK));
+        bytes memory refusal = abi.encodeWithSignature("CannotAskAgain(bytes32)", first);
+        vm.expectRevert(refusal);
+        evaluator.askAgain(first, WORK);
+        skip(TIMEOUT_S + 1);
+        router.refund(first);
+        vm.expectRevert(refusal);
+        evaluator.askAgain(first, "other work");
+
+        vm.recordLogs();
+        vm.prank(stranger.addr);
+        evaluator.askAgain(first, WORK);
+        bytes32 second = vm.getRecordedLogs()[1].topics[1];
+        vm.expectRevert(refusal);
+        evaluator.askAgain(first, WORK);
+        _deliver(_decided(second, 1));
+        assertEq(completed[1], second);
     }
 
     function test_theEvaluatorPaysOnlyForItsClientsJobs() public {

@@ -67,16 +67,18 @@ contract AnswerRouterV2Test is AnswerWorld {
     }
 
     function test_theFeePaysForEachOrderOfTheChoices() public view {
-        assertEq(router.feeOf(_yesOrNo()), 2 * (10_000 + 10 * 15) + 15_000 + PROVIDER_FEE);
-        assertEq(router.feeOf(_choices("a", "b", "c")), 3 * (10_000 + 10 * 4) + 15_000 + PROVIDER_FEE);
+        assertEq(router.feeOf(_yesOrNo()), 2 * (10_000 + 10 * 20) + 15_000 + PROVIDER_FEE);
+        assertEq(router.feeOf(_choices("a", "b", "c")), 3 * (10_000 + 10 * 7) + 15_000 + PROVIDER_FEE);
         assertEq(router.feeOf(Questions.integer(MODEL, "?", 0, 9)), 10_010 + 15_000 + PROVIDER_FEE);
     }
 
-    function test_equalChoicesAndWrongLeadsAreRefusedByTheRouterAndItsMock() public {
+    function test_badChoicesAndWrongLeadsAreRefusedByTheRouterAndItsMock() public {
         IAnswerRouterV2[2] memory both = [second, _mock("MockAnswerRouterV2.sol:MockAnswerRouterV2")];
         for (uint256 i = 0; i < both.length; ++i) {
             vm.expectRevert(abi.encodeWithSelector(IAnswerRouterV2.DuplicateChoice.selector, 0, 2));
             both[i].ask(_choices("a", "b", "a"));
+            vm.expectRevert(abi.encodeWithSelector(IAnswerRouterV2.ControlCharacterInChoice.selector, 1));
+            both[i].ask(_choices("a b", "b\n", unicode"é"));
             vm.expectRevert(abi.encodeWithSelector(IAnswerRouterV2.WrongLead.selector, 10_001, 10_000));
             both[i].askWithLead(_yesOrNo(), 10_001);
             vm.expectRevert(abi.encodeWithSelector(IAnswerRouterV2.WrongLead.selector, 1, 0));

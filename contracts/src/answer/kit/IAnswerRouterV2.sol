@@ -7,13 +7,15 @@ import {IAnswerRouter, Question} from "./IAnswerRouter.sol";
 /// @title What an asker needs of the second router, AnswerRouterV2
 /// @notice It has all functions and events of the first. They differ as follows:
 /// - Oracles read the choices in several orders, and the answer is DECIDED only if all orders agree. The fee pays for
-///   each order, and equal choices are refused.
+///   each order. Equal choices, and choices with control characters, are refused.
 /// - A text that the question's limit ended has the status CUT.
 /// - A refund calls the receiver too, with the status REFUNDED.
 /// - A callback that failed can be repeated.
 interface IAnswerRouterV2 is IAnswerRouter {
     /// @notice Two choices are equal.
     error DuplicateChoice(uint256 first, uint256 second);
+    /// @notice Choice number `index` has a line break, a tab or another byte below 0x20.
+    error ControlCharacterInChoice(uint256 index);
     /// @notice A minimum lead is at most `max` thousandths of a logit. A text has none.
     error WrongLead(uint256 got, uint256 max);
     /// @notice Only a callback that has failed, and has not succeeded since, can be repeated.

@@ -41,7 +41,7 @@ contract MockAnswerRouterV2 is MockAnswerRouter, IAnswerRouterV2 {
 
     function _check(Question calldata question) internal view override {
         super._check(question);
-        Questions.checkDistinct(question);
+        Questions.checkPlainChoices(question);
     }
 
     function _checkedAs(AnswerStatus status) internal pure override returns (AnswerStatus) {

@@ -63,14 +63,19 @@ library Questions {
         return size + _checkChoices(question);
     }
 
-    /// @notice The second router's further rule for choices.
-    function checkDistinct(Question calldata question) internal pure {
+    /// @notice The second router's further rules: choices differ, and have no control characters, which the model
+    /// would read as escapes of six bytes.
+    /// @return size the bytes of the choices
+    function checkPlainChoices(Question calldata question) internal pure returns (uint256 size) {
         bytes32[] memory hashes = new bytes32[](question.choices.length);
         for (uint256 i = 0; i < hashes.length; ++i) {
-            hashes[i] = keccak256(bytes(question.choices[i]));
+            bytes calldata one = bytes(question.choices[i]);
+            if (_hasControlByte(one)) revert IAnswerRouterV2.ControlCharacterInChoice(i);
+            hashes[i] = keccak256(one);
             for (uint256 earlier = 0; earlier < i; ++earlier) {
                 if (hashes[earlier] == hashes[i]) revert IAnswerRouterV2.DuplicateChoice(earlier, i);
             }
+            size += one.length;
         }
     }
 
@@ -126,6 +131,13 @@ library Questions {
             if (length == 0 || length > CHOICE_BYTES_MAX) revert IAnswerRouter.WrongChoiceLength(i, CHOICE_BYTES_MAX);
             size += length;
         }
+    }
+
+    function _hasControlByte(bytes calldata data) private pure returns (bool) {
+        for (uint256 i = 0; i < data.length; ++i) {
+            if (data[i] < 0x20) return true;
+        }
+        return false;
     }
 
     function _hasSoundBounds(Question calldata question) private pure returns (bool) {
