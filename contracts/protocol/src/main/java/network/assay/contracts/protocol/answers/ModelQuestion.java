@@ -95,6 +95,10 @@ public record ModelQuestion(
     if (rule.isSecondRouter() && Set.copyOf(choices).size() < choices.size()) {
       return Optional.of("Two choices are equal.");
     }
+    if (rule.isSecondRouter() && String.join("", choices).chars().anyMatch(each -> each < ' ')) {
+      return Optional.of(
+          "A choice cannot contain a line break, a tab or another control character.");
+    }
     if (kind == Kind.TEXT) {
       return unless(rule.minLead() == 0, "A text has no minimum lead.");
     }

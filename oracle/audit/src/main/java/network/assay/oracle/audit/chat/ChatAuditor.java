@@ -3,7 +3,6 @@ package network.assay.oracle.audit.chat;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.oracle.inference.answers.NextTokens;
@@ -104,20 +103,15 @@ public final class ChatAuditor implements Auditor, NextTokens.Source {
     Prompt prompt = codec.prompt(call);
     return new NextTokens(
         start ->
-            model.evaluate(asking(prompt, start), call.serving().cacheKey()).getLast().allowed(),
+            model
+                .evaluate(
+                    Rerun.nextToken(prompt.tokens(), start, prompt.grammar()),
+                    call.serving().cacheKey())
+                .getLast()
+                .allowed(),
         Bands.of(manifest, InferenceTier.FULL).margin(),
         codec.vocabulary()::text,
         codec::endsAnswer);
-  }
-
-  /** A re-run reports on the tokens of an answer, so a placeholder asks about the next position. */
-  private static Rerun asking(Prompt prompt, int[] start) {
-    if (!prompt.grammar().isEmpty()) {
-      return new Rerun(prompt.tokens(), NextTokens.append(start, 0), prompt.grammar(), false);
-    }
-    // Only a prompt stays in the cache. As a part of it, each token of a text is read once.
-    int[] known = IntStream.concat(IntStream.of(prompt.tokens()), IntStream.of(start)).toArray();
-    return new Rerun(known, new int[] {0}, "", false);
   }
 
   /** Makes the copy that a rejection needs, so that a full disk cannot leave cheats unjudged. */

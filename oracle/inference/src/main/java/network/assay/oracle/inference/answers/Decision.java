@@ -47,7 +47,14 @@ public record Decision(List<Pass> passes) {
   public OptionalLong value() {
     OptionalLong first = passes.getFirst().result().value();
     boolean agree = passes.stream().allMatch(pass -> pass.result().value().equals(first));
-    return agree ? first : OptionalLong.empty();
+    return agree && !hasEqualChoices() ? first : OptionalLong.empty();
+  }
+
+  /** Invalid UTF-8 can make different choices read the same. Only their order would then decide. */
+  private boolean hasEqualChoices() {
+    QuestionFormat format = passes.getFirst().format();
+    return format.question().rule().isSecondRouter()
+        && format.shown().size() < format.question().choices().size();
   }
 
   /** The least lead of any order. */

@@ -1,7 +1,5 @@
 package network.assay.oracle.inference.answers;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,8 +24,11 @@ public final class QuestionOrder {
   /** Limits how long an asker's use of idle time counts against it. */
   private static final long DELAY_MAX_S = 600;
 
-  private static final long SIZE_OF_PASS_S = 10;
-  private static final long BYTES_PER_S = 100;
+  /** Generating a token counts as reading so many bytes. */
+  private static final long BYTES_PER_TOKEN = 20;
+
+  /** Generous, so that a small question passes large ones that are minutes older. */
+  private static final long BYTES_PER_S = 20;
 
   private final InstantSource clock;
   private final Map<Address, Long> lastRanks = new HashMap<>();
@@ -36,9 +37,10 @@ public final class QuestionOrder {
   /**
    * An open question.
    *
+   * @param sizeBytes estimates the work, as the bytes that an oracle reads
    * @param seen when this node first saw it
    */
-  public record Ranked(AnswerCalls.Asked asked, long rank, Instant seen) {
+  public record Ranked(AnswerCalls.Asked asked, long sizeBytes, long rank, Instant seen) {
     public static final Comparator<Ranked> ORDER =
         Comparator.comparingLong(Ranked::rank)
             .thenComparingLong(each -> each.asked().deadlineS())
@@ -65,27 +67,28 @@ public final class QuestionOrder {
       ranked.put(
           asked.id(),
           earlier == null
-              ? new Ranked(asked, nextRank(asked), clock.instant())
-              : new Ranked(asked, earlier.rank(), earlier.seen()));
+              ? rankNew(asked)
+              : new Ranked(asked, earlier.sizeBytes(), earlier.rank(), earlier.seen()));
     }
     known = ranked;
     lastRanks.values().removeIf(rank -> rank < nowS);
     return ranked.values().stream().sorted(Ranked.ORDER).toList();
   }
 
-  private long nextRank(AnswerCalls.Asked asked) {
+  private Ranked rankNew(AnswerCalls.Asked asked) {
+    long size = sizeBytes(asked.question());
     long start = Math.max(asked.deadlineS(), lastRanks.getOrDefault(asked.asker(), 0L));
-    long rank = Math.min(start + sizeS(asked.question()), asked.deadlineS() + DELAY_MAX_S);
+    long rank = Math.min(start + size / BYTES_PER_S, asked.deadlineS() + DELAY_MAX_S);
     lastRanks.put(asked.asker(), rank);
-    return rank;
+    return new Ranked(asked, size, rank, clock.instant());
   }
 
-  /** A generous estimate of the work. Only the order depends on it. */
-  private static long sizeS(ModelQuestion question) {
+  /** The whole request counts, because the model also reads its schema and its escapes. */
+  private static long sizeBytes(ModelQuestion question) {
     QuestionFormat format = new QuestionFormat(question);
-    long passS = SIZE_OF_PASS_S + format.message().getBytes(UTF_8).length / BYTES_PER_S;
+    long request = format.body().length;
     return question.kind() == ModelQuestion.Kind.TEXT
-        ? passS + format.tokensMax()
-        : passS * ChoiceOrders.of(question).size();
+        ? request + BYTES_PER_TOKEN * format.tokensMax()
+        : request * ChoiceOrders.of(question).size();
   }
 }

@@ -69,6 +69,12 @@ class DecisionTest {
   }
 
   @Test
+  void choicesThatReadTheSameDecideNothing() {
+    ModelQuestion garbled = question("\uFFFD", "\uFFFD").under(REORDERED);
+    assertThat(Decision.of(garbled, picking(List::getFirst)).mayBeDecided()).isFalse();
+  }
+
+  @Test
   void anAgreedValueIsTheIndexInTheAskersOwnList() {
     Decision decision =
         Decision.of(question("Rome", "Berlin", "Paris").under(REORDERED), picking(_ -> "Paris"));

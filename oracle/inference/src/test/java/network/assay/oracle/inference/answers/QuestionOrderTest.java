@@ -40,7 +40,7 @@ class QuestionOrderTest {
   void anAskersBacklogStaysBehindOthersAsItsQuestionsAreAnswered() {
     List<AnswerCalls.Asked> open =
         new ArrayList<>(IntStream.range(0, 255).mapToObj(_ -> asked("flood", SHORT, 0)).toList());
-    AnswerCalls.Asked victim = asked("victim", SHORT, 25);
+    AnswerCalls.Asked victim = asked("victim", SHORT, 40);
     open.add(victim);
     assertThat(placeOf(victim, open)).isEqualTo(3);
     assertThat(placeOf(victim, open.subList(3, open.size()))).isZero();

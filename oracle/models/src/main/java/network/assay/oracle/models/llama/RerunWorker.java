@@ -109,6 +109,10 @@ public final class RerunWorker {
     int firstOutput = rerun.prompt().length - 1;
     try (GrammarMask grammar =
         rerun.grammar().isEmpty() ? null : new GrammarMask(llama, vocabulary, rerun.grammar())) {
+      if (grammar != null) {
+        int promptEnd = rerun.prompt().length;
+        Arrays.stream(tokens, promptEnd - rerun.answered(), promptEnd).forEach(grammar::accept);
+      }
       for (int start = kept; start < rerun.length() - 1; start = batchEnd(rerun, start)) {
         int end = batchEnd(rerun, start);
         decode(rerun, start, end);

@@ -3,6 +3,9 @@ package network.assay.oracle.node.inference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import network.assay.contracts.client.answers.AnswerCalls;
 import network.assay.contracts.protocol.Address;
@@ -48,17 +51,29 @@ final class AnswerJudge {
     }
   }
 
-  /** Throws {@link RequestRefused} if the model cannot read the question. */
-  AnswerJudge(AnswerCalls.Asked asked, Auditor auditor) {
+  /**
+   * Throws {@link RequestRefused} if the model cannot read the question.
+   *
+   * @param isOver ends the work with an exception before the model's next token
+   */
+  AnswerJudge(AnswerCalls.Asked asked, Auditor auditor, BooleanSupplier isOver) {
     this.id = asked.id();
     this.format = new QuestionFormat(asked.question());
     this.auditor = auditor;
     this.call = format.call(id);
-    this.model = NextTokens.of(auditor, call).remembering();
-    this.decision =
-        SingletonSupplier.of(() ->
-            Decision.of(asked.question(), each -> NextTokens.of(auditor, each.call(asked.id()))))
-            ::obtain;
+    Function<QuestionFormat, NextTokens> models =
+        each -> until(isOver, NextTokens.of(auditor, each.call(asked.id())));
+    this.model = models.apply(format).remembering();
+    this.decision = SingletonSupplier.of(() -> Decision.of(asked.question(), models))::obtain;
+  }
+
+  private static NextTokens until(BooleanSupplier isOver, NextTokens model) {
+    return model.evaluatedBy(start -> {
+      if (isOver.getAsBoolean()) {
+        throw new CancellationException("The question has ended.");
+      }
+      return model.after(start);
+    });
   }
 
   private boolean isText() {

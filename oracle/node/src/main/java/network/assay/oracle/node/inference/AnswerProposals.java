@@ -1,5 +1,7 @@
 package network.assay.oracle.node.inference;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -57,6 +60,9 @@ final class AnswerProposals {
   private final Map<Bytes32, Integer> countsOfPeers = new HashMap<>();
   private final Map<Address, Integer> countsOfProviders = new HashMap<>();
 
+  /** Only the queue's thread uses it. */
+  private boolean hasWorked;
+
   /** A proposal that this oracle has accepted, and the answers that it signs for it. */
   record Accepted(AnswerProposal proposal, List<ModelAnswer> answers) {}
 
@@ -69,8 +75,8 @@ final class AnswerProposals {
     this.question = question;
     this.asked = question.asked();
     this.judge =
-        SingletonSupplier.of(
-                () -> new AnswerJudge(asked, context.auditor(asked.question().model())))
+        SingletonSupplier.of(() ->
+            new AnswerJudge(asked, context.auditor(asked.question().model()), this::hasEnded))
             ::obtain;
   }
 
@@ -217,7 +223,7 @@ final class AnswerProposals {
 
   private void enqueue(BooleanSupplier unpaid, Runnable work) {
     BooleanSupplier waitsForIdleTime =
-        () -> unpaid.getAsBoolean() || context.unpaid().lacksQuorum(asked.question().model());
+        () -> unpaid.getAsBoolean() || context.unpaid().lacksQuorum(asked.question());
     context.queue().add(new QuestionQueue.Task(question, waitsForIdleTime, work));
   }
 
@@ -233,7 +239,7 @@ final class AnswerProposals {
         withModel(candidate.rule())
             .orElseGet(() ->
                 AnswerJudge.Verdict.refused(
-                    isExpired() ? AnswerRefusals.QUESTION_EXPIRED : AnswerRefusals.NOT_JUDGED));
+                    isTooLate() ? AnswerRefusals.QUESTION_EXPIRED : AnswerRefusals.NOT_JUDGED));
     result.complete(verdict);
     if (verdict.refusal().isEmpty()) {
       question.awaitPeers();
@@ -241,19 +247,34 @@ final class AnswerProposals {
     }
   }
 
-  /** Empty after the deadline, or if the engine fails. That costs only this oracle's vote. */
+  /** Empty if it is too late, or if the engine fails. That costs only this oracle's vote. */
   private <T> Optional<T> withModel(Function<AnswerJudge, T> work) {
+    if (isTooLate()) {
+      return Optional.empty();
+    }
+    hasWorked = true;
+    Instant start = question.now();
     try {
-      return isExpired() ? Optional.empty() : Optional.of(work.apply(judge.get()));
+      return Optional.of(work.apply(judge.get()));
     } catch (RequestRefused refused) {
       context.reports().refused(asked, "The model cannot read it: " + refused.getMessage());
+    } catch (CancellationException _) {
+      LOG.debug("Question {} ended while this oracle worked on it.", asked.id());
     } catch (RuntimeException e) {
       LOG.warn("An answer to question {} could not be judged: {}", asked.id(), e.getMessage());
+    } finally {
+      context.speeds().record(question.ranked(), Duration.between(start, question.now()));
     }
     return Optional.empty();
   }
 
-  private boolean isExpired() {
-    return context.audits().view().nowS() > asked.deadlineS();
+  /** A faster peer may have started a question that this oracle cannot finish any more. */
+  private boolean isTooLate() {
+    long leftS = asked.deadlineS() - context.audits().view().nowS();
+    return hasEnded() || (!hasWorked && leftS < context.speeds().estimateS(question.ranked()));
+  }
+
+  private boolean hasEnded() {
+    return question.isOver() || context.audits().view().nowS() > asked.deadlineS();
   }
 }

@@ -36,6 +36,9 @@ final class AnswerVotes {
   /** A member whose last call failed is asked again after this. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  private static final Set<String> UNSERVED =
+      Set.of(QuestionContext.MODEL_NOT_LOADED, QuestionContext.QUESTION_NOT_OPEN, "NOT_SUPPORTED");
+
   private final Committee committee;
   private final Eip712Domain domain;
   private final AnswerProposals.Accepted accepted;
@@ -100,12 +103,10 @@ final class AnswerVotes {
     return working > 0 && agreed + working >= committee.quorum();
   }
 
-  /** Whether so many members lack the model that no question to it can be answered. */
-  boolean lacksModel() {
+  /** Whether so many members lack the model or the router that no quorum is possible. */
+  boolean isUnserved() {
     long lacking =
-        failures.values().stream()
-            .filter(each -> each.reason().equals(QuestionContext.MODEL_NOT_LOADED))
-            .count();
+        failures.values().stream().filter(each -> UNSERVED.contains(each.reason())).count();
     return committee.n() - lacking < committee.quorum();
   }
 

@@ -11,8 +11,10 @@ record QuestionContext(
     Routers routers,
     QuestionQueue queue,
     UnpaidWork unpaid,
+    AnswerSpeeds speeds,
     QuestionReports reports) {
   static final String MODEL_NOT_LOADED = "MODEL_NOT_LOADED";
+  static final String QUESTION_NOT_OPEN = "QUESTION_NOT_OPEN";
 
   /** An engine that audits in slow passes cannot generate an answer token by token. */
   static boolean canAnswer(Auditor auditor) {

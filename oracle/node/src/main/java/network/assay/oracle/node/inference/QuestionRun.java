@@ -90,7 +90,7 @@ final class QuestionRun implements Runnable {
     Optional<AnswerVotes.Quorum> quorum = collect(committee);
     if (quorum.isPresent()) {
       question.stopAwaitingPeers();
-      context.unpaid().quorumFound(asked.question().model());
+      context.unpaid().quorumFound(asked.question());
       return deliverInTurn(committee, quorum.get());
     }
     boolean isVoting = votes.values().stream().anyMatch(AnswerVotes::isPending);
@@ -123,8 +123,9 @@ final class QuestionRun implements Runnable {
   /** The votes go on, because a peer may come back, but other questions no longer wait for them. */
   private void giveUpVotes() {
     question.stopAwaitingPeers();
-    if (votes.values().stream().anyMatch(AnswerVotes::lacksModel)) {
-      context.unpaid().quorumMissing(asked.question().model());
+    // Early on, a peer may simply not have seen the question.
+    if (!question.awaitsProvider() && votes.values().stream().anyMatch(AnswerVotes::isUnserved)) {
+      context.unpaid().quorumMissing(asked.question());
     }
   }
 

@@ -1,5 +1,7 @@
 package network.assay.oracle.node.inference;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.client.answers.AnswerCalls;
 import org.slf4j.Logger;
@@ -18,14 +20,19 @@ final class QuestionTransactions {
   /** The second router calls the receiver after a refund. So much of that counts as another one. */
   private static final long REFUND_GAS = 100_000;
 
+  private final QuestionContext questions;
   private final AuditContext context;
   private final Routers routers;
+  private final Map<Ration, Long> refunds = new HashMap<>();
   private long day;
-  private long refunds;
 
-  QuestionTransactions(AuditContext context, Routers routers) {
-    this.context = context;
-    this.routers = routers;
+  /** Anyone can cause refunds by naming an unknown model, so those have a ration of their own. */
+  private record Ration(boolean isSecondRouter, boolean hasModel) {}
+
+  QuestionTransactions(QuestionContext questions) {
+    this.questions = questions;
+    this.context = questions.audits();
+    this.routers = questions.routers();
   }
 
   void deliver(AnswerCalls.Asked asked, AnswerVotes.Quorum quorum) {
@@ -37,24 +44,26 @@ final class QuestionTransactions {
   }
 
   void refund(AnswerCalls.Asked asked) {
-    long callbackGas = asked.question().rule().isSecondRouter() ? asked.callbackGas() : 0;
+    var ration = new Ration(asked.question().rule().isSecondRouter(), questions.hasModel(asked));
+    long callbackGas = ration.isSecondRouter() ? asked.callbackGas() : 0;
     if (context.market().hasSpareGas()
         && routers.isOpen(asked)
-        && takeRefunds(1 + Math.ceilDiv(callbackGas, REFUND_GAS))) {
+        && take(ration, 1 + Math.ceilDiv(callbackGas, REFUND_GAS))) {
       routers.refund(asked);
     }
   }
 
-  private synchronized boolean takeRefunds(long count) {
+  private synchronized boolean take(Ration ration, long count) {
     long today = TimeUnit.SECONDS.toDays(context.view().nowS());
     if (today != day) {
       day = today;
-      refunds = 0;
+      refunds.clear();
     }
-    if (refunds + count > REFUNDS_A_DAY_MAX) {
+    long used = refunds.getOrDefault(ration, 0L) + count;
+    if (used > REFUNDS_A_DAY_MAX) {
       return false;
     }
-    refunds += count;
+    refunds.put(ration, used);
     return true;
   }
 }

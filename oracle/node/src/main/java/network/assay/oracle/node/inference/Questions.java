@@ -37,7 +37,7 @@ final class Questions implements AutoCloseable {
   /** Leaves room for the questions that are started, or that a peer asks about. */
   private static final int RUNS_MAX = 4 * WAITING_MAX;
 
-  /** A question is not started in the last fifth of its time, so that started ones are paid. */
+  /** The last fifth of a question's time is left for collecting and delivering its answer. */
   private static final int LATE_PARTS = 5;
 
   private final QuestionContext context;
@@ -56,11 +56,12 @@ final class Questions implements AutoCloseable {
             routers,
             new QuestionQueue(),
             new UnpaidWork(clock),
+            new AnswerSpeeds(clock),
             new QuestionReports(audits.metrics()));
     this.peers = peers;
     this.clock = clock;
     this.order = new QuestionOrder(clock);
-    this.transactions = new QuestionTransactions(audits, routers);
+    this.transactions = new QuestionTransactions(context);
     context.queue().start();
   }
 
@@ -92,7 +93,7 @@ final class Questions implements AutoCloseable {
     // Without gas for the delivery, this oracle only joins what a peer has started.
     boolean canDeliver = !listed.isEmpty() && context.audits().market().hasSpareGas();
     Stream<QuestionOrder.Ranked> startable =
-        ranked.stream().filter(each -> canDeliver && isStartable(each.asked(), nowS));
+        ranked.stream().filter(each -> canDeliver && isStartable(each, nowS));
     Stream<QuestionOrder.Ranked> expired =
         ranked.stream().filter(each -> nowS > each.asked().deadlineS());
     update(ranked, ids(startable.limit(WAITING_MAX)), ids(expired.limit(REFUNDING_MAX)), nowS);
@@ -115,9 +116,18 @@ final class Questions implements AutoCloseable {
     }
   }
 
-  private boolean isStartable(AnswerCalls.Asked asked, long nowS) {
-    return context.hasModel(asked)
-        && asked.deadlineS() - nowS >= context.routers().timeoutS(asked) / LATE_PARTS;
+  /** The work counts twice, because a peer may begin only when this oracle has finished. */
+  private boolean isStartable(QuestionOrder.Ranked question, long nowS) {
+    AnswerCalls.Asked asked = question.asked();
+    if (!context.hasModel(asked)) {
+      return false;
+    }
+    long timeoutS = context.routers().timeoutS(asked);
+    long neededS = timeoutS / LATE_PARTS + 2 * context.speeds().estimateS(question);
+    if (neededS > timeoutS) {
+      context.reports().refused(asked, "It is too long for this oracle's speed with the model.");
+    }
+    return asked.deadlineS() - nowS >= neededS;
   }
 
   private synchronized void update(
@@ -154,7 +164,9 @@ final class Questions implements AutoCloseable {
     }
     return Optional.ofNullable(runs.get(id))
         .orElseThrow(() ->
-            Refusal.notNow("QUESTION_NOT_OPEN", "This oracle works on no question with this id."));
+            Refusal.notNow(
+                QuestionContext.QUESTION_NOT_OPEN,
+                "This oracle works on no question with this id."));
   }
 
   /**

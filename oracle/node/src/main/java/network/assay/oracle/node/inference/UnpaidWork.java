@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.answers.ModelQuestion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,14 @@ final class UnpaidWork {
   /** Each has a bond, so there are few. */
   private final Map<Address, Instant> failedProviders = new ConcurrentHashMap<>();
 
-  private final Map<Bytes32, Instant> modelsWithoutQuorum = new ConcurrentHashMap<>();
+  private final Map<Service, Instant> withoutQuorum = new ConcurrentHashMap<>();
+
+  /** A model on one router. An older oracle has models, but not the second router. */
+  private record Service(Bytes32 model, boolean isSecondRouter) {
+    Service(ModelQuestion question) {
+      this(question.model(), question.rule().isSecondRouter());
+    }
+  }
 
   UnpaidWork(InstantSource clock) {
     this.clock = clock;
@@ -36,17 +44,17 @@ final class UnpaidWork {
     return isRecent(failedProviders.get(provider));
   }
 
-  /** Too many peers cannot answer with this model. */
-  void quorumMissing(Bytes32 model) {
-    modelsWithoutQuorum.put(model, clock.instant());
+  /** Too many peers lack this question's model or router. */
+  void quorumMissing(ModelQuestion question) {
+    withoutQuorum.put(new Service(question), clock.instant());
   }
 
-  void quorumFound(Bytes32 model) {
-    modelsWithoutQuorum.remove(model);
+  void quorumFound(ModelQuestion question) {
+    withoutQuorum.remove(new Service(question));
   }
 
-  boolean lacksQuorum(Bytes32 model) {
-    return isRecent(modelsWithoutQuorum.get(model));
+  boolean lacksQuorum(ModelQuestion question) {
+    return isRecent(withoutQuorum.get(new Service(question)));
   }
 
   private boolean isRecent(@Nullable Instant time) {

@@ -44,8 +44,10 @@ class QuestionFloodTest {
       ModelQuestion.integer(FakeAuditor.MODEL, "A digit?", 0, 9);
   private static final int SEVEN = 7;
 
-  /** A long text has 86 tokens, and so takes 21 s. */
-  private static final int TOKENS_A_SECOND = 4;
+  /** The chain's time for four tokens. A long text has 86, and so takes 21 s. */
+  private volatile int secondsForFourTokens = 1;
+
+  private volatile int fastOracle = 3;
 
   /** The questions for which any oracle ran the model. */
   private final Set<Bytes32> evaluated = ConcurrentHashMap.newKeySet();
@@ -69,15 +71,16 @@ class QuestionFloodTest {
     committee.close();
   }
 
-  /** Writes "7" without end. Oracle 0 is the slowest, and its speed is the chain's clock. */
+  /** Writes "7" without end. Oracle 0's speed is the chain's clock. */
   private NextTokens sevens(int oracle, Call call) {
     return new NextTokens(
         _ -> {
           evaluated.add(call.nonce());
-          if (oracle == 0 && tokensOfFirstOracle.incrementAndGet() % TOKENS_A_SECOND == 0) {
-            committee.pass(1);
+          if (oracle == 0 && tokensOfFirstOracle.incrementAndGet() % 4 == 0) {
+            committee.pass(secondsForFourTokens);
           }
-          LockSupport.parkNanos(Duration.ofMillis(oracle == 3 ? 0 : 3).toNanos());
+          LockSupport.parkNanos(
+              Duration.ofMillis(oracle == fastOracle ? 0 : 3L * secondsForFourTokens).toNanos());
           return new TopLogits(new int[] {SEVEN}, new float[] {0});
         },
         0.3,
@@ -100,17 +103,41 @@ class QuestionFloodTest {
     return Objects.requireNonNull(routers.answers.get(question));
   }
 
+  /** Waits until the oracles have answered what they started, and start nothing more. */
+  private void awaitIdleOracles() {
+    await("an answer to every question that was worked on")
+        .until(() -> {
+          int before = tokensOfFirstOracle.get();
+          committee.passBlocks();
+          return before == tokensOfFirstOracle.get()
+              && routers.answers.keySet().containsAll(evaluated);
+        });
+  }
+
+  @Test
+  void aQuestionThatWouldExpireDuringItsWorkIsNotStarted() {
+    // A text takes 170 s, so the third would start with more than a fifth of its time left, and
+    // expire.
+    secondsForFourTokens = 8;
+    fastOracle = -1;
+    IntStream.range(0, 8).forEach(i -> routers.ask("flooder " + i, LONG_TEXT));
+    committee.passBlocks();
+    committee.pass(100);
+
+    await("the first answer").until(() -> !routers.answers.isEmpty());
+    awaitIdleOracles();
+
+    assertThat(evaluated).isEqualTo(routers.answers.keySet()).hasSizeLessThan(3);
+  }
+
   @Test
   void aFloodFrom255AddressesPaysForAllTheWorkThatItGets() {
-    long lateS = committee.market.nowS() + FakeRouters.TIMEOUT_S * 4 / 5;
     IntStream.range(0, 255).forEach(i -> routers.ask("flooder " + i, LONG_TEXT));
     Bytes32 victim = routers.ask("victim", DIGIT);
     withoutProviders();
 
     assertThat(answerTo(victim).number()).isEqualTo(SEVEN);
-    await("the end of the flood's time").until(() -> committee.market.nowS() > lateS + 5);
-    await("an answer to every question that was worked on")
-        .until(() -> routers.answers.keySet().containsAll(evaluated));
+    awaitIdleOracles();
     committee.pass(FakeRouters.TIMEOUT_S);
     await("the first refunds").until(() -> !routers.refunded.isEmpty());
 
