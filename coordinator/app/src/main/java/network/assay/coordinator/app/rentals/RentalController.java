@@ -3,6 +3,7 @@ package network.assay.coordinator.app.rentals;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.websocket.DeploymentException;
@@ -185,25 +186,31 @@ public class RentalController {
   }
 
   @Operation(
-      summary = "A WebSocket that carries one SSH connection. Send the token as a bearer token.")
+      summary =
+          "One SSH connection, upgraded to `websocket` or `assay-ssh`. Send the token as a bearer token.")
   @ApiResponse(responseCode = "101", description = "The connection is upgraded")
   @GetMapping("/v1/rentals/{id}/ssh")
   void rentalSsh(
       @PathVariable("id") String id, HttpServletRequest request, HttpServletResponse response)
-      throws IOException, DeploymentException {
+      throws IOException, DeploymentException, ServletException {
     Rental rental = load(id);
     rental.authorize(
         Objects.toString(request.getHeader("Authorization"), "").replaceFirst("^Bearer ", ""));
     if (!isReachable(rental)) {
       throw RefusedException.conflict("NOT_RUNNING", "The machine is not reachable.");
     }
-    if (!WebSockets.isRequested(request)) {
+    if (!WebSockets.isRequested(request) && !StreamSide.isRequested(request)) {
       throw RefusedException.malformed("NOT_A_WEBSOCKET", "This route is a WebSocket.");
     }
     if (!billing.hasPaid(rental)) {
       throw RefusedException.conflict("NOT_RUNNING", "The rental's first voucher is missing.");
     }
-    WebSockets.upgrade(request, response, tunnels.open(rental.jobId()));
+    Tunnel tunnel = tunnels.open(rental.jobId());
+    if (StreamSide.isRequested(request)) {
+      StreamSide.upgrade(request, response, tunnel);
+    } else {
+      WebSockets.upgrade(request, response, new WebSocketSide(tunnel));
+    }
   }
 
   private boolean isReachable(Rental rental) {

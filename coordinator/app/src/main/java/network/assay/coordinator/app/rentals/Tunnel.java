@@ -2,11 +2,6 @@ package network.assay.coordinator.app.rentals;
 
 import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
-import jakarta.websocket.CloseReason;
-import jakarta.websocket.Endpoint;
-import jakarta.websocket.EndpointConfig;
-import jakarta.websocket.MessageHandler;
-import jakarta.websocket.Session;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
@@ -18,22 +13,20 @@ import java.util.function.Consumer;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.wire.TunnelData;
 import network.assay.coordinator.app.store.StoreException;
-import org.apache.tomcat.websocket.Constants;
-import org.apache.tomcat.websocket.WsSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One SSH connection, between a consumer's WebSocket and its device's gRPC stream. Each side is
- * read only while the other takes data, so a slow reader stops the sender and fills no buffer here.
+ * One SSH connection, between a consumer's socket and its device's gRPC stream. Each side is read
+ * only while the other takes data, so a slow reader stops the sender and fills no buffer here.
  */
-public final class Tunnel extends Endpoint {
+public final class Tunnel {
   private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
   static final int CHUNK_BYTES = 256 * 1024;
   private static final int CHUNKS_AHEAD = 4;
   public static final long JOIN_TIMEOUT_S = 15;
-  private static final long STALL_MAX_MS = 600_000;
+  static final long STALL_MAX_MS = 600_000;
   private static final ByteString END = ByteString.copyFromUtf8("end");
 
   private final long jobId;
@@ -46,7 +39,7 @@ public final class Tunnel extends Endpoint {
   /** It holds at most {@link #CHUNKS_AHEAD}, since no more are requested. */
   private final BlockingQueue<ByteString> toConsumer = new LinkedBlockingQueue<>();
 
-  private @Nullable WsSession consumer;
+  private @Nullable ConsumerSide consumer;
   private @Nullable ServerCallStreamObserver<TunnelData> device;
   private boolean suspended;
   private boolean closed;
@@ -77,16 +70,13 @@ public final class Tunnel extends Endpoint {
     Thread.ofVirtual().name("tunnel-" + JobIds.text(jobId)).start(this::run);
   }
 
-  @Override
-  public synchronized void onOpen(Session session, EndpointConfig config) {
-    session.setMaxBinaryMessageBufferSize(CHUNK_BYTES);
-    session.setMaxIdleTimeout(STALL_MAX_MS);
-    session.getUserProperties().put(Constants.BLOCKING_SEND_TIMEOUT_PROPERTY, STALL_MAX_MS);
-    MessageHandler.Partial<ByteBuffer> handler = (data, _) -> toDevice(data);
-    session.addMessageHandler(ByteBuffer.class, handler);
-    consumer = (WsSession) session;
+  synchronized void join(ConsumerSide side) {
+    consumer = side;
     throttle();
     consumerJoined.countDown();
+    if (closed) {
+      closeConsumer(side, "");
+    }
   }
 
   /** Returns false if the tunnel has a device already. */
@@ -101,7 +91,7 @@ public final class Tunnel extends Endpoint {
     return true;
   }
 
-  private synchronized void toDevice(ByteBuffer data) {
+  synchronized void toDevice(ByteBuffer data) {
     if (!closed && data.hasRemaining()) {
       Objects.requireNonNull(device)
           .onNext(TunnelData.newBuilder().setData(ByteString.copyFrom(data)).build());
@@ -131,16 +121,6 @@ public final class Tunnel extends Endpoint {
     toConsumer.add(END);
   }
 
-  @Override
-  public void onClose(Session session, CloseReason reason) {
-    end();
-  }
-
-  @Override
-  public void onError(Session session, Throwable error) {
-    end();
-  }
-
   private void run() {
     String reason = "";
     try {
@@ -162,33 +142,38 @@ public final class Tunnel extends Endpoint {
 
   @SuppressWarnings("ReferenceEquality") // END is a marker, and a device may send equal bytes.
   private void relay() throws IOException, InterruptedException {
-    Session session;
+    ConsumerSide side;
     ServerCallStreamObserver<TunnelData> stream;
     synchronized (this) {
-      session = Objects.requireNonNull(consumer);
+      side = Objects.requireNonNull(consumer);
       stream = Objects.requireNonNull(device);
     }
+    side.begin();
     for (ByteString data = toConsumer.take(); data != END; data = toConsumer.take()) {
-      session.getBasicRemote().sendBinary(data.asReadOnlyByteBuffer());
+      side.send(data.asReadOnlyByteBuffer());
       stream.request(1);
     }
   }
 
   private void close(String reason) {
     onClose.run();
-    Session session;
+    ConsumerSide side;
     synchronized (this) {
       closed = true;
-      session = consumer;
+      side = consumer;
       throttle();
       if (device != null && !device.isCancelled()) {
         device.onCompleted();
       }
     }
+    if (side != null) {
+      closeConsumer(side, reason);
+    }
+  }
+
+  private void closeConsumer(ConsumerSide side, String reason) {
     try {
-      if (session != null) {
-        session.close(new CloseReason(CloseReason.CloseCodes.NORMAL_CLOSURE, reason));
-      }
+      side.close(reason);
     } catch (IOException e) {
       LOG.debug("A tunnel of rental {} was closed: {}", JobIds.text(jobId), e.getMessage());
     }

@@ -140,11 +140,17 @@ final class RentedMachines {
     return ServiceContainer.mainId(folder);
   }
 
-  /** It calls runc itself: podman would take longer, and copy every byte once more. */
+  /**
+   * It calls runc itself, because podman would take longer. runc copies the standard streams but
+   * passes further descriptors on, so the connection enters the container as 3 and 4.
+   */
   private static List<String> sshd(Path tools, RunFolder folder) throws IOException {
-    List<String> words = new ArrayList<>(ServiceContainer.exec(folder));
+    List<String> words =
+        new ArrayList<>(List.of("sh", "-c", "exec \"$@\" 3<&0 4>&1 </dev/null >/dev/null", "sh"));
+    words.addAll(ServiceContainer.exec(folder));
     words.addAll(
         List.of(
+            "--preserve-fds=2",
             "--user=0:0",
             "--cwd=/",
             "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
@@ -156,6 +162,8 @@ final class RentedMachines {
       words.add("--cap=CAP_" + capability);
     }
     words.add(id(folder));
+    words.addAll(RentalTools.command("sh"));
+    words.addAll(List.of("-c", "exec \"$@\" <&3 >&4 3<&- 4>&-", "sh"));
     words.addAll(RentalTools.sshd(tools));
     words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
     return words;
@@ -187,12 +195,7 @@ final class RentedMachines {
 
     @Override
     public Sandbox.Connection connect() throws IOException {
-      Process server =
-          new ProcessBuilder(sshd(tools, folder))
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      return new Sandbox.Connection(
-          server.getInputStream(), server.getOutputStream(), server::destroy);
+      return PipedServer.start(sshd(tools, folder));
     }
 
     @Override

@@ -7,16 +7,22 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.math.BigInteger;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import network.assay.agent.app.AgentCommand;
 import network.assay.agent.runtime.container.TestImage;
@@ -249,6 +255,8 @@ class OrdinaryContainersTest {
     assertThat(market.get("/jobs/" + first.rented().path("orderHash").asString()))
         .contains("Its computation is not verified");
     aSlowReaderStopsTheSender(first);
+    slowReadersOfAPlainStreamStopBothSenders(first);
+    aWebSocketCarriesBothDirections(first);
     aHostKeyOfAnotherDeviceIsRefused(first);
     String firstToken = PROVIDER.volumeToken;
     market.assay("rent stop", first.name()).succeeded();
@@ -305,15 +313,7 @@ class OrdinaryContainersTest {
 
   /** SSH has flow control of its own, so a plain flood stands in for a hostile device. */
   private static void aSlowReaderStopsTheSender(Machine machine) throws Exception {
-    Path file = Path.of(machine.config()).resolveSibling(machine.name() + ".rental");
-    JsonNode rental = JsonMapper.shared().readTree(Files.readString(file));
-    URI url =
-        URI.create(
-            "ws://"
-                + market.devnet.coordinatorUrl().getAuthority()
-                + "/v1/rentals/"
-                + rental.path("orderHash").asString()
-                + "/ssh");
+    URI url = sshUrl(machine);
     WebSocket.Listener neverReads =
         new WebSocket.Listener() {
           @Override
@@ -330,7 +330,7 @@ class OrdinaryContainersTest {
       assertThat(stranger).failsWithin(Duration.ofSeconds(20));
       WebSocket socket =
           http.newWebSocketBuilder()
-              .header("Authorization", "Bearer " + rental.path("token").asString())
+              .header("Authorization", bearer(machine))
               .buildAsync(url, neverReads)
               .join();
       await().atMost(Duration.ofSeconds(20)).until(() -> written(zeros) > 1 << 20);
@@ -344,6 +344,86 @@ class OrdinaryContainersTest {
       zeros.destroyForcibly();
       http.shutdownNow();
     }
+  }
+
+  /** The flood reads nothing either. */
+  private static void slowReadersOfAPlainStreamStopBothSenders(Machine machine) throws Exception {
+    URI url = sshUrl(machine);
+    String request =
+        "GET %s HTTP/1.1\r\nHost: %s\r\nAuthorization: %s\r\nConnection: upgrade\r\nUpgrade: assay-ssh\r\n\r\n"
+            .formatted(url.getPath(), url.getAuthority(), bearer(machine));
+    Process zeros = new ProcessBuilder("cat", "/dev/zero").start();
+    PROVIDER.flood = zeros;
+    try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 101");
+      AtomicLong sent = new AtomicLong();
+      Thread.startVirtualThread(() -> sendZeros(socket, sent));
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> Math.min(written(zeros), sent.get()) > 1 << 20);
+      await()
+          .during(Duration.ofSeconds(2))
+          .atMost(Duration.ofSeconds(5))
+          .until(() -> Math.max(written(zeros), sent.get()) < 48 << 20);
+    } finally {
+      PROVIDER.flood = null;
+      zeros.destroyForcibly();
+    }
+  }
+
+  private static void sendZeros(Socket socket, AtomicLong sent) {
+    byte[] zeros = new byte[64 << 10];
+    try {
+      while (true) {
+        socket.getOutputStream().write(zeros);
+        sent.addAndGet(zeros.length);
+      }
+    } catch (IOException _) {
+      // The test has closed the socket.
+    }
+  }
+
+  /** sshd lists its host key's type only after it has read the client's version. */
+  private static void aWebSocketCarriesBothDirections(Machine machine) throws Exception {
+    Queue<String> received = new ConcurrentLinkedQueue<>();
+    WebSocket.Listener collects =
+        new WebSocket.Listener() {
+          @Override
+          public CompletionStage<?> onBinary(WebSocket socket, ByteBuffer data, boolean last) {
+            received.add(StandardCharsets.ISO_8859_1.decode(data).toString());
+            return WebSocket.Listener.super.onBinary(socket, data, last);
+          }
+        };
+    HttpClient http = HttpClient.newHttpClient();
+    try {
+      WebSocket socket =
+          http.newWebSocketBuilder()
+              .header("Authorization", bearer(machine))
+              .buildAsync(sshUrl(machine), collects)
+              .join();
+      socket.sendBinary(StandardCharsets.UTF_8.encode("SSH-2.0-test\r\n"), true).join();
+      await()
+          .atMost(Duration.ofSeconds(20))
+          .until(() -> String.join("", received).contains("ssh-ed25519"));
+      socket.abort();
+    } finally {
+      http.shutdownNow();
+    }
+  }
+
+  private static URI sshUrl(Machine machine) {
+    return URI.create(
+        "ws://%s/v1/rentals/%s/ssh"
+            .formatted(
+                market.devnet.coordinatorUrl().getAuthority(),
+                machine.rented().path("orderHash").asString()));
+  }
+
+  private static String bearer(Machine machine) throws IOException {
+    Path file = Path.of(machine.config()).resolveSibling(machine.name() + ".rental");
+    return "Bearer "
+        + JsonMapper.shared().readTree(Files.readString(file)).path("token").asString();
   }
 
   private static long written(Process process) throws IOException {

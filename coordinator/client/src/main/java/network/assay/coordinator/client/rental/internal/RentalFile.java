@@ -42,6 +42,10 @@ public record RentalFile(
   }
 
   String route() {
+    return route(orderHash);
+  }
+
+  static String route(String orderHash) {
     return "/v1/rentals/" + orderHash;
   }
 
