@@ -194,7 +194,7 @@ public record InferenceReceipt(
   }
 
   public byte[] toJson() {
-    return InferenceReceiptJson.toBytes(toTree());
+    return InferenceReceiptJson.toBytes(this);
   }
 
   /**

@@ -33,10 +33,25 @@ public final class InferenceReceiptCheck {
   /** One sentence for each thing that is wrong with the receipt; empty if it is consistent. */
   public static List<String> problems(InferenceReceipt receipt) {
     var check = new InferenceReceiptCheck(receipt);
-    check.checkSignatures();
+    check.checkIds();
+    check.checkRequestSignature();
+    check.checkResponseSignatures();
     check.checkAmounts();
     receipt.countersignature().ifPresent(check::checkEnclave);
-    receipt.content().ifPresent(check::checkContent);
+    receipt.content().ifPresent(check::checkPayload);
+    receipt.content().ifPresent(check::checkOutput);
+    check.checkAudit();
+    return List.copyOf(check.problems);
+  }
+
+  /** The same for the caller that has itself hashed the payload and signed the request. */
+  public static List<String> responseProblems(InferenceReceipt receipt) {
+    var check = new InferenceReceiptCheck(receipt);
+    check.checkIds();
+    check.checkResponseSignatures();
+    check.checkAmounts();
+    receipt.countersignature().ifPresent(check::checkEnclave);
+    receipt.content().ifPresent(check::checkOutput);
     check.checkAudit();
     return List.copyOf(check.problems);
   }
@@ -58,7 +73,7 @@ public final class InferenceReceiptCheck {
     return Secp256k1.recover(ratio.message().digest(domain), ratio.signature());
   }
 
-  private void checkSignatures() {
+  private void checkIds() {
     InferenceSession session = receipt.session();
     require(
         request.session().equals(session.digest(domain)),
@@ -67,11 +82,17 @@ public final class InferenceReceiptCheck {
         response.request().equals(request.digest(domain))
             && response.session().equals(request.session()),
         "The response answers another request.");
+  }
+
+  private void checkRequestSignature() {
     require(
-        receipt.request().isSignedBy(domain, session.signer()),
+        receipt.request().isSignedBy(domain, receipt.session().signer()),
         "The request is not signed by the session's signer.");
+  }
+
+  private void checkResponseSignatures() {
     require(
-        receipt.response().isSignedBy(domain, session.device()),
+        receipt.response().isSignedBy(domain, receipt.session().device()),
         "The response is not signed by the session's device.");
     require(
         !request.sealed() || receipt.countersignature().isPresent(),
@@ -110,10 +131,13 @@ public final class InferenceReceiptCheck {
         "The response is not countersigned by the enclave.");
   }
 
-  private void checkContent(Content content) {
+  private void checkPayload(Content content) {
     require(
         content.payload().hash().equals(request.payloadHash()),
         "The payload is not the one that the consumer signed.");
+  }
+
+  private void checkOutput(Content content) {
     require(
         content.payload().commit(content.output()).equals(response.outputHash()),
         "The output is not the one that the device signed.");

@@ -60,7 +60,13 @@ final class InferenceReceiptJson {
 
   private InferenceReceiptJson() {}
 
-  static byte[] toBytes(JsonNode tree) {
+  /** Jackson writes the bytes as Base64, faster than it writes the same text. */
+  static byte[] toBytes(InferenceReceipt receipt) {
+    ObjectNode tree = writeWithoutContent(receipt);
+    receipt
+        .content()
+        .ifPresent(content ->
+            tree.put("payload", content.payload().toBytes()).put("output", content.output()));
     return MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(tree);
   }
 
@@ -77,6 +83,12 @@ final class InferenceReceiptJson {
   }
 
   static ObjectNode write(InferenceReceipt receipt) {
+    ObjectNode out = writeWithoutContent(receipt);
+    receipt.content().ifPresent(content -> writeContent(content, out));
+    return out;
+  }
+
+  private static ObjectNode writeWithoutContent(InferenceReceipt receipt) {
     InferenceResponse response = receipt.response().message();
     ObjectNode out =
         MAPPER
@@ -100,7 +112,6 @@ final class InferenceReceiptJson {
     writeAudit(receipt.audit(), audit);
     writeTier(receipt, version -> version >= InferenceRules.RATIOS, audit);
     receipt.countersignature().ifPresent(signed -> writeCountersignature(signed, out));
-    receipt.content().ifPresent(content -> writeContent(content, out));
     return out;
   }
 

@@ -134,7 +134,7 @@ final class Exchange {
         InferenceReceipt.delivered(
                 domain, session.terms, request, theirs.response(), theirs.countersignature())
             .withContent(new InferenceReceipt.Content(payload, output));
-    List<String> problems = InferenceReceiptCheck.problems(receipt);
+    List<String> problems = InferenceReceiptCheck.responseProblems(receipt);
     if (!problems.isEmpty()) {
       throw Errors.invalidResponse(String.join(" ", problems));
     }

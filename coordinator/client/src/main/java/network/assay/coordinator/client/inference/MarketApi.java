@@ -9,7 +9,6 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +126,7 @@ final class MarketApi {
         JSON.createObjectNode()
             .put("request", Hex.encode(request.message().words()))
             .put("signature", request.signature().hex())
-            .put("payload", Base64.getEncoder().encodeToString(payload));
+            .put("payload", payload);
     return exchange(
         queues ? "requests" : "requests?wait=false",
         body,

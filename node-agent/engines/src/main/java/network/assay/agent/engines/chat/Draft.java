@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.Sampling;
@@ -84,9 +83,12 @@ public final class Draft {
 
   /** The prompt, followed by the answer so far. */
   public int[] context() {
-    return IntStream.concat(
-            Arrays.stream(prompt.tokens()), tokens.stream().mapToInt(Integer::intValue))
-        .toArray();
+    int start = prompt.tokens().length;
+    int[] context = Arrays.copyOf(prompt.tokens(), start + tokens.size());
+    for (int at = 0; at < tokens.size(); at++) {
+      context[start + at] = tokens.get(at);
+    }
+    return context;
   }
 
   /** The tokens of the answer so far. */

@@ -1,7 +1,6 @@
 package network.assay.agent.engines.vllm;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +23,7 @@ final class Completion {
     Sampling sampling = generation.sampling();
     Bytes32 cacheKey = generation.cacheKey();
     ObjectNode request = JsonNodeFactory.instance.objectNode().put("model", model);
-    Arrays.stream(generation.prompt().tokens()).forEach(request.putArray("prompt")::add);
+    request.putPOJO("prompt", generation.prompt().tokens());
     if (!sampling.grammar().isEmpty()) {
       // xgrammar has no wildcard.
       request

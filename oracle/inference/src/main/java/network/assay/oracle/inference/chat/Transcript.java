@@ -3,7 +3,6 @@ package network.assay.oracle.inference.chat;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import network.assay.oracle.inference.workload.Sampler;
@@ -26,8 +25,8 @@ public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits, Sam
     int entries = logits.stream().mapToInt(TopLogits::size).sum();
     ByteBuffer out = ByteBuffer.allocate(9 + 4 * prompt.length + 5 * answer.length + 6 * entries);
     out.put((byte) sampler.code()).putInt(prompt.length).putInt(answer.length);
-    Arrays.stream(prompt).forEach(out::putInt);
-    Arrays.stream(answer).forEach(out::putInt);
+    out.asIntBuffer().put(prompt).put(answer);
+    out.position(out.position() + Integer.BYTES * (prompt.length + answer.length));
     for (TopLogits top : logits) {
       out.put((byte) top.size());
       for (int rank = 0; rank < top.size(); rank++) {
@@ -61,7 +60,8 @@ public record Transcript(int[] prompt, int[] answer, List<TopLogits> logits, Sam
   private static int[] ids(ByteBuffer in, int count) {
     require(count >= 0 && count <= in.remaining() / Integer.BYTES);
     int[] ids = new int[count];
-    Arrays.setAll(ids, _ -> in.getInt());
+    in.asIntBuffer().get(ids);
+    in.position(in.position() + Integer.BYTES * count);
     return ids;
   }
 

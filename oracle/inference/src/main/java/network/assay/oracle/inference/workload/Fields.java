@@ -61,10 +61,23 @@ public record Fields(JsonNode node, String path) {
       throw refuse("must be a string");
     }
     String text = node.asString();
-    if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
+    if (hasLoneSurrogate(text)) {
       throw refuse("must be valid Unicode");
     }
     return text;
+  }
+
+  /** A whole conversation passes here, and a loop is much faster than a stream. */
+  private static boolean hasLoneSurrogate(String text) {
+    for (int at = 0; at < text.length(); at++) {
+      if (Character.isSurrogate(text.charAt(at))) {
+        if (Character.isBmpCodePoint(text.codePointAt(at))) {
+          return true;
+        }
+        at++;
+      }
+    }
+    return false;
   }
 
   public boolean flag(boolean fallback) {

@@ -26,11 +26,11 @@ final class ControlText {
   private final Map<Character, List<Integer>> lengths;
 
   /** The characters that start a control string, and the escape character. Most text has few. */
-  private final BitSet starts = new BitSet();
+  private final BitSet firstCharacters = new BitSet();
 
   ControlText(Map<String, Integer> tokens) {
-    starts.set(ESCAPE);
-    tokens.keySet().forEach(text -> starts.set(text.charAt(0)));
+    firstCharacters.set(ESCAPE);
+    tokens.keySet().forEach(text -> firstCharacters.set(text.charAt(0)));
     this.tokens = tokens;
     this.lengths =
         tokens.keySet().stream()
@@ -43,9 +43,10 @@ final class ControlText {
   }
 
   String escape(String text) {
-    StringBuilder escaped = new StringBuilder(text.length());
+    StringBuilder escaped = new StringBuilder();
+    BitSet starts = starts(text);
     int copied = 0;
-    for (int at = nextStart(text, 0); at < text.length(); at = nextStart(text, at + 1)) {
+    for (int at = starts.nextSetBit(0); at >= 0; at = starts.nextSetBit(at + 1)) {
       int point = text.codePointAt(at);
       if (point == ESCAPE || controlAt(text, at).isPresent()) {
         escaped.append(text, copied, at);
@@ -55,15 +56,19 @@ final class ControlText {
         }
       }
     }
-    return escaped.append(text, copied, text.length()).toString();
+    return copied == 0 ? text : escaped.append(text, copied, text.length()).toString();
   }
 
-  private int nextStart(String text, int from) {
-    int at = from;
-    while (at < text.length() && !starts.get(text.charAt(at))) {
-      at++;
-    }
-    return at;
+  /** Where a control string could start. A search for one character reads many at a time. */
+  private BitSet starts(String text) {
+    BitSet starts = new BitSet();
+    firstCharacters.stream()
+        .forEach(first -> {
+          for (int at = text.indexOf(first); at >= 0; at = text.indexOf(first, at + 1)) {
+            starts.set(at);
+          }
+        });
+    return starts;
   }
 
   /** Escapes only the escape character. */
@@ -75,14 +80,15 @@ final class ControlText {
   ArrayNode split(String prompt) {
     ArrayNode parts = JsonNodeFactory.instance.arrayNode();
     int start = 0;
-    int at = 0;
-    while (at < prompt.length()) {
+    BitSet starts = starts(prompt);
+    int at = starts.nextSetBit(0);
+    while (at >= 0) {
       Optional<String> control = controlAt(prompt, at);
       if (control.isPresent()) {
         parts.add(unescape(prompt.substring(start, at))).add(tokens.get(control.get()));
         start = at + control.get().length();
       }
-      at = nextStart(prompt, Math.max(at + 1, start));
+      at = starts.nextSetBit(Math.max(at + 1, start));
     }
     return parts.add(unescape(prompt.substring(start)));
   }

@@ -2,6 +2,7 @@ package network.assay.oracle.models.chat;
 
 import java.nio.ByteBuffer;
 import java.nio.IntBuffer;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -52,9 +53,10 @@ final class TokenCache {
    * @param parts texts, with one control token between each two
    */
   int[] tokenize(ArrayNode parts, Bytes32 owner) {
+    MessageDigest sha256 = Hashes.messageDigest("SHA-256");
     List<Key> keys =
         IntStream.rangeClosed(0, parts.size() / 2)
-            .mapToObj(text -> key(owner, parts, text))
+            .mapToObj(text -> key(owner, parts, text, sha256))
             .toList();
     Map<Key, int[]> found = lookUp(keys);
     found.computeIfAbsent(
@@ -72,12 +74,12 @@ final class TokenCache {
     return join(parts, keys.stream().map(key -> Objects.requireNonNull(found.get(key))).toList());
   }
 
-  private static Key key(Bytes32 owner, ArrayNode parts, int text) {
+  private static Key key(Bytes32 owner, ArrayNode parts, int text, MessageDigest sha256) {
     // UTF-8 would turn every lone surrogate into a question mark.
     String value = parts.get(2 * text).asString();
     ByteBuffer chars = ByteBuffer.allocate(Character.BYTES * value.length());
     chars.asCharBuffer().put(value);
-    return new Key(owner, text == 0, Bytes32.of(Hashes.sha256(chars.array())));
+    return new Key(owner, text == 0, Bytes32.of(sha256.digest(chars.array())));
   }
 
   /**

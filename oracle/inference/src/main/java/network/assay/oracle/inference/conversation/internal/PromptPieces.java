@@ -2,7 +2,6 @@ package network.assay.oracle.inference.conversation.internal;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -19,8 +18,9 @@ public final class PromptPieces {
   private final boolean hasHistory;
 
   public PromptPieces(JsonNode request) {
-    String text =
-        FIELDS.stream().map(field -> request.path(field).toString()).collect(Collectors.joining());
+    StringBuilder all = new StringBuilder();
+    FIELDS.forEach(field -> append(request.path(field), all));
+    String text = all.toString();
     // The last characters close the list of messages, so the next turn does not repeat them.
     this.hashes = new int[Math.max(0, text.length() - 1) / PIECE_CHARS];
     Arrays.setAll(
@@ -30,6 +30,23 @@ public final class PromptPieces {
             .path("messages")
             .valueStream()
             .anyMatch(message -> message.path("role").asString("").equals("assistant"));
+  }
+
+  /** Like JSON, but without escapes, so that a long text is only copied. */
+  private static void append(JsonNode value, StringBuilder text) {
+    if (value.isString()) {
+      text.append('"').append(value.stringValue()).append('"');
+    } else if (value.isContainer()) {
+      text.append('[');
+      value.forEachEntry(
+          (name, field) -> append(field, text.append(",\"").append(name).append("\":")));
+      for (int at = 0; value.isArray() && at < value.size(); at++) {
+        append(value.get(at), text.append(','));
+      }
+      text.append(']');
+    } else {
+      text.append(value.asString(""));
+    }
   }
 
   /** Whether the prompt has earlier answers, which makes further turns likely. */
