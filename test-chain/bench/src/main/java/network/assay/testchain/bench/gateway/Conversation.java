@@ -19,10 +19,17 @@ final class Conversation {
           "the", "file", "test", "line", "value", "return", "error", "build", "class", "method",
           "change", "read", "write", "list", "name", "type");
 
+  private static final int QUESTION_TOKENS = 186;
+  private static final int ANSWER_TOKENS = 4;
+
   private final int port;
   private final Random random;
   private final ObjectNode request =
-      JsonMapper.shared().createObjectNode().put("model", Gateway.FAST).put("temperature", 0);
+      JsonMapper.shared()
+          .createObjectNode()
+          .put("model", Gateway.FAST)
+          .put("temperature", 0)
+          .put("max_tokens", ANSWER_TOKENS);
 
   Conversation(int port, long seed) {
     this.port = port;
@@ -38,11 +45,10 @@ final class Conversation {
     return this;
   }
 
-  /** Sends a question of about so many tokens, and keeps the answer. */
-  void turn(int questionTokens, int answerTokens) {
-    add("user", words(questionTokens));
-    try (BufferedReader response =
-        Load.post(port, request.put("max_tokens", answerTokens).toString())) {
+  /** Sends a question, and keeps the answer. Together they add about 200 tokens. */
+  void turn() {
+    add("user", words(QUESTION_TOKENS));
+    try (BufferedReader response = Load.post(port, request.toString())) {
       JsonNode answer = JsonMapper.shared().readTree(response);
       add(
           "assistant",
@@ -53,6 +59,31 @@ final class Conversation {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The same with a streamed answer. Returns the microseconds until its first text. */
+  long streamedTurnUs() {
+    add("user", words(QUESTION_TOKENS));
+    String body = request.deepCopy().put("stream", true).toString();
+    StringBuilder answer = new StringBuilder();
+    long startNs = System.nanoTime();
+    long firstNs = startNs;
+    try (BufferedReader events = Load.post(port, body)) {
+      for (String line = events.readLine(); line != null; line = events.readLine()) {
+        if (line.startsWith("data: {")) {
+          firstNs = answer.isEmpty() ? System.nanoTime() : firstNs;
+          JsonNode event = JsonMapper.shared().readTree(line.substring("data: ".length()));
+          answer.append(event.at("/choices/0/delta/content").asString(""));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (answer.isEmpty()) {
+      throw new DevnetException("A streamed turn had no text.");
+    }
+    add("assistant", answer.toString());
+    return (firstNs - startNs) / 1_000;
   }
 
   private void add(String role, String content) {

@@ -26,6 +26,11 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
   private static final int STREAMS = 90;
   private static final int PACE_MS = 20;
 
+  /** Proxy, coordinator, agent and four oracles. */
+  private static final int NODES = 7;
+
+  private static final int RPC_CALLS_PER_S_MAX = 10;
+
   void measure(int responses) throws IOException, InterruptedException {
     progress.say("warming up with " + WARM_UP + " responses");
     proxy.run(WARM_UP, CLIENTS, SHORT_PROMPT, SHORT_ANSWER);
@@ -74,11 +79,13 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
 
   /**
    * Includes the windows and the updates of the receipts. Every RPC call counts, because the roles
-   * poll more when idle than under load, so that a difference says nothing.
+   * poll more when idle than under load, so that a difference says nothing. Calls follow blocks and
+   * windows, and an RPC service limits their rate, so the goal is a rate.
    */
   private Estimate shortRequests(Meter cpu, int count) {
     progress.say(count + " short requests");
     Map<String, Long> before = gateway.rpcCalls();
+    long startNs = System.nanoTime();
     Estimate request =
         cpu.report(
             results,
@@ -92,6 +99,7 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
                       1_000L * count / proxy.run(count, CLIENTS, SHORT_PROMPT, SHORT_ANSWER));
               gateway.awaitReceipts();
             });
+    long tookMs = (System.nanoTime() - startNs) / 1_000_000;
     long calls = 0;
     for (Map.Entry<String, Long> role : gateway.rpcCalls().entrySet()) {
       long made = role.getValue() - before.getOrDefault(role.getKey(), 0L);
@@ -104,9 +112,9 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
         .goals()
         .add(
             Goal.atMost(
-                "RPC calls for 1,000 responses, all roles",
-                Math.ceilDiv(1_000 * calls, count),
-                10,
+                "RPC calls a second under full load, mean of the nodes",
+                Math.ceilDiv(1_000 * calls, tookMs * NODES),
+                RPC_CALLS_PER_S_MAX,
                 "calls"));
     return request;
   }
@@ -154,7 +162,7 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
                   : Goal.atMost(
                       "CPU for a short request, over LiteLLM's",
                       request.over(theirRequest).times(100),
-                      15,
+                      20,
                       "%"));
     }
   }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.testchain.bench.gateway.ConversationCosts;
+import network.assay.testchain.bench.gateway.LongTurns;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.bench.report.Results;
@@ -23,6 +24,8 @@ import picocli.CommandLine.Option;
 public final class ConversationsBenchCommand extends BenchmarkCommand {
   enum Part {
     TURNS,
+    /** Those measurements of TURNS that have a goal against LiteLLM. */
+    LONG_TURNS,
     AUDITS
   }
 
@@ -50,6 +53,8 @@ public final class ConversationsBenchCommand extends BenchmarkCommand {
     Results results = Results.empty();
     if (parts.contains(Part.TURNS)) {
       results.add(ConversationCosts.measure(folder, model, progress));
+    } else if (parts.contains(Part.LONG_TURNS)) {
+      results.add(LongTurns.measure(folder, model, progress));
     }
     if (parts.contains(Part.AUDITS)) {
       try (RerunCost reruns = new RerunCost(model, progress)) {
