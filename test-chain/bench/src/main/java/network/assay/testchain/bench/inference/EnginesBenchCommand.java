@@ -35,7 +35,9 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
     SEARCH,
     OPTION_SEARCH,
     CHEATS,
-    SPEED
+    SPEED,
+    /** The last comparison of {@link #SPEED}, alone. */
+    TOOL_CALLS
   }
 
   @Option(
@@ -100,6 +102,9 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
     if (answers.orElse(1) < 1 || rounds < 1) {
       throw usage("--answers and --rounds must be at least 1.");
     }
+    if (parts.equals(Set.of(Part.TOOL_CALLS)) && !hubId.equals(HubModels.CHAT)) {
+      throw usage("Tool calls are measured only with " + HubModels.CHAT + ". Leave out --model.");
+    }
     DevnetLogging.to(folder.resolve("assay.log"));
     Progress progress = progress();
     Map<String, ChatServing> engines = engines();
@@ -108,7 +113,8 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
       audits(
           new EngineTrials(model, auditor, full ? recorded : folder, results, progress), engines);
     }
-    if (parts.contains(Part.SPEED) && hubId.equals(HubModels.CHAT)) {
+    boolean timed = parts.contains(Part.SPEED) || parts.contains(Part.TOOL_CALLS);
+    if (timed && hubId.equals(HubModels.CHAT)) {
       for (var engine : engines.entrySet()) {
         speed(
             engine.getKey(),
@@ -196,10 +202,10 @@ public final class EnginesBenchCommand extends BenchmarkCommand {
               llama != null
                   ? llama.baseUrl()
                   : URI.create(serving.vllm().orElseThrow().url()).resolve("/v1"));
-      results.add(ServingSpeed.measure(name + ", ", network.proxy(), bare, rounds));
-      results.figure(
-          name + ", tool calls: throughput beside the bare engine, per mille",
-          ServingSpeed.toolCallsPerMille(network.proxy(), bare, rounds));
+      if (parts.contains(Part.SPEED)) {
+        results.add(ServingSpeed.measure(name + ", ", network.proxy(), bare, rounds));
+      }
+      results.add(ServingSpeed.toolCalls(name + ", ", network.proxy(), bare, rounds));
     }
   }
 }

@@ -3,6 +3,7 @@ package network.assay.testchain.bench.inference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import network.assay.testchain.bench.inference.OpenAiLoad.Round;
 import network.assay.testchain.bench.inference.OpenAiLoad.Sample;
@@ -17,6 +18,21 @@ import network.assay.testchain.bench.report.Results;
 final class ServingSpeed {
   static final int ROUNDS = 6;
   private static final int WARM_UP_PER_ROUND = 4;
+  private static final int TOOL_CALLS_PER_ROUND = 4;
+  private static final int TOOL_CALLS_GOAL_PER_MILLE = 900;
+
+  /** Single requests that went to the network and to the bare engine in turn. */
+  private record Turns(List<Round> ours, List<Round> theirs) {
+    static Turns take(IntFunction<Sample> network, IntFunction<Sample> bare, int count)
+        throws InterruptedException {
+      Turns turns = new Turns(new ArrayList<>(), new ArrayList<>());
+      for (int number = 0; number < count; number++) {
+        turns.ours.add(OpenAiLoad.run(number, 1, 1, network));
+        turns.theirs.add(OpenAiLoad.run(number, 1, 1, bare));
+      }
+      return turns;
+    }
+  }
 
   private ServingSpeed() {}
 
@@ -30,22 +46,42 @@ final class ServingSpeed {
     return results;
   }
 
-  /** Requests with a grammar and a narrow sampler, for which llama-server must sort all logits. */
-  static Estimate toolCallsPerMille(OpenAiLoad network, OpenAiLoad bare, int rounds)
+  /**
+   * Single requests with a grammar and a narrow sampler, for which llama-server reports raw logits.
+   * A bare engine may ignore the tools, so the sizes of both sides' work are reported too.
+   */
+  static Results toolCalls(String prefix, OpenAiLoad network, OpenAiLoad bare, int rounds)
       throws InterruptedException {
-    return perMille(network::toolCall, bare::toolCall, rounds);
+    var _ = OpenAiLoad.run(1_000, WARM_UP_PER_ROUND, 1, network::toolCall);
+    var _ = OpenAiLoad.run(1_000, WARM_UP_PER_ROUND, 1, bare::toolCall);
+    Turns turns = Turns.take(network::toolCall, bare::toolCall, TOOL_CALLS_PER_ROUND * rounds);
+    Estimate perMille = perMille(turns.ours(), turns.theirs());
+    String name = prefix + "tool calls: throughput beside the bare engine";
+    Results results = Results.empty();
+    results.figure(name + ", per mille", perMille);
+    results.goals().add(Goal.atLeast(name, perMille, TOOL_CALLS_GOAL_PER_MILLE, "per mille"));
+    results
+        .figures()
+        .put(prefix + "tool calls: prompt tokens, mean", mean(turns.ours(), Sample::inputTokens));
+    results
+        .figures()
+        .put(prefix + "tool calls: answer tokens, mean", mean(turns.ours(), Sample::outputTokens));
+    results
+        .peers()
+        .put(
+            prefix + "tool calls: bare engine",
+            "%d prompt tokens and %d answer tokens on average, in this run"
+                .formatted(
+                    mean(turns.theirs(), Sample::inputTokens),
+                    mean(turns.theirs(), Sample::outputTokens)));
+    return results;
   }
 
   /** The throughput of single requests, which take turns. */
   static Estimate perMille(IntFunction<Sample> network, IntFunction<Sample> bare, int rounds)
       throws InterruptedException {
-    List<Round> ours = new ArrayList<>();
-    List<Round> theirs = new ArrayList<>();
-    for (int round = 0; round < rounds; round++) {
-      ours.add(OpenAiLoad.run(round, 1, 1, network));
-      theirs.add(OpenAiLoad.run(round, 1, 1, bare));
-    }
-    return perMille(ours, theirs);
+    Turns turns = Turns.take(network, bare, rounds);
+    return perMille(turns.ours(), turns.theirs());
   }
 
   /** Compares the times for a token, of rounds that had the same prompts. */
@@ -109,6 +145,15 @@ final class ServingSpeed {
                 new Estimate(Math.max(0, later.value()), later.noise()),
                 50,
                 "ms"));
+  }
+
+  private static long mean(List<Round> rounds, ToLongFunction<Sample> tokens) {
+    return Math.round(
+        rounds.stream()
+            .flatMap(round -> round.samples().stream())
+            .mapToLong(tokens)
+            .average()
+            .orElseThrow());
   }
 
   private static double tokensPerS(List<Round> rounds) {
