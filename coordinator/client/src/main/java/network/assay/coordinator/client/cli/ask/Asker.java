@@ -50,7 +50,8 @@ final class Asker {
     progress.accept("Asking for " + Amounts.dollars(fee) + ".");
     // The id is known only once the question is mined.
     progress.accept(
-        "If this is interrupted, find your newest question with: assay ask --show " + owner);
+        "If this is interrupted, the question may still be mined. Wait a minute before you ask again, and check with: assay ask --show "
+            + owner);
     String id = "ask/" + UUID.randomUUID();
     String _ = wallet.send(at -> at.money().approve(id + "/approve", router.address(), fee));
     String transaction = wallet.send(_ -> router.ask(id, question));

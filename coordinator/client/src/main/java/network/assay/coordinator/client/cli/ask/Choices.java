@@ -14,7 +14,18 @@ import network.assay.coordinator.client.text.JsonLines;
 final class Choices {
   private static final Pattern THOUSANDS = Pattern.compile("(?<=\\d),(?=\\d{3}(?!\\d))");
 
+  /** No list of choices is likely to have a short number followed by one such as 000. */
+  private static final Pattern ROUND_THOUSANDS = Pattern.compile("(?<!\\d)\\d{1,2},0\\d\\d(?!\\d)");
+
   private Choices() {}
+
+  /** Checks the value of a single --choices, which is split at every comma. */
+  static void checkList(String list) {
+    JsonLines.require(
+        !ROUND_THOUSANDS.matcher(list).find(),
+        "--choices would split a number in %s at its comma. Give --choice once for each choice."
+            .formatted(Shown.quoted(List.of(list))));
+  }
 
   /**
    * Checks the values of a repeated --choices, which are taken whole. Release 0.4.0 split them too,

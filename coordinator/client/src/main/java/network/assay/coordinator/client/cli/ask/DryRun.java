@@ -2,7 +2,6 @@ package network.assay.coordinator.client.cli.ask;
 
 import java.math.BigInteger;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -99,32 +98,42 @@ final class DryRun implements AutoCloseable {
     if (question.kind() == ModelQuestion.Kind.CHOICE) {
       json.put("choices", question.choices());
     }
-    return withFee(json, Shown.allowed(question) + "\n" + trial.text(), List.of(question));
+    return withFee(json, Shown.allowed(question) + "\n" + trial.text(), question);
   }
 
   Report score(List<QuestionFile.Case> cases) {
     Score score = new Score();
-    List<ModelQuestion> tried = new ArrayList<>();
+    int tried = 0;
     long saidNs = System.nanoTime();
     for (QuestionFile.Case each : cases) {
-      tried.add(QuestionOptions.addressed(each.question(), model, rule));
-      // A file has no questions that ask for a text.
-      score.add(each, (Trial.Value) oracle.answer(tried.getLast()));
+      score.add(each, value(each));
+      tried++;
       if (System.nanoTime() - saidNs > PROGRESS_INTERVAL.toNanos()) {
-        progress.accept("Tried " + tried.size() + " of " + cases.size() + " questions.");
+        progress.accept("Tried " + tried + " of " + cases.size() + " questions.");
         saidNs = System.nanoTime();
       }
     }
-    return withFee(score.json(), score.text(), tried);
+    Map<String, Object> json = score.json();
+    json.put("model", model.hex());
+    return new Report(json, score.text());
   }
 
-  private Report withFee(Map<String, Object> json, String text, List<ModelQuestion> questions) {
+  /** A file has no questions that ask for a text. */
+  private Trial.Value value(QuestionFile.Case asked) {
+    try {
+      return (Trial.Value) oracle.answer(QuestionOptions.addressed(asked.question(), model, rule));
+    } catch (ConsumerException refused) {
+      progress.accept("The trial stopped at " + asked.place() + ".");
+      throw refused;
+    }
+  }
+
+  private Report withFee(Map<String, Object> json, String text, ModelQuestion question) {
     json.put("model", model.hex());
     if (router.isEmpty()) {
       return new Report(json, text);
     }
-    BigInteger fee =
-        questions.stream().map(router.get()::feeOf).reduce(BigInteger.ZERO, BigInteger::add);
+    BigInteger fee = router.get().feeOf(question);
     json.put("fee", fee.toString());
     return new Report(
         json,

@@ -105,10 +105,13 @@ record FoundQuestion(AnswerCalls router, QuestionState state, boolean isCallback
       rows.add(Shown.row("min lead", asked.question().rule().minLeadLogits() + " logits"));
     }
     rows.add(state.text());
-    if (state.status() == ModelAnswer.Status.OPEN) {
-      Instant deadline = Instant.ofEpochSecond(asked.deadlineS());
-      rows.add(Shown.row("deadline", deadline + "; after it, anyone can call the router's refund"));
-    }
+    // The deadline also tells a new question from an earlier one with the same words.
+    boolean isOpen = state.status() == ModelAnswer.Status.OPEN;
+    rows.add(
+        Shown.row(
+            "deadline",
+            Instant.ofEpochSecond(asked.deadlineS())
+                + (isOpen ? "; after it, anyone can call the router's refund" : "")));
     rows.add(Shown.row("callback", callback()));
     return String.join("\n", rows);
   }

@@ -88,6 +88,7 @@ final class QuestionOptions {
     }
     List<String> unsplit = spec.findOption("--choices").originalStringValues();
     if (unsplit.size() == 1) {
+      Choices.checkList(unsplit.getFirst());
       return choices;
     }
     Choices.checkRepeated(unsplit, warnings);

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.cli.ask;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -36,6 +37,14 @@ class AskOptionsTest {
     assertThat(parse("--choices", "yes, no,").choices()).containsExactly("yes", "no");
     assertThat(parse("--choices=yes", "--choices=no").choices()).containsExactly("yes", "no");
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aListIsNotSplitInsideANumber() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> parse("--choices=1,000,2,500"))
+        .withMessageContaining("Give --choice once");
+    assertThat(parse("--choices=10,100,000,001").choices()).hasSize(4);
   }
 
   @Test
