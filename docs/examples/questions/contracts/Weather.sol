@@ -16,7 +16,7 @@ contract Weather is AnswerReceiver {
 
     function check(bytes32 model, string calldata report) external returns (bytes32 id) {
         require(msg.sender == owner, "not the owner");
-        return _askWithLead(Questions.yesOrNo(model, string.concat(report, "\n\nDid it rain?")), 50_000, 0);
+        return _askWithLead(Questions.yesOrNo(model, string.concat(report, "\n\nDid it rain?")), 250_000, 0);
     }
 
     function setPaused(bool paused_) external {

@@ -61,13 +61,14 @@ public final class QuestionOrder {
    * @param open in the order of the chain
    */
   public synchronized List<Ranked> rank(List<AnswerCalls.Asked> open, long nowS) {
+    Instant now = clock.instant();
     Map<Bytes32, Ranked> ranked = new HashMap<>();
     for (AnswerCalls.Asked asked : open) {
       Ranked earlier = known.get(asked.id());
       ranked.put(
           asked.id(),
           earlier == null
-              ? rankNew(asked)
+              ? rankNew(asked, now)
               : new Ranked(asked, earlier.sizeBytes(), earlier.rank(), earlier.seen()));
     }
     known = ranked;
@@ -75,12 +76,12 @@ public final class QuestionOrder {
     return ranked.values().stream().sorted(Ranked.ORDER).toList();
   }
 
-  private Ranked rankNew(AnswerCalls.Asked asked) {
+  private Ranked rankNew(AnswerCalls.Asked asked, Instant now) {
     long size = sizeBytes(asked.question());
     long start = Math.max(asked.deadlineS(), lastRanks.getOrDefault(asked.asker(), 0L));
     long rank = Math.min(start + size / BYTES_PER_S, asked.deadlineS() + DELAY_MAX_S);
     lastRanks.put(asked.asker(), rank);
-    return new Ranked(asked, size, rank, clock.instant());
+    return new Ranked(asked, size, rank, now);
   }
 
   /** The whole request counts, because the model also reads its schema and its escapes. */

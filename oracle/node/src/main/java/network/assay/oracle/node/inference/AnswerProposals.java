@@ -102,10 +102,14 @@ final class AnswerProposals {
   }
 
   /**
-   * Queues this oracle's own answer. One task generates and judges it, so nothing comes between.
+   * Queues this oracle's own answer ahead of its time. Questions that become due together are then
+   * taken in their order, and not as their threads happen to run.
    */
-  void takeOver() {
-    enqueue(() -> false, () -> generate().ifPresent(own -> judge(own, verdictOf(own))));
+  void scheduleTakeover() {
+    enqueue(
+        () -> question.isTakeoverDue() && context.hasModel(asked),
+        () -> false,
+        () -> generate().ifPresent(own -> judge(own, verdictOf(own))));
   }
 
   /** In the order in which they were judged. */
@@ -222,9 +226,13 @@ final class AnswerProposals {
   }
 
   private void enqueue(BooleanSupplier unpaid, Runnable work) {
+    enqueue(() -> true, unpaid, work);
+  }
+
+  private void enqueue(BooleanSupplier due, BooleanSupplier unpaid, Runnable work) {
     BooleanSupplier waitsForIdleTime =
         () -> unpaid.getAsBoolean() || context.unpaid().lacksQuorum(asked.question());
-    context.queue().add(new QuestionQueue.Task(question, waitsForIdleTime, work));
+    context.queue().add(new QuestionQueue.Task(question, due, waitsForIdleTime, work));
   }
 
   private Optional<Candidate> generate() {
@@ -255,17 +263,22 @@ final class AnswerProposals {
     hasWorked = true;
     Instant start = question.now();
     try {
-      return Optional.of(work.apply(judge.get()));
+      T result = work.apply(judge.get());
+      recordTimeSince(start);
+      return Optional.of(result);
     } catch (RequestRefused refused) {
       context.reports().refused(asked, "The model cannot read it: " + refused.getMessage());
     } catch (CancellationException _) {
+      recordTimeSince(start);
       LOG.debug("Question {} ended while this oracle worked on it.", asked.id());
     } catch (RuntimeException e) {
       LOG.warn("An answer to question {} could not be judged: {}", asked.id(), e.getMessage());
-    } finally {
-      context.speeds().record(question.ranked(), Duration.between(start, question.now()));
     }
     return Optional.empty();
+  }
+
+  private void recordTimeSince(Instant start) {
+    context.speeds().record(question.ranked(), Duration.between(start, question.now()));
   }
 
   /** A faster peer may have started a question that this oracle cannot finish any more. */

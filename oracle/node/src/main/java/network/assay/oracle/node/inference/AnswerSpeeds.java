@@ -17,7 +17,12 @@ final class AnswerSpeeds {
   private static final long FIXED_BYTES = 1_000;
 
   /** An estimate fades, so that one slow moment does not refuse large questions for ever. */
-  private static final Duration HALF_LIFE = Duration.ofHours(2);
+  private static final Duration HALF_LIFE = Duration.ofMinutes(30);
+
+  /** A wait for a busy worker looks like slowness. It must not stop small questions. */
+  private static final long SMALL_BYTES = 1_800;
+
+  private static final long SMALL_ESTIMATE_MAX_S = 30;
 
   private final InstantSource clock;
   private final Map<Bytes32, Slowest> slowest = new HashMap<>();
@@ -37,7 +42,10 @@ final class AnswerSpeeds {
   /** Zero until the model has worked on a question. */
   synchronized long estimateS(QuestionOrder.Ranked question) {
     Bytes32 model = question.asked().question().model();
-    return Math.round(secondsPerByte(model) * (FIXED_BYTES + question.sizeBytes()));
+    long estimate = Math.round(secondsPerByte(model) * (FIXED_BYTES + question.sizeBytes()));
+    return question.sizeBytes() <= SMALL_BYTES
+        ? Math.min(estimate, SMALL_ESTIMATE_MAX_S)
+        : estimate;
   }
 
   private double secondsPerByte(Bytes32 model) {

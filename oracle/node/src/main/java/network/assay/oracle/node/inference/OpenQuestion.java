@@ -11,15 +11,24 @@ final class OpenQuestion {
   /** A slow or faulty peer holds up other questions for no longer than this. */
   private static final Duration PEER_TIMEOUT = Duration.ofSeconds(60);
 
+  /** On a slow chain, a coordinator needs some blocks to see a question and to open a session. */
+  private static final long PROVIDERS_BLOCKS = 5;
+
+  private static final long PROVIDERS_TIME_MAX_S = 60;
+
   private final QuestionOrder.Ranked ranked;
+  private final Instant providersBlocksEnd;
   private final InstantSource clock;
   private volatile boolean mayStart;
   private volatile boolean started;
   private volatile boolean over;
+  private volatile boolean wantsAnswer = true;
   private volatile Instant awaitsPeersUntil = Instant.MIN;
 
-  OpenQuestion(QuestionOrder.Ranked ranked, InstantSource clock) {
+  OpenQuestion(QuestionOrder.Ranked ranked, InstantSource clock, long blockS) {
     this.ranked = ranked;
+    this.providersBlocksEnd =
+        ranked.seen().plusSeconds(Math.min(PROVIDERS_BLOCKS * blockS, PROVIDERS_TIME_MAX_S));
     this.clock = clock;
   }
 
@@ -36,7 +45,7 @@ final class OpenQuestion {
   }
 
   boolean awaitsProvider() {
-    return ranked.awaitsProvider(now());
+    return ranked.awaitsProvider(now()) || now().isBefore(providersBlocksEnd);
   }
 
   /** Whether this oracle may be the first to work on it. */
@@ -68,6 +77,16 @@ final class OpenQuestion {
 
   void stopAwaitingPeers() {
     awaitsPeersUntil = Instant.MIN;
+  }
+
+  /** Whether this oracle should answer in the provider's place now. */
+  boolean isTakeoverDue() {
+    return !awaitsProvider() && !awaitsPeers() && wantsAnswer;
+  }
+
+  /** An oracle wants no answer once it has a quorum for one, or while it has no seat. */
+  void wantAnswer(boolean wanted) {
+    wantsAnswer = wanted;
   }
 
   boolean isOver() {

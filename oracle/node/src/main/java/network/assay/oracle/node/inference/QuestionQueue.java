@@ -43,10 +43,11 @@ final class QuestionQueue implements AutoCloseable {
   /**
    * A part of the work on one question.
    *
+   * @param due whether the work is needed now
    * @param unpaid whether the question's fee does not cover it
    * @param work must not throw
    */
-  record Task(OpenQuestion question, BooleanSupplier unpaid, Runnable work) {}
+  record Task(OpenQuestion question, BooleanSupplier due, BooleanSupplier unpaid, Runnable work) {}
 
   void start() {
     worker.start();
@@ -85,8 +86,14 @@ final class QuestionQueue implements AutoCloseable {
     waiting.removeIf(task -> task.question().isOver());
     unfinished.removeIf(question -> !question.awaitsPeers());
     boolean hasRoom = unfinished.size() < UNFINISHED_MAX;
+    // Time passes during the search, so a second one finds all that became due with the first find.
+    return best(hasRoom).flatMap(_ -> best(hasRoom));
+  }
+
+  private Optional<Task> best(boolean hasRoom) {
     return waiting.stream()
         .filter(task -> task.question().isStarted() || (hasRoom && task.question().mayStart()))
+        .filter(task -> task.due().getAsBoolean())
         .min(ORDER);
   }
 

@@ -34,7 +34,6 @@ final class QuestionRun implements Runnable {
   private final AnswerProposals proposals;
   private final Map<AnswerProposal, AnswerVotes> votes = new LinkedHashMap<>();
   private Optional<Instant> quorumFound = Optional.empty();
-  private boolean tookOver;
   private boolean triedRefund;
 
   QuestionRun(Questions node, QuestionContext context, OpenQuestion question) {
@@ -80,6 +79,7 @@ final class QuestionRun implements Runnable {
     Committee committee = audits.chain().committee(audits.chain().currentEpoch());
     long overdueS = audits.view().nowS() - asked.deadlineS();
     if (!audits.isSeated(committee.epoch())) {
+      question.wantAnswer(false);
       question.stopAwaitingPeers();
       return false;
     }
@@ -88,6 +88,7 @@ final class QuestionRun implements Runnable {
       return overdueS > waitForTurn(committee).toSeconds() && refund();
     }
     Optional<AnswerVotes.Quorum> quorum = collect(committee);
+    question.wantAnswer(quorum.isEmpty());
     if (quorum.isPresent()) {
       question.stopAwaitingPeers();
       context.unpaid().quorumFound(asked.question());
@@ -96,9 +97,6 @@ final class QuestionRun implements Runnable {
     boolean isVoting = votes.values().stream().anyMatch(AnswerVotes::isPending);
     if (!isVoting && !votes.isEmpty()) {
       giveUpVotes();
-    }
-    if (!isVoting || !question.awaitsPeers()) {
-      takeOverIfDue();
     }
     return false;
   }
@@ -126,13 +124,6 @@ final class QuestionRun implements Runnable {
     // Early on, a peer may simply not have seen the question.
     if (!question.awaitsProvider() && votes.values().stream().anyMatch(AnswerVotes::isUnserved)) {
       context.unpaid().quorumMissing(asked.question());
-    }
-  }
-
-  private void takeOverIfDue() {
-    if (!tookOver && !question.awaitsProvider() && context.hasModel(asked)) {
-      tookOver = true;
-      proposals.takeOver();
     }
   }
 

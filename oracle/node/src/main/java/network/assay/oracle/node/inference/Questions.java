@@ -144,15 +144,22 @@ final class Questions implements AutoCloseable {
       }
     }
     Stream.concat(startable.stream(), expired.stream()).forEach(this::join);
-    runs.forEach((id, run) -> run.question().allowStart(startable.contains(id)));
+    // In the order of work, so that the queue cannot start a later question first.
+    for (QuestionOrder.Ranked each : ranked) {
+      Bytes32 id = each.asked().id();
+      Optional.ofNullable(runs.get(id))
+          .ifPresent(run -> run.question().allowStart(startable.contains(id)));
+    }
   }
 
   /** Starts the run of an open question, unless it has one. */
   private synchronized void join(Bytes32 id) {
     QuestionOrder.Ranked ranked = open.get(id);
     if (ranked != null && !runs.containsKey(id) && runs.size() < RUNS_MAX) {
-      QuestionRun run = new QuestionRun(this, context, new OpenQuestion(ranked, clock));
+      long blockS = context.audits().view().deadlines().blockS();
+      QuestionRun run = new QuestionRun(this, context, new OpenQuestion(ranked, clock, blockS));
       runs.put(id, run);
+      run.proposals().scheduleTakeover();
       context.audits().executor().execute(run);
     }
   }

@@ -1,0 +1,41 @@
+package network.assay.oracle.node.inference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import network.assay.contracts.client.answers.AnswerCalls;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.oracle.inference.answers.QuestionOrder;
+import org.junit.jupiter.api.Test;
+
+class AnswerSpeedsTest {
+  private Instant now = Instant.EPOCH;
+  private final AnswerSpeeds speeds = new AnswerSpeeds(() -> now);
+
+  private static QuestionOrder.Ranked ofSize(long bytes) {
+    ModelQuestion question = ModelQuestion.text(FakeAuditor.MODEL, "?", 9);
+    var asked =
+        new AnswerCalls.Asked(
+            Bytes32.ZERO, Address.ZERO, question, 0, BigInteger.ONE, BigInteger.ONE, 1);
+    return new QuestionOrder.Ranked(asked, bytes, 0, Instant.EPOCH);
+  }
+
+  @Test
+  void easyQuestionsDoNotLowerTheEstimateButTimeDoes() {
+    speeds.record(ofSize(4_000), Duration.ofSeconds(100));
+    speeds.record(ofSize(4_000), Duration.ofSeconds(1));
+    assertThat(speeds.estimateS(ofSize(9_000))).isEqualTo(200);
+    now = now.plus(Duration.ofHours(1));
+    assertThat(speeds.estimateS(ofSize(9_000))).isEqualTo(50);
+  }
+
+  @Test
+  void aStallDoesNotStopSmallQuestions() {
+    speeds.record(ofSize(500), Duration.ofSeconds(600));
+    assertThat(speeds.estimateS(ofSize(1_000))).isEqualTo(30);
+  }
+}
