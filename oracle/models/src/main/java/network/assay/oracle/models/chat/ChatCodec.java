@@ -171,21 +171,14 @@ public final class ChatCodec implements PromptCodec {
         version);
   }
 
-  /**
-   * No prompt is rejected on a cache's or a local template's result alone. In rules version 0, the
-   * device's date counts.
-   */
+  /** In rules version 0, the device's date counts. */
   private Prompt promptOf(Transcript transcript, Call call) {
     Prompt ours = prompt(call);
-    int version = call.rules().version();
-    if (version > 0) {
-      return Arrays.equals(transcript.prompt(), ours.tokens())
-          ? ours
-          : limited(parse(call.body(), version, PromptDate.UNKNOWN, Bytes32.ZERO), version);
-    }
-    return PromptDate.stated(transcript.prompt(), ours.tokens(), vocabulary())
-        .map(date -> limited(parse(call.body(), 0, date, call.serving().cacheKey()), 0))
-        .orElse(ours);
+    return call.rules().version() > 0
+        ? ours
+        : PromptDate.stated(transcript.prompt(), ours.tokens(), vocabulary())
+            .map(date -> limited(parse(call.body(), 0, date, call.serving().cacheKey()), 0))
+            .orElse(ours);
   }
 
   private Prompt limited(Prompt asked, int version) {

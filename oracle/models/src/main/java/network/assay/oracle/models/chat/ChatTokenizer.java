@@ -1,7 +1,6 @@
 package network.assay.oracle.models.chat;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -44,7 +43,6 @@ final class ChatTokenizer {
   private final LlamaServer server;
   private final TokenCache cache =
       new TokenCache(this::tokenize, Runtime.getRuntime().maxMemory() / 32);
-  private final Optional<LocalTemplate> localTemplate;
   private int users;
 
   private ChatTokenizer(Path file) {
@@ -59,32 +57,12 @@ final class ChatTokenizer {
     this.file = file;
     this.vocabulary = Vocabulary.of(metadata);
     this.controlText = new ControlText(vocabulary.controlTokens());
-    boolean adjusted = ADJUSTED.stream().anyMatch(template::contains);
     this.server =
         new LlamaServer(
             LlamaServer.Options.minimal(file, timeless.equals(template) ? "" : timeless),
-            adjusted ? List.of() : List.of("--skip-chat-parsing"));
-    try {
-      this.localTemplate = adjusted ? Optional.empty() : confirm(timeless, metadata);
-    } catch (RuntimeException e) {
-      server.close();
-      throw e;
-    }
-  }
-
-  private Optional<LocalTemplate> confirm(String template, GgufMetadata metadata) {
-    Map<String, String> variables = new HashMap<>(PromptDate.UNKNOWN.variables());
-    for (String name : List.of("bos_token", "eos_token")) {
-      variables.put(
-          name,
-          metadata
-              .integer("tokenizer.ggml." + name + "_id")
-              .filter(vocabulary::contains)
-              .map(id -> new String(vocabulary.text(id), StandardCharsets.UTF_8))
-              .orElse(""));
-    }
-    return LocalTemplate.confirm(
-        template, variables, (probe, thinks) -> renderOnServer(probe, thinks, PromptDate.UNKNOWN));
+            ADJUSTED.stream().anyMatch(template::contains)
+                ? List.of()
+                : List.of("--skip-chat-parsing"));
   }
 
   /** Each call needs one {@link #release}. */
@@ -120,7 +98,7 @@ final class ChatTokenizer {
       boolean thinks,
       PromptDate date,
       Bytes32 cacheKey) {
-    String rendered = render(messages, thinks, date, cacheKey);
+    String rendered = render(messages, thinks, date);
     return tokenizeRendered(
         markers.map(each -> each.finishPrompt(rendered, thinks)).orElse(rendered), cacheKey);
   }
@@ -131,7 +109,7 @@ final class ChatTokenizer {
     if (messages.size() == 1) {
       throw RequestRefused.invalid("messages", "A message must precede the one that is continued.");
     }
-    String rendered = render(messages.subList(0, messages.size() - 1), false, date, cacheKey);
+    String rendered = render(messages.subList(0, messages.size() - 1), false, date);
     return tokenizeRendered(
         markers.map(each -> each.finishPrompt(rendered, false)).orElse(rendered)
             + controlText.escape(messages.getLast().content()),
@@ -182,29 +160,16 @@ final class ChatTokenizer {
     return doubled ? Arrays.copyOfRange(tokens, 1, tokens.length) : tokens;
   }
 
-  /** Without a cache key, llama.cpp does all the work. */
-  private String render(List<Message> messages, boolean thinks, PromptDate date, Bytes32 cacheKey) {
-    List<Message> escaped =
-        messages.stream()
-            .map(message -> new Message(message.role(), controlText.escape(message.content())))
-            .toList();
-    return localTemplate
-        .filter(_ -> !cacheKey.isZero() && date.equals(PromptDate.UNKNOWN))
-        .flatMap(local -> local.render(escaped, thinks))
-        .orElseGet(() -> renderOnServer(escaped, thinks, date));
-  }
-
-  Optional<LocalTemplate> localTemplate() {
-    return localTemplate;
-  }
-
-  private String renderOnServer(List<Message> messages, boolean thinks, PromptDate date) {
+  private String render(List<Message> messages, boolean thinks, PromptDate date) {
     ObjectNode request = JsonNodeFactory.instance.objectNode();
     ObjectNode variables = request.putObject("chat_template_kwargs").put("enable_thinking", thinks);
     date.variables().forEach(variables::put);
     ArrayNode turns = request.putArray("messages");
     for (Message message : messages) {
-      turns.addObject().put("role", message.role()).put("content", message.content());
+      turns
+          .addObject()
+          .put("role", message.role())
+          .put("content", controlText.escape(message.content()));
     }
     try {
       return server.query("/apply-template", request).path("prompt").asString();

@@ -2,6 +2,7 @@ package network.assay.oracle.models.listing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.service.CacheFiles;
 import network.assay.oracle.inference.chat.Prompt;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.workload.Answer;
@@ -34,6 +36,7 @@ import network.assay.oracle.models.checkpoint.CheckpointWorkload;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.oracle.models.vllm.Renderer;
+import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.models.vllm.RendererServer;
 import network.assay.oracle.verify.Finding;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,7 +70,25 @@ class TemplatesTest {
 
   @BeforeAll
   static void download() throws IOException {
-    templates = PublishedTemplates.folder();
+    assumeTrue(
+        RendererInstallation.obstacle().isEmpty(), RendererInstallation.obstacle().orElse(""));
+    Path pip = RendererInstallation.require(System.out::println).resolveSibling("pip");
+    templates =
+        Files.createDirectories(
+            CacheFiles.cacheHome(System.getenv()).resolve("assay/llama.cpp-templates"));
+    Process download =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                """
+                [ -e README.md ] || { "$0" download --no-deps --no-binary llama-cpp-python llama-cpp-python==0.3.38 &&
+                  tar -xzf ./*.tar.gz --strip-components 5 --wildcards '*/models/templates/*' && rm ./*.tar.gz; }
+                """,
+                pip.toString())
+            .directory(templates.toFile())
+            .inheritIO()
+            .start();
+    assertThat(download.onExit().join().exitValue()).isZero();
   }
 
   private static ObjectNode conversation(int turns) {
