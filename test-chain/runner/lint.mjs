@@ -6,7 +6,8 @@ import { filesUnder, ROOT, RUNNER } from "./paths.mjs";
 import { install, installPython, run } from "./tools.mjs";
 
 const GENERATED = /(^|\/)(node_modules|target|dist|venv|__pycache__|\.(?!ci$)[^/]+)$|^contracts\/(out|cache\w*)$/;
-const TEST = /(^|\/)(tests?|story|acceptance)\/|\.test\.\w+$|(^|\/)test_\w+\.py$/;
+// Hardhat's configuration is the set-up of an example's tests, and imports that example's packages.
+const TEST = /(^|\/)(tests?|story|acceptance)\/|\.test\.\w+$|(^|\/)test_\w+\.py$|\/hardhat\.config\.js$/;
 const TSC_OPTIONS = "--strict --allowJs --checkJs --skipLibCheck --target es2023 --module nodenext --types node";
 
 /** @param {string} file */

@@ -99,7 +99,7 @@ final class AnswerVotes {
   /** Whether members are still working, and could complete a quorum. */
   boolean isPending() {
     long agreed = verdicts.values().stream().filter(AnswerVerdict::getAccepted).count();
-    long working = committee.n() - verdicts.size() - failures.size();
+    int working = committee.n() - verdicts.size() - failures.size();
     return working > 0 && agreed + working >= committee.quorum();
   }
 

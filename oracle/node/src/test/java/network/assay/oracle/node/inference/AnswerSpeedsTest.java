@@ -35,7 +35,7 @@ class AnswerSpeedsTest {
 
   @Test
   void aStallDoesNotStopSmallQuestions() {
-    speeds.record(ofSize(500), Duration.ofSeconds(600));
+    speeds.record(ofSize(500), Duration.ofMinutes(10));
     assertThat(speeds.estimateS(ofSize(1_000))).isEqualTo(30);
   }
 }
