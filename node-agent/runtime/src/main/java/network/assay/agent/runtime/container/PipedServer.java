@@ -5,7 +5,10 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import network.assay.agent.execute.container.Sandbox;
 
 /**
@@ -15,6 +18,8 @@ import network.assay.agent.execute.container.Sandbox;
  * Process} would then buffer without a limit, and closing them would not wake their reader.
  */
 final class PipedServer {
+  private static final Duration STOP_GRACE = Duration.ofSeconds(2);
+
   private PipedServer() {}
 
   static Sandbox.Connection start(List<String> command) throws IOException {
@@ -54,6 +59,9 @@ final class PipedServer {
     try (from;
         to) {
       server.destroy();
+      // A renter can make its server ignore that, and the host's process would then stay for ever.
+      CompletableFuture.delayedExecutor(STOP_GRACE.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(server::destroyForcibly);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

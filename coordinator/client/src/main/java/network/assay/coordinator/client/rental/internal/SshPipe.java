@@ -20,14 +20,22 @@ public final class SshPipe {
   private static final int TOO_MANY = 503;
   private static final int TRIES_MAX = 40;
 
-  private SshPipe() {}
+  private final SshTarget target;
+
+  /** Earlier coordinators and some proxies accept only a WebSocket, which costs more CPU time. */
+  private boolean needsWebSocket;
+
+  private SshPipe(SshTarget target) {
+    this.target = target;
+    this.needsWebSocket = !ProxySelector.getDefault().select(target.uri()).contains(Proxy.NO_PROXY);
+  }
 
   /** Takes the path of a rental's file. */
   public static void main(String[] arguments) throws IOException {
     Path file = Path.of(arguments[0]);
     String problem =
         Files.exists(file)
-            ? run(SshTarget.read(file))
+            ? new SshPipe(SshTarget.read(file)).run()
             : "There is no such rental. See assay rent list.";
     if (!problem.isEmpty()) {
       System.err.println("assay: " + problem.replaceAll("\\p{Cntrl}", " "));
@@ -37,10 +45,10 @@ public final class SshPipe {
   }
 
   /** Connects again until the load balancer picks the replica to which the machine reports. */
-  private static String run(SshTarget target) {
+  private String run() {
     for (int tries = 1; ; tries++) {
       try {
-        return relay(target);
+        return relay();
       } catch (UpgradeRefusedException e) {
         if (e.status() != OTHER_REPLICA || tries == TRIES_MAX) {
           return explain(e.status());
@@ -52,15 +60,17 @@ public final class SshPipe {
     }
   }
 
-  /** Earlier coordinators and some proxies accept only a WebSocket, which costs more CPU time. */
-  private static String relay(SshTarget target) throws IOException {
-    if (ProxySelector.getDefault().select(target.uri()).contains(Proxy.NO_PROXY)) {
+  /** A failed upgrade has read nothing from ssh, so a WebSocket can still take its place. */
+  private String relay() throws IOException {
+    if (!needsWebSocket) {
       try {
         return StreamPipe.run(target);
-      } catch (UpgradeRefusedException e) {
-        if (Set.of(NOT_RUNNING, OTHER_REPLICA, TOO_MANY).contains(e.status())) {
+      } catch (IOException e) {
+        if (e instanceof UpgradeRefusedException refused
+            && Set.of(NOT_RUNNING, OTHER_REPLICA).contains(refused.status())) {
           throw e;
         }
+        needsWebSocket = true;
       }
     }
     return WebSocketPipe.run(target);

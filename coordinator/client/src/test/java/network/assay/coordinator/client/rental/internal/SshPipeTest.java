@@ -60,6 +60,23 @@ class SshPipeTest {
   }
 
   @Test
+  void aProxyThatDropsAnUnknownUpgradeGetsOnlyWebSocketsAfterIt() throws Exception {
+    Process pipe =
+        start(request -> {
+          if (!upgrades.getLast().equals("websocket")) {
+            request.connection().close();
+          } else if (upgrades.size() < 3) {
+            request.response().setStatusCode(421).end();
+          } else {
+            request.toWebSocket().onSuccess(socket -> socket.handler(socket::writeBinaryMessage));
+          }
+        });
+
+    assertThatItEchoes(pipe);
+    assertThat(upgrades).containsExactly("assay-ssh", "websocket", "websocket");
+  }
+
+  @Test
   void theReasonOfAFailureIsShownWithoutControlCharacters() throws Exception {
     Process pipe =
         start(
