@@ -201,7 +201,8 @@ class QuestionExplorerTest {
         TestNetwork.MODEL,
         prompt,
         kind.code(),
-        kind == Kind.CHOICE ? List.of("yes", HOSTILE) : List.of(),
+        // The second router refuses a choice with a control byte.
+        kind == Kind.CHOICE ? List.of("yes", HOSTILE.replace("\0", "")) : List.of(),
         BigInteger.valueOf(min),
         BigInteger.valueOf(max),
         RECEIVER,
