@@ -40,7 +40,9 @@ public enum ContainerFeature {
   /** The setup has options for its services, such as health checks, users and restart policies. */
   SERVICE_OPTIONS,
   /** A rental at half the price, which its device ends when an ordinary order needs the room. */
-  INTERRUPTIBLE;
+  INTERRUPTIBLE,
+  /** A rental with a port that the coordinator serves at an HTTPS address. */
+  HTTP_SERVICE;
 
   /** Whether only some providers offer it. Replicas, programs and attested jobs never use it. */
   public boolean isOptIn() {

@@ -249,6 +249,12 @@ public record ContainerJob(
         "features",
         "interruptible with rental",
         features);
+    require(
+        !features.contains(ContainerFeature.HTTP_SERVICE)
+            || features.contains(ContainerFeature.RENTAL),
+        "features",
+        "http-service with rental",
+        features);
   }
 
   private static void requireOutputs(List<Output> outputs, Set<ContainerFeature> features) {

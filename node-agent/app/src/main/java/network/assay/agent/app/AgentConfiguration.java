@@ -340,6 +340,7 @@ class AgentConfiguration {
   GrpcCoordinator coordinator(LoadedAgent config, Channels channels, DeviceSigner signer) {
     return new GrpcCoordinator(
         () -> config.openCoordinator(channels),
+        config::openServiceRelay,
         signer,
         new SystemClock(),
         config.settings().name());

@@ -89,7 +89,8 @@ final class AgentContainers {
             writableRoot,
             openNetwork.map(OpenNetwork::rules),
             rent.map(Rent::store),
-            rent.filter(Rent::interruptible).isPresent());
+            rent.filter(Rent::interruptible).isPresent(),
+            rent.filter(Rent::services).isPresent());
       } catch (IllegalArgumentException e) {
         throw new ConfigProblem("containers: " + e.getMessage(), e);
       }
@@ -122,12 +123,14 @@ final class AgentContainers {
    * @param reserveS the stake for this many seconds of rent is kept for wallets that have paid
    * @param interruptible whether idle capacity is rented at half the price until it is ordered
    * @param noticeS how long an interruptible rental runs on after that order
+   * @param services whether the coordinator may serve a rental's port at an HTTPS address
    */
   record Rent(
       URI store,
       Optional<Long> reserveS,
       @DefaultValue("false") boolean interruptible,
-      @DefaultValue("120") long noticeS) {
+      @DefaultValue("120") long noticeS,
+      @DefaultValue("false") boolean services) {
     Rent {
       if (noticeS < 10 || noticeS > 600) {
         throw new IllegalArgumentException(

@@ -12,6 +12,7 @@ import network.assay.agent.app.inference.InferenceSettings;
 import network.assay.agent.app.job.OfferTerms;
 import network.assay.agent.app.link.Channels;
 import network.assay.agent.app.link.Endpoint;
+import network.assay.agent.app.link.PinnedChannels;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Secp256k1;
@@ -65,6 +66,12 @@ public record LoadedAgent(
   ManagedChannel openCoordinator(Channels channels) {
     return channels.open(
         Endpoint.parse(settings.coordinator().address()), settings.coordinator().pin());
+  }
+
+  /** The relay of services has another port on the coordinator's host, and the same key. */
+  ManagedChannel openServiceRelay(int port) {
+    String host = Endpoint.parse(settings.coordinator().address()).host();
+    return PinnedChannels.openRelay(new Endpoint(host, port), settings.coordinator().pin());
   }
 
   private static ModelId model(String name) {

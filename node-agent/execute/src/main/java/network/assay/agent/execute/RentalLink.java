@@ -1,5 +1,6 @@
 package network.assay.agent.execute;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import network.assay.agent.execute.container.Sandbox;
@@ -14,9 +15,24 @@ public interface RentalLink extends AutoCloseable {
    * @param tunnels the ids of SSH connections that wait
    * @param volumeLost whether the store takes no further snapshot
    * @param warning for the renter; empty for none
+   * @param service present once visitors may reach the rental
    */
   record Orders(
-      String end, List<String> tunnels, VolumeAccess volume, boolean volumeLost, String warning) {}
+      String end,
+      List<String> tunnels,
+      VolumeAccess volume,
+      boolean volumeLost,
+      String warning,
+      Optional<ServiceRoute> service) {}
+
+  /** Where the coordinator relays a service's connections. */
+  record ServiceRoute(String ticket, int port) {}
+
+  /** Opens a connection to a rental's served port. */
+  @FunctionalInterface
+  interface ServedPort {
+    Sandbox.Connection connect() throws IOException, InterruptedException;
+  }
 
   /**
    * Reports the machine's state, and waits a few seconds for news.
@@ -24,8 +40,17 @@ public interface RentalLink extends AutoCloseable {
    * @param hostKey present while the machine runs, which is the time that is billed. The device
    *     signs it.
    * @param warning for the renter; empty for none
+   * @param ending whether the provider has announced the rental's end
    */
-  Orders watch(Optional<String> hostKey, String warning) throws PortException;
+  Orders watch(Optional<String> hostKey, String warning, boolean ending) throws PortException;
+
+  /** The same for a machine that does not run. */
+  default Orders watch(String warning) throws PortException {
+    return watch(Optional.empty(), warning, false);
+  }
+
+  /** Joins visitors' connections to the port, and returns when the relay has dropped the rental. */
+  void serve(ServiceRoute route, ServedPort port) throws PortException, InterruptedException;
 
   /** Reports that the machine is gone, and that its volume is not saved yet. */
   Orders saving(String note) throws PortException;

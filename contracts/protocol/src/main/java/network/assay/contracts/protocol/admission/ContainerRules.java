@@ -4,9 +4,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FileNames;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.image.ImageReference;
+import network.assay.contracts.protocol.internal.ServiceTerms;
 
 /** What every container must meet, whichever device runs it. */
 public final class ContainerRules {
@@ -35,10 +38,27 @@ public final class ContainerRules {
 
   /** The first thing in the job that no device would take. */
   static Optional<Refusal> check(ContainerJob job) {
-    return Stream.of(limits(job), imageName(job), environment(job), arguments(job), egress(job))
+    return Stream.of(
+            limits(job),
+            imageName(job),
+            environment(job),
+            arguments(job),
+            egress(job),
+            service(job))
         .flatMap(problems -> problems)
         .findFirst()
         .map(problem -> new Refusal("INVALID_SPEC", problem));
+  }
+
+  private static Stream<String> service(ContainerJob job) {
+    try {
+      if (job.has(ContainerFeature.HTTP_SERVICE)) {
+        ServiceTerms _ = ServiceTerms.of(job.env());
+      }
+      return Stream.empty();
+    } catch (ProtocolException e) {
+      return Stream.of(String.valueOf(e.getMessage()));
+    }
   }
 
   public static boolean isEnvName(String name) {

@@ -36,7 +36,8 @@ public enum Resource {
   SERVICE_OPTIONS(
       "serviceOptions",
       "Compose's options for services (health checks, users, restarts, sealed variables)"),
-  INTERRUPTIBLE("interruptible", "room for an interruptible rental (--interruptible)");
+  INTERRUPTIBLE("interruptible", "room for an interruptible rental (--interruptible)"),
+  HTTP_SERVICE("httpService", "services at an HTTPS address (assay serve)");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -79,7 +80,13 @@ public enum Resource {
       case TIME -> thousandths(amount) + " s";
       case PASSAGE -> amount + " characters";
       case GPUS, PROCESSES, FILES, PORTS, TRUST, UNITS -> Long.toString(amount);
-      case FULL_RESULT, WRITABLE_ROOT, OPEN_NETWORK, RENTAL, SERVICE_OPTIONS, INTERRUPTIBLE ->
+      case FULL_RESULT,
+          WRITABLE_ROOT,
+          OPEN_NETWORK,
+          RENTAL,
+          SERVICE_OPTIONS,
+          INTERRUPTIBLE,
+          HTTP_SERVICE ->
           amount > 0 ? "yes" : "no";
     };
   }

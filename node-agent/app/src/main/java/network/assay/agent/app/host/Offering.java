@@ -41,7 +41,7 @@ public enum Offering {
     if (feature == ContainerFeature.SERVICE_OPTIONS) {
       return WRITABLE_ROOT;
     }
-    if (feature == ContainerFeature.INTERRUPTIBLE) {
+    if (feature == ContainerFeature.INTERRUPTIBLE || feature == ContainerFeature.HTTP_SERVICE) {
       return RENTALS;
     }
     return Stream.of(values())

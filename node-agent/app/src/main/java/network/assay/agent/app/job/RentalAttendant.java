@@ -50,6 +50,8 @@ final class RentalAttendant implements AutoCloseable {
   private final EvictionNotice eviction = new EvictionNotice();
   private String snapshots = "";
   private @Nullable String notice;
+  private @Nullable Thread relay;
+  private volatile String relayProblem = "";
 
   /**
    * Starts in the background.
@@ -94,14 +96,16 @@ final class RentalAttendant implements AutoCloseable {
                     ? EvictionNotice.REASON
                     : "Its provider ended it for maintenance.");
         // A silent device would lose the volume while its programs save.
-        RentalLink.Orders _ = link.watch(Optional.empty(), "");
+        RentalLink.Orders _ = link.watch("");
         return pauseMs;
       }
       Optional<Sandbox.Shell> shell = sandbox.shell(run);
       String warning = warning(drain);
       RentalLink.Orders orders =
           link.watch(
-              shell.isPresent() ? Optional.of(shell.get().hostKey()) : Optional.empty(), warning);
+              shell.isPresent() ? Optional.of(shell.get().hostKey()) : Optional.empty(),
+              warning,
+              drain.isPresent() || !eviction.warning().isEmpty());
       if (!orders.end().isEmpty()) {
         return end(clip(orders.end()));
       }
@@ -109,12 +113,38 @@ final class RentalAttendant implements AutoCloseable {
         return sandbox.staging(run).isPresent() ? RETRY_MS : STARTING_PAUSE_MS;
       }
       orders.tunnels().forEach(id -> answer(id, shell.get()));
+      orders.service().ifPresent(this::keepServing);
       report(shell.get().snapshots());
       show(shell.get(), (warning + " " + clip(orders.warning())).strip());
       return 0;
     } catch (PortException | SandboxException | IOException e) {
       LOG.debug("Rental {}: {}", JobIds.text(jobId), e.getMessage());
       return RETRY_MS;
+    }
+  }
+
+  /** Each report attaches the rental again if the relay has dropped it. */
+  private void keepServing(RentalLink.ServiceRoute route) {
+    if (relay == null || !relay.isAlive()) {
+      relay = Thread.ofVirtual().name("agent-service").start(() -> attach(route));
+    }
+  }
+
+  private void attach(RentalLink.ServiceRoute route) {
+    try {
+      link.serve(route, () -> sandbox.connectToService(run));
+    } catch (PortException e) {
+      String problem = String.valueOf(e.getMessage());
+      if (closed.getCount() > 0 && !problem.equals(relayProblem)) {
+        LOG.warn(
+            "The service of rental {} has no connection to the coordinator's port {}: {}",
+            JobIds.text(jobId),
+            route.port(),
+            problem);
+      }
+      relayProblem = problem;
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
     }
   }
 

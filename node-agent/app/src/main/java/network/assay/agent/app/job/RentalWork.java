@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import network.assay.agent.execute.Journal;
 import network.assay.agent.execute.PortException;
@@ -93,7 +92,7 @@ final class RentalWork extends ContainerWork {
 
   /** Returns why the coordinator ends the rental; empty if it does not. */
   private String reportWait(RentalLink link) throws PortException {
-    String end = link.watch(Optional.empty(), RentalTerms.WAITING).end();
+    String end = link.watch(RentalTerms.WAITING).end();
     if (!waitReported) {
       ports.coordinator().progress(ticket.jobId(), "EXECUTING", RentalTerms.WAITING);
       waitReported = true;
@@ -112,7 +111,7 @@ final class RentalWork extends ContainerWork {
   public WorkOutcome run(LiveLog log)
       throws WorkRefusedException, PortException, InterruptedException {
     try (RentalLink link = link()) {
-      RentalLink.Orders first = link.watch(Optional.empty(), "");
+      RentalLink.Orders first = link.watch("");
       volume = first.volume();
       if (!first.end().isEmpty()
           && volume.token().isEmpty()

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import network.assay.agent.execute.Assignment;
@@ -72,6 +73,7 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   private static final int ENGINES_MAX = 8;
 
   private final Supplier<ManagedChannel> channels;
+  private final IntFunction<ManagedChannel> relays;
   private final ManagedChannel channel;
   private final DeviceSigner signer;
   private final Clock clock;
@@ -79,9 +81,19 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   private final SecureRandom random = new SecureRandom();
   private final GrpcObjects objects;
 
+  /**
+   * Opens its first channel.
+   *
+   * @param relays opens a channel to the port at which the coordinator relays services
+   */
   public GrpcCoordinator(
-      Supplier<ManagedChannel> channels, DeviceSigner signer, Clock clock, String deviceName) {
+      Supplier<ManagedChannel> channels,
+      IntFunction<ManagedChannel> relays,
+      DeviceSigner signer,
+      Clock clock,
+      String deviceName) {
     this.channels = channels;
+    this.relays = relays;
     this.channel = channels.get();
     this.signer = signer;
     this.clock = clock;
@@ -356,7 +368,11 @@ public final class GrpcCoordinator implements Coordinator, AutoCloseable {
   @Override
   public RentalLink rental(long jobId, Bytes32 orderHash) {
     return new GrpcRental(
-        channels.get(), jobId, () -> Wire.signed(hello()), key -> signer.hostKey(orderHash, key));
+        channels.get(),
+        new GrpcServiceRelay(relays),
+        jobId,
+        () -> Wire.signed(hello()),
+        key -> signer.hostKey(orderHash, key));
   }
 
   /** Tells what oracles found of this device's class; refused where that confirms nothing now. */

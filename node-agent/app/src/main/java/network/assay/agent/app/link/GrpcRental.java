@@ -29,24 +29,28 @@ final class GrpcRental implements RentalLink {
   private static final int CHUNK_BYTES = 256 * 1024;
 
   private final ManagedChannel channel;
+  private final GrpcServiceRelay relay;
   private final long jobId;
   private final Supplier<SignedStruct> hello;
   private final Function<String, Signature> signHostKey;
 
   GrpcRental(
       ManagedChannel channel,
+      GrpcServiceRelay relay,
       long jobId,
       Supplier<SignedStruct> hello,
       Function<String, Signature> signHostKey) {
     this.channel = channel;
+    this.relay = relay;
     this.jobId = jobId;
     this.hello = hello;
     this.signHostKey = signHostKey;
   }
 
   @Override
-  public Orders watch(Optional<String> hostKey, String warning) throws PortException {
-    RentalState.Builder state = state(RentalStage.RENTAL_STAGE_ACTIVE, warning);
+  public Orders watch(Optional<String> hostKey, String warning, boolean ending)
+      throws PortException {
+    RentalState.Builder state = state(RentalStage.RENTAL_STAGE_ACTIVE, warning).setEnding(ending);
     hostKey.ifPresent(key ->
         state
             .setHostKey(key)
@@ -84,7 +88,9 @@ final class GrpcRental implements RentalLink {
           new VolumeAccess(
               orders.getVolumeToken(), orders.getVolumeSnapshot(), orders.getVolumePrunable()),
           orders.getVolumeLost(),
-          orders.getWarning());
+          orders.getWarning(),
+          Optional.of(new ServiceRoute(orders.getServiceTicket(), orders.getServicePort()))
+              .filter(route -> !route.ticket().isEmpty()));
     } catch (StatusException e) {
       // gRPC would wait up to two minutes before it connects again.
       channel.resetConnectBackoff();
@@ -133,7 +139,14 @@ final class GrpcRental implements RentalLink {
   }
 
   @Override
+  public void serve(ServiceRoute route, ServedPort port)
+      throws PortException, InterruptedException {
+    relay.serve(route, port);
+  }
+
+  @Override
   public void close() {
+    relay.close();
     channel.shutdownNow();
   }
 }

@@ -62,6 +62,7 @@ class LinkTest {
   private GrpcCoordinator coordinator(Bytes32 pin) {
     return new GrpcCoordinator(
         () -> new PinnedChannels().open(servers.coordinator, pin),
+        port -> PinnedChannels.openRelay(new Endpoint("127.0.0.1", port), pin),
         signer,
         new SystemClock(),
         "a test");

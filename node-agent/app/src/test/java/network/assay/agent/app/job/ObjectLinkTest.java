@@ -128,6 +128,7 @@ class ObjectLinkTest {
             () ->
                 new PinnedChannels()
                     .open(new Endpoint("127.0.0.1", server.getPort()), certificate.pin()),
+            port -> PinnedChannels.openRelay(new Endpoint("127.0.0.1", port), certificate.pin()),
             signer,
             new SystemClock(),
             "a test");

@@ -90,6 +90,11 @@ public interface Sandbox {
     return Optional.empty();
   }
 
+  /** Connects to the served port of a rental with the feature {@code http-service}. */
+  default Connection connectToService(RunId run) throws IOException, InterruptedException {
+    throw new IOException("This sandbox runs no services.");
+  }
+
   /** The two ends of a server's connection, and what ends the server. */
   record Connection(InputStream fromServer, OutputStream toServer, Runnable stop) {}
 

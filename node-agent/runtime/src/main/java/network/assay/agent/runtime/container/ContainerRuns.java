@@ -32,6 +32,7 @@ import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
+import network.assay.agent.runtime.proxy.ServicePort;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import org.slf4j.Logger;
@@ -51,6 +52,7 @@ public final class ContainerRuns implements Sandbox {
   private final ControlRuns controls;
   private final Map<RunId, StagingProgress> staging = new ConcurrentHashMap<>();
   private final Map<RunId, Watch> watches = new ConcurrentHashMap<>();
+  private final Map<RunId, ServicePort> services = new ConcurrentHashMap<>();
   private final Map<RunId, ContainerSpec> specs = new ConcurrentHashMap<>();
   private final Set<RunId> busy = ConcurrentHashMap.newKeySet();
 
@@ -128,6 +130,7 @@ public final class ContainerRuns implements Sandbox {
     } finally {
       busy.remove(spec.run());
       groups.remove(spec.run());
+      services.remove(spec.run());
       staging.remove(spec.run());
     }
   }
@@ -314,6 +317,7 @@ public final class ContainerRuns implements Sandbox {
   private ContainerOutcome end(
       ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
+    doors.service().ifPresent(port -> services.put(spec.run(), port));
     Engine.State.Ended ended = untilEnd(spec, folder, watch);
     RunMounts.gatherResults(spec, folder);
     ContainerOutcome outcome = RunResults.judge(spec, folder, ended, watch.elapsedMs(), doors);
@@ -459,6 +463,15 @@ public final class ContainerRuns implements Sandbox {
         .machines()
         .filter(_ -> watches.containsKey(run))
         .map(machines -> machines.shell(folder(run)));
+  }
+
+  @Override
+  public Connection connectToService(RunId run) throws IOException, InterruptedException {
+    ServicePort port = services.get(run);
+    if (port == null) {
+      throw new IOException("Run " + run + " serves no port.");
+    }
+    return port.connect();
   }
 
   @Override

@@ -13,7 +13,9 @@ import network.assay.agent.runtime.proxy.EgressPlan;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.agent.runtime.proxy.EgressProxy;
 import network.assay.agent.runtime.proxy.ServedPorts;
+import network.assay.agent.runtime.proxy.ServicePort;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.internal.ServiceTerms;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +27,11 @@ final class NetworkAccess implements AutoCloseable {
   private final Optional<EgressPolicy> policy;
   private final SortedMap<Integer, Integer> serve;
   private final Optional<OpenNetwork> open;
+  private final Optional<Integer> servicePort;
+  private final long serviceBytesPerS;
   private @Nullable EgressProxy proxy;
   private @Nullable ServedPorts served;
+  private volatile @Nullable ServicePort service;
 
   /**
    * Doors that are not open yet.
@@ -42,6 +47,12 @@ final class NetworkAccess implements AutoCloseable {
     this.rule = spec.network();
     this.serve = spec.serve();
     this.policy = policy;
+    this.servicePort =
+        Optional.of(spec.env())
+            .filter(_ -> spec.options().has(ContainerFeature.HTTP_SERVICE))
+            .map(env -> ServiceTerms.of(env).port());
+    this.serviceBytesPerS =
+        home.optIns().network().map(OptIns.Network::bytesPerS).orElse(Long.MAX_VALUE);
   }
 
   Optional<String> refusal() {
@@ -72,6 +83,14 @@ final class NetworkAccess implements AutoCloseable {
     if (!serve.isEmpty()) {
       served = ServedPorts.open(serve, pid);
     }
+    if (servicePort.isPresent()) {
+      service = new ServicePort(pid, servicePort.get(), serviceBytesPerS);
+    }
+  }
+
+  /** Present for a running rental with the feature {@code http-service}. */
+  Optional<ServicePort> service() {
+    return Optional.ofNullable(service);
   }
 
   /** Opens them again for a run of an earlier life, if that still runs. */
@@ -100,6 +119,7 @@ final class NetworkAccess implements AutoCloseable {
   @Override
   public void close() {
     open.ifPresent(OpenNetwork::close);
+    service().ifPresent(ServicePort::close);
     EgressProxy known = proxy;
     if (known != null) {
       known.close();

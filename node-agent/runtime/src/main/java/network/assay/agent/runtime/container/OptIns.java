@@ -16,9 +16,14 @@ import network.assay.contracts.protocol.ContainerFeature;
  * @param network the rules for outgoing traffic; empty if there is none
  * @param store the coordinator's URL, where rentals keep their volumes; empty without rentals
  * @param interruptible whether rentals may be interruptible
+ * @param services whether rentals may be served at an HTTPS address
  */
 public record OptIns(
-    boolean writableRoot, Optional<Network> network, Optional<URI> store, boolean interruptible) {
+    boolean writableRoot,
+    Optional<Network> network,
+    Optional<URI> store,
+    boolean interruptible,
+    boolean services) {
   public static final OptIns NONE = new OptIns(false, Optional.empty(), Optional.empty());
 
   public OptIns {
@@ -27,9 +32,9 @@ public record OptIns(
     }
   }
 
-  /** Without interruptible rentals. */
+  /** Without interruptible rentals and services. */
   public OptIns(boolean writableRoot, Optional<Network> network, Optional<URI> store) {
-    this(writableRoot, network, store, false);
+    this(writableRoot, network, store, false, false);
   }
 
   /**
@@ -85,6 +90,9 @@ public record OptIns(
     store.ifPresent(_ -> features.add(ContainerFeature.RENTAL));
     if (store.isPresent() && interruptible) {
       features.add(ContainerFeature.INTERRUPTIBLE);
+    }
+    if (store.isPresent() && services) {
+      features.add(ContainerFeature.HTTP_SERVICE);
     }
     return features;
   }
