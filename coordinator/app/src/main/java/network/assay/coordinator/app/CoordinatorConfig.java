@@ -9,6 +9,7 @@ import java.util.Optional;
 import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.coordinator.app.agents.OracleEntry;
 import network.assay.coordinator.app.api.HttpLimits;
+import network.assay.coordinator.app.services.ServicesConfig;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -47,7 +48,8 @@ public record CoordinatorConfig(
     @DefaultValue("20000000") long complaintBondsMax,
     @DefaultValue List<String> walletFactories,
     Optional<Long> receiptRetentionS,
-    @DefaultValue HttpLimits limits) {
+    @DefaultValue HttpLimits limits,
+    Optional<ServicesConfig> services) {
   private static final int PORT_MAX = 65_535;
 
   /** Records of sent transactions prevent duplicates, so they must outlive every retry. */

@@ -4,11 +4,13 @@ import network.assay.coordinator.app.rentals.AgentRentalService;
 import network.assay.coordinator.app.rentals.RentalBilling;
 import network.assay.coordinator.app.rentals.RentalController;
 import network.assay.coordinator.app.rentals.RentalCover;
+import network.assay.coordinator.app.rentals.RentalServices;
 import network.assay.coordinator.app.rentals.Tunnels;
 import network.assay.coordinator.app.rentals.VolumeController;
 import network.assay.coordinator.app.rentals.VolumeOwnerController;
 import network.assay.coordinator.app.rentals.VolumeSpace;
 import network.assay.coordinator.app.rentals.Volumes;
+import network.assay.coordinator.app.services.ServiceController;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
@@ -21,6 +23,8 @@ import org.springframework.context.annotation.Import;
   VolumeSpace.class,
   VolumeOwnerController.class,
   Volumes.class,
+  RentalServices.class,
+  ServiceController.class,
   AgentRentalService.class,
   RentalController.class,
   VolumeController.class

@@ -13,8 +13,6 @@ import java.util.concurrent.TimeoutException;
 public final class StreamResets extends ServerStreamTracer.Factory {
   private static final Context.Key<Context.CancellableContext> CALL = Context.key("call");
 
-  StreamResets() {}
-
   /** Returns what resets the stream whose handler runs on this thread. */
   public static Runnable ofCurrentCall() {
     Context.CancellableContext call = Objects.requireNonNull(CALL.get());

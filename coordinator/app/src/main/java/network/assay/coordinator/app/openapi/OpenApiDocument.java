@@ -44,6 +44,7 @@ import network.assay.coordinator.app.problem.ProblemJson;
 import network.assay.coordinator.app.rentals.RentalController;
 import network.assay.coordinator.app.rentals.VolumeController;
 import network.assay.coordinator.app.rentals.VolumeOwnerController;
+import network.assay.coordinator.app.services.ServiceController;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -84,6 +85,7 @@ public final class OpenApiDocument {
           RentalController.class,
           VolumeController.class,
           VolumeOwnerController.class,
+          ServiceController.class,
           FaucetController.class,
           ModelsController.class,
           EmbeddingsController.class,

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Eip712Domain;
@@ -42,6 +43,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
   private final RentalBilling billing;
   private final Tunnels tunnels;
   private final Volumes volumes;
+  private final RentalServices services;
   private final LongSupplier clockMs;
 
   public AgentRentalService(
@@ -52,6 +54,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
       RentalBilling billing,
       Tunnels tunnels,
       Volumes volumes,
+      RentalServices services,
       Eip712Domain marketDomain,
       LongSupplier clockMs) {
     this.database = database;
@@ -62,6 +65,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     this.billing = billing;
     this.tunnels = tunnels;
     this.volumes = volumes;
+    this.services = services;
     this.clockMs = clockMs;
   }
 
@@ -85,8 +89,10 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
             state.getHello().getSignature().toByteArray());
     long jobId = agents.own(state.getJobId(), device).jobId();
     Rental rental = take(jobId, device, state);
-    RentalOrders.Builder orders =
-        RentalOrders.newBuilder().setEnd(billing.meter(rental).reasonToEnd().orElse(""));
+    RentalOrders.Builder orders = RentalOrders.newBuilder().setEnd(reasonToEnd(rental));
+    if (!orders.getEnd().isEmpty() || rental.row().isGone()) {
+      services.retire(rental);
+    }
     if (!orders.getEnd().isEmpty() && !rental.row().isGone()) {
       noteEnd(rental);
     }
@@ -103,9 +109,16 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
           .setVolumeLost(!rental.mayWrite());
       rental.row().volume().flatMap(volumes::newestSnapshot).ifPresent(orders::setVolumeSnapshot);
     } else if (orders.getEnd().isEmpty()) {
-      attend(rental, hostKey(state), orders);
+      attend(rental, state, orders);
     }
     return orders.build();
+  }
+
+  /** Empty while the rental goes on. */
+  private String reasonToEnd(Rental rental) {
+    Optional<String> refusal = services.refusal(rental);
+    refusal.ifPresent(_ -> database.run(tx -> Rentals.stop(tx, rental.jobId())));
+    return refusal.or(() -> billing.meter(rental).reasonToEnd()).orElse("");
   }
 
   /** Stores a report, and frees the GPUs of a machine that is gone. */
@@ -150,13 +163,15 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
   }
 
   /** Each minute has a tunnel of its own, so that billing never rests on reports alone. */
-  private void attend(Rental rental, Rentals.HostKey hostKey, RentalOrders.Builder orders)
+  private void attend(Rental rental, RentalState state, RentalOrders.Builder orders)
       throws InterruptedException {
     long minute = billing.meter(rental).minute();
-    billing.seen(rental, hostKey);
-    if (rental.row().unanswered()
-        || rental.row().hostKey().isEmpty()
-        || billing.meter(rental).minute() > minute) {
+    billing.seen(rental, hostKey(state));
+    RentalMeter meter = billing.meter(rental);
+    if (meter.bills() && meter.releasedS() > 0 && !rental.row().isGone()) {
+      services.billed(rental, state.getEnding(), orders);
+    }
+    if (rental.row().unanswered() || rental.row().hostKey().isEmpty() || meter.minute() > minute) {
       tunnels.probe(rental.jobId());
     }
     cover

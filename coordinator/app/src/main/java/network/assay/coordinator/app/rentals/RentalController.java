@@ -41,6 +41,7 @@ public class RentalController {
   private final Tunnels tunnels;
   private final RentalBilling billing;
   private final RentalCover cover;
+  private final RentalServices services;
   private final LongSupplier clockMs;
 
   public RentalController(
@@ -49,9 +50,11 @@ public class RentalController {
       Tunnels tunnels,
       RentalBilling billing,
       RentalCover cover,
+      RentalServices services,
       LongSupplier clockMs) {
     this.billing = billing;
     this.cover = cover;
+    this.services = services;
     this.database = database;
     this.queries = queries;
     this.tunnels = tunnels;
@@ -190,6 +193,7 @@ public class RentalController {
         Rentals.discard(tx, rental.jobId());
       }
     });
+    services.retire(rental);
     return rental(id);
   }
 

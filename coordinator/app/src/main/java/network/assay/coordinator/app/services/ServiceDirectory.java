@@ -1,0 +1,191 @@
+package network.assay.coordinator.app.services;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.service.FollowedSetting;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The services of this coordinator. It stores nothing: the agents' reports rebuild it after a
+ * restart, from what the wallets have signed.
+ */
+public final class ServiceDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceDirectory.class);
+  private static final String BLOCKED = "The coordinator's operator has blocked this service.";
+
+  /** Each replica may have a successor, and a predecessor that is still closing. */
+  private static final int RENTALS_MAX = 3 * ServiceTerms.REPLICAS_MAX;
+
+  private final ServicesConfig config;
+  private final RelayServer relay;
+  private final ServiceFiles files;
+  private final DomainProofs proofs;
+  private final ConnectionPool connections;
+  private final FollowedSetting<BlockList> blockFile;
+  private final Map<String, HostedService> byHost = new ConcurrentHashMap<>();
+  private final Map<Long, Replica> byJob = new ConcurrentHashMap<>();
+  private volatile Map<String, HostedService> byDomain = Map.of();
+  private volatile BlockList blocked;
+  private long sockets;
+
+  public ServiceDirectory(ServicesConfig config, RelayServer relay, ServiceFiles files) {
+    this.config = config;
+    this.relay = relay;
+    this.files = files;
+    this.proofs = new DomainProofs(config.dnsServer());
+    this.connections = new ConnectionPool(config.connectionsMax());
+    Path file = config.blockFile().orElse(files.blockList());
+    this.blocked = BlockList.read(file);
+    this.blockFile =
+        new FollowedSetting<>(
+            "services.blockFile", blocked, () -> BlockList.read(file), list -> blocked = list);
+  }
+
+  ServicesConfig config() {
+    return config;
+  }
+
+  DomainProofs proofs() {
+    return proofs;
+  }
+
+  public int relayPort() {
+    return relay.port();
+  }
+
+  /** Why this rental is not served; empty if it is, or can be. */
+  public Optional<String> refusal(ServiceRental rental) {
+    if (isBlocked(rental)) {
+      return Optional.of(BLOCKED);
+    }
+    return byJob.containsKey(rental.jobId()) ? Optional.empty() : lackOfRoom(hostOf(rental));
+  }
+
+  /** Why a service gets no further replica. */
+  Optional<String> lackOfRoom(String host) {
+    HostedService service = byHost.get(host);
+    if (service == null) {
+      return Optional.of("This coordinator has its limit of " + config.servicesMax() + " services.")
+          .filter(_ -> byHost.size() >= config.servicesMax());
+    }
+    return Optional.of("A service has at most " + RENTALS_MAX + " rentals at once.")
+        .filter(_ -> service.replicas().size() >= RENTALS_MAX);
+  }
+
+  boolean isBlocked(Address wallet, String host, List<String> domains) {
+    return blocked.blocks(wallet, host, domains);
+  }
+
+  private boolean isBlocked(ServiceRental rental) {
+    return isBlocked(rental.wallet(), hostOf(rental), rental.terms().domains());
+  }
+
+  private boolean isBlocked(HostedService service) {
+    return isBlocked(service.wallet(), service.names().host(), List.of());
+  }
+
+  private String hostOf(ServiceRental rental) {
+    return config.hostOf(rental.wallet(), rental.terms().name());
+  }
+
+  /**
+   * Takes a billed report of a rental, and returns the ticket with which its agent attaches.
+   *
+   * @param ending whether its provider has announced its end
+   */
+  public synchronized Optional<String> billed(ServiceRental rental, boolean ending) {
+    if (!byJob.containsKey(rental.jobId()) && refusal(rental).isEmpty()) {
+      add(rental);
+    }
+    Optional<Replica> replica = Optional.ofNullable(byJob.get(rental.jobId()));
+    replica.ifPresent(found -> found.billed(ending));
+    return replica.map(Replica::ticket);
+  }
+
+  private void add(ServiceRental rental) {
+    String host = hostOf(rental);
+    HostedService service =
+        byHost.computeIfAbsent(
+            host,
+            _ ->
+                new HostedService(
+                    rental.wallet(),
+                    new ServiceNames(host, config, proofs),
+                    new ServiceLimits(host, config, connections)));
+    AgentLink link = new AgentLink(relay);
+    try {
+      // No name is used twice, because Caddy keeps its idle connections by that name.
+      ReplicaSocket socket = new ReplicaSocket(files.socket(++sockets), link, service.limits());
+      Replica replica = new Replica(rental, service.names(), link, socket);
+      service.replicas().add(replica);
+      byJob.put(rental.jobId(), replica);
+      replica.start();
+      LOG.info(
+          "Serving {} from rental {} of the wallet {}.",
+          host,
+          JobIds.text(rental.jobId()),
+          rental.wallet());
+    } catch (IOException e) {
+      link.close();
+      LOG.warn("Cannot open a socket for {}: {}", host, e.getMessage());
+    }
+  }
+
+  /** Sends no new request to a rental that ends. */
+  public void retire(long jobId) {
+    Optional.ofNullable(byJob.get(jobId)).ifPresent(Replica::retire);
+  }
+
+  /** The service with this host name, or with this proven domain. */
+  Optional<HostedService> find(String hostName) {
+    return Optional.ofNullable(byHost.getOrDefault(hostName, byDomain.get(hostName)));
+  }
+
+  /** Applies the block list, and closes what has ended. Call it every second. */
+  public synchronized void sweep() {
+    blockFile.refresh();
+    long nowNs = System.nanoTime();
+    Map<String, HostedService> domains = new HashMap<>();
+    for (HostedService service : byHost.values()) {
+      service.sweep(nowNs);
+      for (Replica replica : service.replicas()) {
+        replica.closeIdleConnections(nowNs);
+        if (replica.isOver(nowNs) || isBlocked(replica.rental())) {
+          remove(service, replica);
+        } else if (!replica.isRetired()) {
+          replica.provenDomains().forEach(domain -> domains.put(domain, service));
+        }
+      }
+    }
+    byHost
+        .values()
+        .removeIf(service ->
+            service.replicas().isEmpty() && (service.isAbandoned(nowNs) || isBlocked(service)));
+    byDomain = domains;
+  }
+
+  private void remove(HostedService service, Replica replica) {
+    service.replicas().remove(replica);
+    byJob.remove(replica.rental().jobId());
+    replica.close();
+  }
+
+  public HealthReading blockListHealth() {
+    return blockFile.health();
+  }
+
+  @Override
+  public synchronized void close() {
+    byJob.values().forEach(Replica::close);
+  }
+}

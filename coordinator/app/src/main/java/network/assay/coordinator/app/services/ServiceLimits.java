@@ -1,0 +1,43 @@
+package network.assay.coordinator.app.services;
+
+import java.util.Optional;
+import network.assay.contracts.protocol.internal.RateBudget;
+
+/** The limits of one service, which its replicas share. */
+final class ServiceLimits {
+  private final String host;
+  private final ConnectionPool connections;
+  private final RateBudget traffic;
+  private final RateBudget requests;
+  private final int requestsPerS;
+
+  ServiceLimits(String host, ServicesConfig config, ConnectionPool connections) {
+    this.host = host;
+    this.connections = connections;
+    this.requestsPerS = config.requestsPerS();
+    this.traffic = new RateBudget(config.bytesPerS(), System.nanoTime());
+    this.requests = new RateBudget(requestsPerS, System.nanoTime());
+  }
+
+  /** Counts a request, or returns the limit that refuses it. */
+  Optional<String> admitRequest() {
+    return connections
+        .reachedLimit(host)
+        .or(() ->
+            requests.tryTake(System.nanoTime())
+                ? Optional.empty()
+                : Optional.of("A service takes at most " + requestsPerS + " requests a second."));
+  }
+
+  RateBudget traffic() {
+    return traffic;
+  }
+
+  boolean takeConnection() {
+    return connections.take(host);
+  }
+
+  void releaseConnection() {
+    connections.release(host);
+  }
+}
