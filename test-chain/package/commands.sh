@@ -19,6 +19,7 @@ Buy:
   $1 programs      list, add and run other verified programs, such as rendering
   $1 ask           ask a model a question on chain, as a contract would
   $1 rent          rent a machine with a shell
+  $1 serve         run a container at an HTTPS address
   $1 run           order a job, wait for it and fetch the result
   $1 job           order, follow, stop or dispute a job step by step
   $1 mcp           give an AI agent tools to buy jobs, within a budget
@@ -83,7 +84,7 @@ select_command() {
     agent) module=node-agent/app main=network.assay.agent.app.AgentCommand archive=agent heap=$server ;;
     proxy) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     # Only the optimising compiler uses the CPU's instructions to hash and encrypt large files.
-    job | run | ask | rent | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
+    job | run | ask | rent | serve | mcp | usage | models | finetune | programs) module=coordinator/client main=network.assay.coordinator.client.cli.ConsumerCommand archive=consumer heap="$short -XX:TieredStopAtLevel=4" ;;
     verify | attest | rewards) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap=$short ;;
     # Recomputing checks millions of signatures, and measured devices hash and encrypt at the speed of their link.
     stats | device | storage) module=oracle/tools main=network.assay.oracle.tools.OracleToolsCommand archive=verify heap="$short -XX:TieredStopAtLevel=4" ;;

@@ -24,6 +24,7 @@ import network.assay.coordinator.client.cli.programs.ProgramCommands;
 import network.assay.coordinator.client.cli.proxy.ProxyCommand;
 import network.assay.coordinator.client.cli.rent.RentCommand;
 import network.assay.coordinator.client.cli.run.RunCommand;
+import network.assay.coordinator.client.cli.serve.ServeCommand;
 import network.assay.coordinator.client.cli.usage.UsageCommand;
 import network.assay.oracle.inference.manifest.ModelException;
 import picocli.CommandLine;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Spec;
       JobCommands.class,
       RunCommand.class,
       RentCommand.class,
+      ServeCommand.class,
       ModelCommands.class,
       ProxyCommand.class,
       McpCommand.class,

@@ -53,7 +53,7 @@ final class AkashSdl {
               .formatted(number, port.path("as").asString("")));
     }
     if (port.has("accept")) {
-      job.refuse("expose.accept (a job has no host name)");
+      job.note("expose.accept gives no host name. Only assay serve --domain does.");
     }
   }
 
@@ -93,7 +93,8 @@ final class AkashSdl {
     long disk = 0;
     for (JsonNode volume : storage.isArray() ? storage : List.of(storage)) {
       if (volume.at("/attributes/persistent").asBoolean(false)) {
-        job.note("Persistent storage outlives a machine only with assay rent --volume NAME.");
+        job.note(
+            "Persistent storage outlives a machine only with assay rent --volume NAME, or the same option of assay serve.");
       }
       if (!volume.at("/attributes/class").asString("").equals("ram")) {
         disk = Math.min(Quantities.BYTES_MAX, disk + bytes(volume.path("size")));

@@ -36,10 +36,10 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The subcommands of {@code assay rent}. */
-final class RentalCommands {
+public final class RentalCommands {
   private RentalCommands() {}
 
-  static RentalClient open(ClientOptions options) throws IOException {
+  public static RentalClient open(ClientOptions options) throws IOException {
     return new RentalClient(
         options.coordinator(), options.addressBook(), options.signer(), options.orders());
   }
@@ -56,7 +56,7 @@ final class RentalCommands {
   }
 
   /** Says each note in plain words, and none twice. */
-  static Consumer<String> progress(Consumer<String> say) {
+  public static Consumer<String> progress(Consumer<String> say) {
     Set<String> said = new HashSet<>(Set.of(""));
     return note -> Optional.of(JobProgress.rentalNote(note)).filter(said::add).ifPresent(say);
   }

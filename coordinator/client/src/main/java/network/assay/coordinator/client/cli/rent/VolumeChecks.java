@@ -3,6 +3,7 @@ package network.assay.coordinator.client.cli.rent;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import network.assay.contracts.protocol.admission.Resource;
@@ -10,10 +11,25 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.coordinator.client.rental.internal.RentalState;
+import network.assay.coordinator.client.service.internal.ServiceFolder;
 
 /** Checks a volume before its next rental is paid for. */
-record VolumeChecks(RentalClient client, URI coordinator, String volume, Consumer<String> say) {
-  void before(long diskBytes) throws IOException {
+public record VolumeChecks(
+    RentalClient client, URI coordinator, String volume, Consumer<String> say) {
+  /** Two users of a volume would take it from each other for ever. */
+  public static void requireNoService(Path orders, String volume, String exceptService)
+      throws IOException {
+    for (ServiceFolder service : ServiceFolder.all(orders)) {
+      if (!service.name().equals(exceptService) && service.usesVolume(volume)) {
+        throw new ConsumerException(
+            "VOLUME_IN_USE",
+            "The service %1$s has the volume %2$s. Stop it first: assay serve stop %1$s"
+                .formatted(service.name(), volume));
+      }
+    }
+  }
+
+  public void before(long diskBytes) throws IOException {
     for (RentalFile other : client.store().all()) {
       if (other.volume().equals(volume)
           && !Files.exists(client.store().receiptFile(other))

@@ -8,7 +8,7 @@ import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 
 /** Restates a coordinator's refusal, which counts base units a second, in a renter's terms. */
-final class PriceRefusal {
+public final class PriceRefusal {
   private static final Pattern PRICES =
       Pattern.compile("the cheapest charges (\\d{1,78}), you allow \\d+");
   private static final BigInteger HOUR_S = BigInteger.valueOf(3_600);
@@ -16,7 +16,7 @@ final class PriceRefusal {
   private PriceRefusal() {}
 
   /** Returns any other refusal unchanged. */
-  static ConsumerException perHour(ConsumerException refusal, boolean interruptible) {
+  public static ConsumerException perHour(ConsumerException refusal, boolean interruptible) {
     Matcher prices = PRICES.matcher(String.valueOf(refusal.getMessage()));
     if (!prices.find()) {
       return refusal;

@@ -47,7 +47,13 @@ public final class RentalClient implements AutoCloseable {
 
   public RentalClient(URI coordinator, Deployment deployment, EcdsaSigner signer, Path orders)
       throws IOException {
-    this.store = new RentalStore(orders);
+    this(coordinator, deployment, signer, orders, new RentalStore(orders));
+  }
+
+  /** Keeps its rentals in another store than that of the orders' folder. */
+  public RentalClient(
+      URI coordinator, Deployment deployment, EcdsaSigner signer, Path orders, RentalStore store) {
+    this.store = store;
     this.coordinator = coordinator;
     this.api = new CoordinatorApi(coordinator);
     this.deployment = deployment;
@@ -113,7 +119,20 @@ public final class RentalClient implements AutoCloseable {
   }
 
   Address provider(RentalFile rental) {
-    return Address.fromHex(api.get(rental.route()).path("provider").asString(""));
+    return Address.fromHex(view(rental).path("provider").asString(""));
+  }
+
+  /** The coordinator's record of a rental that is open on chain. */
+  public JsonNode view(RentalFile rental) {
+    return api.get(rental.route());
+  }
+
+  public CoordinatorApi api() {
+    return api;
+  }
+
+  public ConsumerClient orders() {
+    return client;
   }
 
   public RentalStore store() {
@@ -128,8 +147,15 @@ public final class RentalClient implements AutoCloseable {
    */
   public RentalFile order(List<JobRequest> forms, String token, String volume, Consumer<String> say)
       throws IOException {
+    return order(forms, token, volume, RentalTerms.TRANCHE_S, say);
+  }
+
+  /** The same with at most this much time in its first escrow. */
+  public RentalFile order(
+      List<JobRequest> forms, String token, String volume, long escrowS, Consumer<String> say)
+      throws IOException {
     client.sendFiles(forms.getFirst());
-    ConsumerClient.Quote quote = quote(forms);
+    ConsumerClient.Quote quote = quote(forms, Math.min(escrowS, RentalTerms.TRANCHE_S));
     ContainerJob job = quote.request().container().orElseThrow();
     if (job.gpus() > 0 && !quote.request().hardware().confirmed()) {
       say.accept(
@@ -173,7 +199,7 @@ public final class RentalClient implements AutoCloseable {
   }
 
   /** The order names the offer's own price, so that vouchers and escrow are whole seconds of it. */
-  private ConsumerClient.Quote quote(List<JobRequest> forms) {
+  private ConsumerClient.Quote quote(List<JobRequest> forms, long escrowS) {
     for (int i = 0; ; i++) {
       try {
         JobRequest form = forms.get(i);
@@ -183,8 +209,7 @@ public final class RentalClient implements AutoCloseable {
           throw new ConsumerException(
               "QUOTE_DIFFERS", "The coordinator's price is above your limit.");
         }
-        BigInteger escrow =
-            price.multiply(BigInteger.valueOf(Math.min(seconds, RentalTerms.TRANCHE_S)));
+        BigInteger escrow = price.multiply(BigInteger.valueOf(Math.min(seconds, escrowS)));
         ConsumerClient.Quote quote =
             client.quote(
                 new JobRequest(

@@ -61,7 +61,7 @@ public record RentalFile(
   }
 
   /** What its vouchers pay for a second. */
-  BigInteger paidPerSecond() {
+  public BigInteger paidPerSecond() {
     return RentalTerms.paidPerSecond(pricePerSecond, yields());
   }
 

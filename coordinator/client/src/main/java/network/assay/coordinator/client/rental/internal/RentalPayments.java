@@ -48,11 +48,20 @@ record RentalPayments(CoordinatorApi api, Deployment deployment, EcdsaSigner sig
     ObjectNode body = body(rental);
     long startedAtS = view.path("startedAtS").asLong();
     // The order itself has paid in the first tranche.
-    long fundedS = paidS > 0 ? paidS : RentalTerms.TRANCHE_S;
+    long fundedS = paidS > 0 ? paidS : escrowS(rental, view);
     for (long fromS = fundedS; fromS < rental.seconds(); fromS += RentalTerms.TRANCHE_S) {
       tranche(rental, jobId, startedAtS, fromS, body.withArray("tranches").addObject());
     }
     JsonNode _ = api.post(rental.route() + "/payments", body);
+  }
+
+  /** The time that the escrow covers now, which is never less than a voucher's. */
+  private static long escrowS(RentalFile rental, JsonNode view) {
+    return new BigInteger(view.path("funded").asString("0"))
+        .divide(rental.pricePerSecond().max(BigInteger.ONE))
+        .max(BigInteger.valueOf(Math.min(rental.seconds(), RentalTerms.VOUCHER_S)))
+        .min(BigInteger.valueOf(rental.seconds()))
+        .longValue();
   }
 
   private void tranche(

@@ -16,11 +16,27 @@ public final class RentalStart {
 
   private long answeredNs = System.nanoTime();
   private final RentalClient client;
+  private final boolean needsLogin;
   private RentalFile rental;
   private boolean deposited;
   private int failedLogins;
 
   public RentalStart(RentalClient client, RentalFile rental) {
+    this(client, rental, true);
+  }
+
+  /** A service's image may have no shell. Its health check shows that its machine works. */
+  public static RentalStart ofService(RentalClient client, RentalFile rental) {
+    return new RentalStart(client, rental, false);
+  }
+
+  /** Whether the machine was accepted although no login has shown its size. */
+  public boolean isUnchecked() {
+    return failedLogins >= LOGINS_MAX;
+  }
+
+  private RentalStart(RentalClient client, RentalFile rental, boolean needsLogin) {
+    this.needsLogin = needsLogin;
     this.client = client;
     this.rental = rental;
   }
@@ -68,6 +84,10 @@ public final class RentalStart {
       throw rejected(
           "Its machine (%s) is smaller than ordered (%s).".formatted(login.size().get(), ordered));
     }
+    return accept();
+  }
+
+  private RentalClient.Status accept() throws IOException {
     client.payments().deposit(rental, 0);
     rental = rental.seen();
     client.store().save(rental);
@@ -79,6 +99,9 @@ public final class RentalStart {
     LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(4L * failedLogins));
     RentalClient.Status status = client.status(rental);
     if (++failedLogins >= LOGINS_MAX && status.state() == RentalState.RUNNING) {
+      if (!needsLogin) {
+        return accept();
+      }
       throw rejected("No login worked (%s). The image needs /bin/sh.".formatted(login.output()));
     }
     return status;

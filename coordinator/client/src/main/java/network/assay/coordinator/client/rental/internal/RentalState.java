@@ -16,7 +16,7 @@ public enum RentalState {
   ENDED;
 
   /** Whether the machine is gone, or about to go. */
-  boolean isStopped() {
+  public boolean isStopped() {
     return this == STOPPING || this == CLOSING || this == ENDED;
   }
 }

@@ -1,5 +1,7 @@
 package network.assay.coordinator.client.rental.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
@@ -173,8 +176,15 @@ public final class RentalStore {
     return "'" + word.replace("'", "'\\''").replace("%", "%%") + "'";
   }
 
-  static void write(Path file, String text) throws IOException {
-    Path part = file.resolveSibling(file.getFileName() + ".part");
+  /**
+   * Replaces a file at once. Several commands may follow one rental, so equal text is not written.
+   */
+  public static synchronized void write(Path file, String text) throws IOException {
+    if (Files.exists(file) && Arrays.equals(Files.readAllBytes(file), text.getBytes(UTF_8))) {
+      return;
+    }
+    Path part =
+        file.resolveSibling(file.getFileName() + "." + ProcessHandle.current().pid() + ".part");
     Files.writeString(
         part,
         text,

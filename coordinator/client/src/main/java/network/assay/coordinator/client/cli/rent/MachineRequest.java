@@ -1,0 +1,238 @@
+package network.assay.coordinator.client.cli.rent;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.HardwareWish;
+import network.assay.coordinator.client.JobRequest;
+import network.assay.coordinator.client.SealWish;
+import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.options.Traffic;
+import network.assay.coordinator.client.cli.request.ContainerOptions;
+import network.assay.coordinator.client.cli.request.ContainerRequest;
+import network.assay.coordinator.client.cli.request.HardwareOptions;
+import network.assay.coordinator.client.cli.request.ImageChoice;
+import network.assay.coordinator.client.cli.request.ServiceFiles;
+import network.assay.coordinator.client.rental.internal.RentalStore;
+import network.assay.coordinator.client.spec.JobFile;
+import network.assay.coordinator.client.spec.RunnableSpec;
+import network.assay.coordinator.client.spec.internal.ServiceGroup;
+import tools.jackson.databind.JsonNode;
+
+/** Turns a command's options, and its image or file, into the order of a rental. */
+public final class MachineRequest {
+  private static final long GIB = 1L << 30;
+
+  private static final Mount WORKSPACE =
+      new Mount(ContainerSetup.Source.VOLUME, "workspace", "/workspace", false);
+
+  /**
+   * What is rented, before the options are applied.
+   *
+   * @param ports those that its file publishes
+   */
+  private record Machine(
+      ContainerJob job,
+      ImageChoice image,
+      ServiceFiles services,
+      HardwareWish hardware,
+      List<Integer> ports) {}
+
+  private final MachineOptions given;
+  private final ContainerOptions container;
+  private final ClientOptions options;
+  private final Consumer<String> say;
+  private final BigInteger perSecond;
+  private final Machine machine;
+
+  MachineRequest(
+      MachineOptions given,
+      ClientOptions options,
+      MachineOptions.Target target,
+      Consumer<String> say) {
+    this.given = given;
+    this.container = given.container();
+    this.options = options;
+    this.say = say;
+    this.perSecond = given.offeredMax();
+    this.machine =
+        target.file().isPresent()
+            ? fromFile(Path.of(target.file().get()))
+            : fromImage(target.command());
+  }
+
+  /** The ports that its file publishes. */
+  public List<Integer> publishedPorts() {
+    return machine.ports();
+  }
+
+  /** A GPU that the oracles have confirmed goes before a cheaper one that is only claimed. */
+  private List<JobRequest> confirmedFirst(List<JobRequest> forms) {
+    Stream<JobRequest> confirmed =
+        forms.stream()
+            .filter(form ->
+                !given.takesAnyGpu() && form.hardware().cards() > 0 && !form.hardware().confirmed())
+            .map(form -> form.on(form.hardware().ofConfirmed()));
+    return Stream.concat(confirmed, forms.stream()).toList();
+  }
+
+  private Machine fromImage(List<String> command) {
+    given.compose().requireUnused();
+    String reference =
+        container
+            .image()
+            .or(() -> Optional.ofNullable(System.getenv("ASSAY_IMAGE")))
+            .orElseThrow(() ->
+                new ConsumerException(
+                    "NO_IMAGE", "Give --image IMAGE, or a Compose file or Akash SDL."));
+    ImageChoice image = ImageChoice.of(reference, say);
+    HardwareWish wish = given.hardware().toRentalWish();
+    ContainerJob job = ContainerOptions.defaultJob(image, command);
+    ContainerJob sized = withDefaultSize(job, wish.cards());
+    return new Machine(
+        sized, image, new ServiceFiles(ContainerSetup.NONE, Map.of()), wish, List.of());
+  }
+
+  private Machine fromFile(Path path) {
+    JobFile file = given.compose().read(path, System.getenv(), options::isPrivate, say);
+    if (!file.problems().isEmpty() || !file.translated()) {
+      throw new ConsumerException(
+          "BAD_SPECIFICATION",
+          file.problems().isEmpty()
+              ? "A rental takes a Compose file or an Akash SDL, not a job specification."
+              : file.problems().getFirst().text(path.toString()));
+    }
+    file.notes().forEach(say);
+    ServiceGroup group = ServiceGroup.of(file.services());
+    if (!group.online()) {
+      throw new ConsumerException(
+          "INVALID_SPEC",
+          "A rental always has outgoing traffic. Remove network_mode: none and internal networks.");
+    }
+    container.defaultProcesses(group.processes());
+    Map<String, String> images = ServiceFiles.images(given.otherImages(), group);
+    ImageChoice image =
+        ImageChoice.of(
+            images.getOrDefault(group.setup().name(), file.spec().path("image").asString()), say);
+    RunnableSpec runnable =
+        RunnableSpec.of(file.spec().deepCopy().put("image", image.reference()), Path::of);
+    // A rental's ports are reached through the coordinator, so they need no public port and no
+    // password.
+    ContainerJob job = runnable.container().orElseThrow().withServe(List.of());
+    ContainerJob.Limits limits = job.limits();
+    HardwareWish wish = HardwareOptions.over(runnable.hardware(), given.hardware().toRentalWish());
+    ContainerJob.Limits usual = withDefaultSize(job, wish.cards()).limits();
+    JsonNode resources = file.spec().path("resources");
+    return new Machine(
+        sized(
+            job,
+            group.cpuLimited() && resources.has("cpu")
+                ? limits.cpuMillis()
+                : Math.max(limits.cpuMillis(), usual.cpuMillis()),
+            group.memoryLimited()
+                ? limits.memoryBytes()
+                : Math.max(limits.memoryBytes(), usual.memoryBytes()),
+            resources.path("disk").asLong(usual.diskBytes())),
+        image,
+        ServiceFiles.of(group, path, images, say),
+        wish,
+        runnable.container().orElseThrow().serve());
+  }
+
+  private static ContainerJob withDefaultSize(ContainerJob job, int gpus) {
+    return gpus == 0
+        ? sized(job, 1_000, GIB, 2 * GIB)
+        : sized(job, 4_000 * gpus, 16 * GIB * gpus, 40 * GIB * gpus);
+  }
+
+  private static ContainerJob sized(ContainerJob job, int cpuMillis, long memory, long disk) {
+    ContainerJob.Limits limits = job.limits();
+    return ContainerOptions.withLimits(
+        job,
+        new ContainerJob.Limits(
+            cpuMillis,
+            memory,
+            limits.pidsMax(),
+            disk,
+            limits.filesMax(),
+            MachineOptions.HOUR_S * 1_000,
+            limits.logBytesMax()));
+  }
+
+  /**
+   * The forms in which it can be ordered, the preferred one first.
+   *
+   * @param store has the keys of volumes
+   * @param variables are added to the container's
+   */
+  public List<JobRequest> forms(RentalStore store, String sshKey, Map<String, String> variables)
+      throws IOException {
+    if (options.traffic() == Traffic.NONE) {
+      throw new ConsumerException("INVALID_SPEC", "A rental always has outgoing traffic.");
+    }
+    Map<String, String> hashes = new HashMap<>(variables);
+    String volumeKey = "";
+    if (!given.volume().isEmpty()) {
+      RentalStore.VolumeKeys keys = store.volume(given.volume());
+      hashes.put(RentalTerms.VOLUME, RentalTerms.hash(keys.token()));
+      volumeKey = keys.password();
+    }
+    ContainerJob job =
+        ContainerOptions.withVariables(container.applyTo(machine.job(), false), hashes);
+    for (ContainerFeature feature :
+        List.of(
+            ContainerFeature.VOUCHERS,
+            ContainerFeature.WRITABLE_ROOT,
+            ContainerFeature.OPEN_NETWORK,
+            ContainerFeature.RENTAL)) {
+      job = job.with(feature);
+    }
+    if (given.isInterruptible()) {
+      job = job.with(ContainerFeature.INTERRUPTIBLE);
+      say.accept("An interruptible rental pays half, so offers up to twice your --max-price fit.");
+    }
+    say.accept(ContainerOptions.describeLimits(job));
+    Map<String, Path> files = new LinkedHashMap<>(machine.services().inputs());
+    files.putAll(container.inputs());
+    ContainerSetup setup = setup(machine.services().setup(), sshKey, volumeKey);
+    JobRequest request =
+        new ContainerRequest(container, options::isPrivate, say)
+            .pack(job, machine.image(), files, Optional.of(SealWish.TO_DEVICE), setup, perSecond)
+            .on(machine.hardware())
+            .ownedBy(given.hardware().toOwners())
+            .bySecond(perSecond.multiply(BigInteger.valueOf(job.limits().timeS())));
+    return confirmedFirst(
+        container.wish(false).forms(request.container().orElseThrow()).stream()
+            .map(request::running)
+            .toList());
+  }
+
+  private ContainerSetup setup(ContainerSetup services, String sshKey, String volumeKey) {
+    List<Mount> mounts = new ArrayList<>(services.mounts());
+    if (mounts.stream().noneMatch(mount -> mount.target().equals(WORKSPACE.target()))) {
+      mounts.add(WORKSPACE);
+    }
+    return new ContainerSetup(
+        services.name(),
+        mounts,
+        services.services(),
+        List.of(sshKey),
+        volumeKey,
+        (int) given.snapshotIntervalS(),
+        services.options());
+  }
+}

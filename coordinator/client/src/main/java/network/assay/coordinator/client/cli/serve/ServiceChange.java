@@ -1,0 +1,150 @@
+package network.assay.coordinator.client.cli.serve;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.JobRequest;
+import network.assay.coordinator.client.cli.rent.MachineRequest;
+import network.assay.coordinator.client.cli.rent.RentalCommands;
+import network.assay.coordinator.client.cli.rent.VolumeChecks;
+import network.assay.coordinator.client.rental.internal.RentalClient;
+import network.assay.coordinator.client.rental.internal.RentalStore;
+import network.assay.coordinator.client.service.internal.Definition;
+import network.assay.coordinator.client.service.internal.Revision;
+import network.assay.coordinator.client.service.internal.ServiceApi;
+import network.assay.coordinator.client.service.internal.ServiceFolder;
+import network.assay.coordinator.client.service.internal.ServiceKeeper;
+
+/** Checks a command line before anything is paid, and stores it as what the service should be. */
+final class ServiceChange {
+  private static final long AHEAD_MIN_S = 120;
+
+  private final ServiceSession session;
+  private final ServiceFolder folder;
+  private final boolean runs;
+
+  ServiceChange(ServiceSession session) throws IOException {
+    this.session = session;
+    this.folder = session.folder;
+    this.runs = folder.exists() && !folder.ledger().hasEnded(folder.definition());
+  }
+
+  /**
+   * Stores the change.
+   *
+   * @param replaces whether the earlier options are forgotten
+   */
+  void apply(ServiceCommandLine given, boolean replaces, boolean newToken)
+      throws IOException, InterruptedException {
+    boolean isNew = replaces || !folder.exists();
+    ServiceCommandLine line =
+        isNew ? given : given.over(folder.definition(), folder.target().arguments(), newToken);
+    ServeOptions options = ServeOptions.parse(line.options());
+    Definition settings = settings(line, options);
+    ServiceApi.View view = session.api.view();
+    view.requireNotBlocked();
+    Revision revision =
+        isNew || newToken || given.changesMachines()
+            ? build(line, options, newToken)
+            : folder.target();
+    if (runs && revision.runsSameAs(folder.target())) {
+      revision = folder.target();
+    } else {
+      view.requireRoom();
+      check(revision, settings);
+      revision = revision.renewed();
+      folder.save(revision);
+      session.say(view.limits());
+    }
+    warnOfLowBudget(settings);
+    folder.save(settings.running(revision.id()));
+  }
+
+  private Definition settings(ServiceCommandLine line, ServeOptions options) throws IOException {
+    return new Definition(
+        folder.exists() ? folder.definition().change() + 1 : 1,
+        session.options.coordinator(),
+        session.api.wallet(),
+        "",
+        options.replicas(),
+        options.budget(),
+        options.machine().paidMax(),
+        options.startTimeoutS(),
+        false,
+        line.settings());
+  }
+
+  private Revision build(ServiceCommandLine line, ServeOptions options, boolean newToken)
+      throws IOException, InterruptedException {
+    String token = token(options, newToken);
+    MachineRequest machine =
+        options.machine().request(session.options, line.target(), session::say);
+    ServiceTerms terms = options.terms(folder.name(), token, machine.publishedPorts());
+    // Volumes are those of assay rent, so that a rental can prepare one.
+    RentalStore volumes = new RentalStore(session.options.orders());
+    List<JobRequest> forms = machine.forms(volumes, session.client.store().publicKey(), Map.of());
+    Revision revision =
+        Revision.of(token, options.machine().volume(), terms, forms, line.toArguments());
+    if (revision.aheadS() < AHEAD_MIN_S) {
+      throw new ConsumerException(
+          "INVALID_SERVICE", "--time must be at least " + AHEAD_MIN_S + "s.");
+    }
+    return revision;
+  }
+
+  private String token(ServeOptions options, boolean newToken) throws IOException {
+    if (options.isPublic() && newToken) {
+      throw new ConsumerException(
+          "INVALID_SERVICE", "A public service has no token. Add --public=false.");
+    }
+    if (options.isPublic()) {
+      return "";
+    }
+    String earlier = folder.exists() && !newToken ? folder.target().token() : "";
+    return earlier.isEmpty() ? RentalStore.newToken() : earlier;
+  }
+
+  private void check(Revision revision, Definition settings) throws IOException {
+    revision.terms().domains().forEach(session.api::requireProof);
+    if (!revision.volume().isEmpty()) {
+      VolumeChecks.requireNoService(session.options.orders(), revision.volume(), folder.name());
+      try (RentalClient rentals = RentalCommands.open(session.options)) {
+        new VolumeChecks(rentals, settings.coordinator(), revision.volume(), session::say)
+            .before(revision.diskBytes());
+      }
+    }
+    BigInteger perSecond = price(revision, settings);
+    BigInteger perHour = perSecond.multiply(BigInteger.valueOf(3_600L * settings.replicas()));
+    session.say(
+        "It costs about %s/h. Nothing that it computes is verified. Its providers and the coordinator's operator can read its traffic."
+            .formatted(Units.dollars(perHour)));
+  }
+
+  private BigInteger price(Revision revision, Definition settings) {
+    try {
+      return ServiceKeeper.price(session.client, session.api, revision, settings.priceMax());
+    } catch (ConsumerException e) {
+      if (!runs || !e.reason().equals("NO_OFFER")) {
+        throw e;
+      }
+      throw new ConsumerException(
+          e.reason(),
+          e.getMessage()
+              + " An update needs a free machine. To use the service's own, run assay serve stop first.",
+          e);
+    }
+  }
+
+  private void warnOfLowBudget(Definition settings) throws IOException {
+    BigInteger signed = folder.ledger().committed();
+    if (runs && signed.compareTo(settings.budget()) > 0) {
+      session.say(
+          "Warning: %s is already spent or signed for, so this budget holds only while assay serve runs."
+              .formatted(Units.dollars(signed)));
+    }
+  }
+}

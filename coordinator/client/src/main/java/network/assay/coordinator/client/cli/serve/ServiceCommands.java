@@ -1,0 +1,166 @@
+package network.assay.coordinator.client.cli.serve;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.rent.RentalCommands;
+import network.assay.coordinator.client.rental.internal.RentalClient;
+import network.assay.coordinator.client.rental.internal.RentalFile;
+import network.assay.coordinator.client.rental.internal.RentalState;
+import network.assay.coordinator.client.service.internal.Ledger;
+import network.assay.coordinator.client.service.internal.ServiceFolder;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The subcommands of {@code assay serve}. */
+final class ServiceCommands {
+  private ServiceCommands() {}
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "List your services, with their machines and costs.")
+  static final class ListServices implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ClientOptions options = new ClientOptions();
+
+    @Option(names = "--tokens", description = "Also print the token of each private service.")
+    private boolean tokens;
+
+    @Override
+    public Integer call() throws IOException {
+      int exitCode = 0;
+      List<ServiceReport> reports = new ArrayList<>();
+      for (ServiceFolder folder : ServiceFolder.all(options.orders())) {
+        try (ServiceSession session = ServiceSession.open(spec, options, folder.name())) {
+          reports.add(session.report(folder.isWatched(), tokens));
+        } catch (ConsumerException e) {
+          // The others may still cost money, so they are listed all the same.
+          spec.commandLine().getErr().println(folder.name() + ": " + e.getMessage());
+          exitCode = 1;
+        }
+      }
+      String text = reports.stream().map(ServiceReport::toText).collect(Collectors.joining("\n"));
+      Output.print(
+          spec,
+          options.json(),
+          Map.of("services", reports.stream().map(ServiceReport::toJson).toList()),
+          text.isEmpty() && exitCode == 0 ? "No services." : text);
+      return exitCode;
+    }
+  }
+
+  @Command(
+      name = "update",
+      mixinStandardHelpOptions = true,
+      modelTransformer = ServeOptions.Help.class,
+      description = {
+        "Change a service, and wait for the result. An option that you give replaces all its earlier values.",
+        "--budget, --replicas, --max-price and --start-timeout keep the machines. Any other change starts new ones."
+      })
+  static final class Update implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ClientOptions options = new ClientOptions();
+    @Mixin private ServeOptions service = new ServeOptions();
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The service.")
+    private String name = "";
+
+    @Parameters(
+        index = "1..*",
+        paramLabel = "FILE or -- COMMAND",
+        description = "Another file, or another command.")
+    private List<String> words = new ArrayList<>();
+
+    @Option(
+        names = "--new-token",
+        description = "Replace the token. The old one works until the old machines stop.")
+    private boolean newToken;
+
+    @Option(names = "--replace", description = "Forget all earlier options.")
+    private boolean replaces;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      ServiceCommandLine line = ServiceCommandLine.of(spec, service, words);
+      if (line.isEmpty() && !newToken) {
+        throw new ConsumerException(
+            "MISSING_OPTION", "Give what should change, such as --image or --budget.");
+      }
+      try (ServiceSession session = ServiceSession.open(spec, options, name)) {
+        new ServiceChange(session).apply(line, replaces, newToken);
+        new ServiceWatch(session).awaitAndPrint();
+        return 0;
+      }
+    }
+  }
+
+  @Command(
+      name = "stop",
+      mixinStandardHelpOptions = true,
+      description =
+          "Stop a service's billing, and wait until its volume is saved. It keeps its address and token.")
+  static final class Stop implements Callable<Integer> {
+    @Spec private CommandSpec spec = CommandSpec.create();
+    @Mixin private ClientOptions options = new ClientOptions();
+
+    @Parameters(paramLabel = "NAME", description = "The service.")
+    private String name = "";
+
+    @Option(
+        names = "--wait-refund",
+        description = "Also wait for the refunds, and write the receipts.")
+    private boolean waitsRefund;
+
+    @Option(
+        names = "--discard",
+        description = "Give up the changes since the volume's last snapshot.")
+    private boolean discards;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+      try (ServiceSession session = ServiceSession.open(spec, options, name)) {
+        session.folder.markStopped();
+        // The running command may be suspended, and billing must not wait for it.
+        for (RentalFile rental : openRentals(session)) {
+          session.client.stop(rental, discards);
+        }
+        Ledger.Outcome _ = new ServiceWatch(session).await();
+        session.say(
+            "Billing has stopped. The rest of each escrow returns when its job closes on chain.");
+        for (RentalFile rental : openRentals(session)) {
+          RentalClient.Status _ =
+              session.client.awaitWhile(
+                  rental,
+                  now ->
+                      waitsRefund
+                          ? !now.isOver()
+                          : now.state() == RentalState.STOPPING && !discards,
+                  RentalCommands.progress(note -> session.say(rental.name() + ": " + note)));
+        }
+        session.print(session.report(false, false));
+        return 0;
+      }
+    }
+
+    private static List<RentalFile> openRentals(ServiceSession session) throws IOException {
+      List<RentalFile> open = new ArrayList<>();
+      for (Ledger.Entry entry : session.folder.ledger().rentals()) {
+        if (!entry.closed()) {
+          open.add(session.client.store().find(entry.name()));
+        }
+      }
+      return open;
+    }
+  }
+}

@@ -1,0 +1,80 @@
+package network.assay.coordinator.client.cli.serve;
+
+import java.io.IOException;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.rental.internal.RentalClient;
+import network.assay.coordinator.client.service.internal.Definition;
+import network.assay.coordinator.client.service.internal.ServiceApi;
+import network.assay.coordinator.client.service.internal.ServiceFolder;
+import network.assay.coordinator.client.service.internal.ServiceStatus;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** One command's connection to one service. */
+final class ServiceSession implements AutoCloseable {
+  final ClientOptions options;
+  final ServiceFolder folder;
+  final RentalClient client;
+  final ServiceApi api;
+  private final CommandSpec spec;
+
+  private ServiceSession(CommandSpec spec, ClientOptions options, ServiceFolder folder)
+      throws IOException {
+    this.spec = spec;
+    this.options = options;
+    this.folder = folder;
+    this.client =
+        new RentalClient(
+            options.coordinator(),
+            options.addressBook(),
+            options.signer(),
+            options.orders(),
+            folder.rentals());
+    this.api = new ServiceApi(client.api(), options.signer().address(), folder.name());
+  }
+
+  /** Of a service that exists. */
+  static ServiceSession open(CommandSpec spec, ClientOptions options, String name)
+      throws IOException {
+    Definition _ = new ServiceFolder(options.orders(), name).definition();
+    return openOrCreate(spec, options, name);
+  }
+
+  static ServiceSession openOrCreate(CommandSpec spec, ClientOptions options, String name)
+      throws IOException {
+    ServiceFolder folder = new ServiceFolder(options.orders(), name);
+    if (folder.exists() && !belongsTo(folder, options)) {
+      Definition known = folder.definition();
+      throw new ConsumerException(
+          "WRONG_NETWORK",
+          "The service %s belongs to the wallet %s at %s. Use those, or another name or --orders folder."
+              .formatted(name, known.wallet(), known.coordinator()));
+    }
+    return new ServiceSession(spec, options, folder);
+  }
+
+  static boolean belongsTo(ServiceFolder folder, ClientOptions options) throws IOException {
+    Definition known = folder.definition();
+    return known.wallet().equals(options.signer().address())
+        && known.coordinator().resolve("/").equals(options.coordinator().resolve("/"));
+  }
+
+  void say(String sentence) {
+    spec.commandLine().getErr().println(sentence);
+  }
+
+  ServiceReport report(boolean watched, boolean withToken) throws IOException {
+    return new ServiceReport(
+        ServiceStatus.read(folder, client, api, watched), withToken ? folder.target().token() : "");
+  }
+
+  void print(ServiceReport report) {
+    Output.print(spec, options.json(), report.toJson(), report.toText());
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

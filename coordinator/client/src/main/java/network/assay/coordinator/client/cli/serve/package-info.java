@@ -1,0 +1,5 @@
+/** {@code assay serve}: services at HTTPS addresses. */
+@NullMarked
+package network.assay.coordinator.client.cli.serve;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,140 @@
+package network.assay.coordinator.client.service.internal;
+
+import java.math.BigInteger;
+import java.util.Optional;
+
+/** Follows one rental over time, and judges it. No I/O and no clock. */
+final class Replica {
+  /** Long enough for an agent or a coordinator to restart. */
+  static final long GRACE_MS = 60_000;
+
+  /** By then it is stopped even without a successor, which may need its place. */
+  private static final long GIVE_UP_MS = 300_000;
+
+  /** Time in which this command slept, or could not ask, counts against no machine. */
+  private static final long STEP_MAX_MS = 10_000;
+
+  /** A machine that is unhealthy for more than a fifth of the time is replaced in the end. */
+  private static final int RECOVERY_DIVISOR = 4;
+
+  private static final long LEAD_MIN_S = 300;
+  private static final long SNAPSHOT_MIN_S = 600;
+
+  /** Why a machine needs a successor. */
+  enum Departure {
+    UNHEALTHY("has been unhealthy for a minute", true),
+    ANNOUNCED("is about to be ended by its provider", true),
+    OUTDATED("runs another revision", false),
+    TOO_DEAR("costs more than --max-price", false),
+    EXPIRING("is near the end of its time", false);
+
+    final String text;
+    final boolean isFault;
+
+    Departure(String text, boolean isFault) {
+      this.text = text;
+      this.isFault = isFault;
+    }
+  }
+
+  final String name;
+  private Machines.Observation seen;
+  private long seenAtMs;
+  private long startingMs;
+  private long silentMs;
+  private long unhealthyMs;
+  private long savingMs;
+  private Optional<Departure> departure = Optional.empty();
+
+  Replica(String name, Machines.Observation first, long nowMs) {
+    this.name = name;
+    this.seen = first;
+    this.seenAtMs = nowMs;
+  }
+
+  Machines.Observation seen() {
+    return seen;
+  }
+
+  void take(Machines.Observation next, boolean wasHealthy, long nowMs) {
+    long stepMs = Math.clamp(nowMs - seenAtMs, 0, STEP_MAX_MS);
+    seen = next;
+    seenAtMs = nowMs;
+    silentMs = next.answers() ? 0 : silentMs + stepMs;
+    if (next.state().isStopped()) {
+      savingMs += stepMs;
+    } else if (!wasHealthy) {
+      startingMs += stepMs;
+    } else if (next.healthy()) {
+      unhealthyMs = Math.max(0, unhealthyMs - stepMs / RECOVERY_DIVISOR);
+    } else {
+      unhealthyMs += stepMs;
+    }
+  }
+
+  /** Why it must be stopped now, without waiting for a successor. */
+  Optional<String> failure(boolean wasHealthy, long startTimeoutS) {
+    if (wasHealthy) {
+      return Optional.of("It has been unhealthy for five minutes. " + seen.note())
+          .filter(_ -> unhealthyMs > GIVE_UP_MS);
+    }
+    if (silentMs > GRACE_MS) {
+      return Optional.of("Its provider has not answered for a minute.");
+    }
+    // Loading the image is free, and has a timeout of its own.
+    if (startingMs / 1_000 - seen.billedS() > startTimeoutS) {
+      return Optional.of(
+          "Its image and volume did not load within %d s (--start-timeout)."
+              .formatted(startTimeoutS));
+    }
+    return Optional.of(
+            "It was not healthy within %d s (--start-timeout). %s"
+                .formatted(startTimeoutS, seen.note()))
+        .filter(_ -> seen.billedS() > startTimeoutS);
+  }
+
+  /**
+   * Whether its successor has waited long enough for its last snapshot. Its provider could delay it
+   * for hours.
+   */
+  boolean isSnapshotOverdue(long timeoutS) {
+    return silentMs > 2 * GRACE_MS || savingMs / 1_000 > Math.max(timeoutS, SNAPSHOT_MIN_S);
+  }
+
+  /** How long before its end a successor is ordered. */
+  long leadS(long aheadS) {
+    return Math.min(
+        Math.min(aheadS, seen.signedS()) / 3, Math.max(LEAD_MIN_S, 2 * startingMs / 1_000));
+  }
+
+  /** Decides anew whether it needs a successor. Returns the reason if that has changed. */
+  Optional<Departure> judge(boolean isOutdated, BigInteger priceMax, long aheadS) {
+    Optional<Departure> before = departure;
+    departure = departure(isOutdated, priceMax, aheadS);
+    return departure.filter(_ -> !departure.equals(before));
+  }
+
+  private Optional<Departure> departure(boolean isOutdated, BigInteger priceMax, long aheadS) {
+    if (unhealthyMs > GRACE_MS) {
+      return Optional.of(Departure.UNHEALTHY);
+    }
+    if (seen.ending()) {
+      return Optional.of(Departure.ANNOUNCED);
+    }
+    if (isOutdated) {
+      return Optional.of(Departure.OUTDATED);
+    }
+    if (seen.perSecond().compareTo(priceMax) > 0) {
+      return Optional.of(Departure.TOO_DEAR);
+    }
+    return Optional.of(Departure.EXPIRING).filter(_ -> seen.leftS() < leadS(aheadS));
+  }
+
+  boolean isLeaving() {
+    return departure.isPresent();
+  }
+
+  boolean isHealthy() {
+    return seen.healthy();
+  }
+}

@@ -1,0 +1,353 @@
+package network.assay.coordinator.client.service.internal;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.coordinator.client.ConsumerException;
+import network.assay.coordinator.client.OwnerWish;
+import network.assay.coordinator.client.rental.internal.RentalClient;
+
+/** Keeps a service's machines as its owner wants them. The caller holds the service's lock. */
+public final class ServiceKeeper {
+  private static final long RETRY_MS = 10_000;
+  private static final int WARNINGS_MAX = 100;
+  private static final String BUDGET = "BUDGET";
+
+  private final ServiceFolder folder;
+  private final Machines machines;
+  private final LongSupplier clockMs;
+  private final Consumer<String> say;
+  private final Fleet fleet;
+  private final Set<String> warnings = new HashSet<>();
+  private Optional<ConsumerException> refusal = Optional.empty();
+  private boolean settled;
+  private long refusedChange;
+  private long nextOrderAtMs;
+
+  ServiceKeeper(ServiceFolder folder, Machines machines, LongSupplier clockMs, Consumer<String> say)
+      throws IOException {
+    this.folder = folder;
+    this.machines = machines;
+    this.clockMs = clockMs;
+    this.say = say;
+    this.fleet = new Fleet(folder, machines, clockMs, say);
+  }
+
+  public static ServiceKeeper of(
+      ServiceFolder folder, RentalClient client, ServiceApi api, Consumer<String> say)
+      throws IOException {
+    return new ServiceKeeper(
+        folder, new RentedReplicas(client, api, say), System::currentTimeMillis, say);
+  }
+
+  /**
+   * Throws NO_OFFER unless a machine for this revision is on offer. Returns the price of its
+   * second.
+   */
+  public static BigInteger price(
+      RentalClient client, ServiceApi api, Revision revision, BigInteger priceMax) {
+    return new RentedReplicas(client, api, _ -> {}).price(revision, priceMax, OwnerWish.ANY);
+  }
+
+  /** Does what is due now. It outlasts every failure of the coordinator or the wallet. */
+  public Ledger.Outcome step() throws IOException {
+    Definition wanted = folder.definition();
+    Ledger.Outcome working =
+        new Ledger.Outcome(wanted.change(), wanted.revision(), Ledger.Stage.WORKING, "", "");
+    try {
+      if (wanted.stopped()) {
+        end(wanted, "", "");
+      } else if (!fleet.ledger().hasEnded(wanted)) {
+        keep(wanted);
+      }
+    } catch (ConsumerException e) {
+      if (e.reason().equals("INTERRUPTED")) {
+        throw e;
+      }
+      warn("%s Trying again.".formatted(e.getMessage()));
+      return working;
+    }
+    Ledger.Outcome outcome = fleet.ledger().outcome();
+    return outcome.change() == wanted.change() ? outcome : working;
+  }
+
+  /** Whether only healthy machines of the wanted revision ran at the last step. */
+  public boolean isSettled() {
+    return settled;
+  }
+
+  private void keep(Definition wanted) throws IOException {
+    try {
+      machines.refresh();
+      fleet.observe();
+      // Only a budget that was lowered can be below what is signed for.
+      if (fleet.spentSoon().compareTo(wanted.budget()) > 0) {
+        end(wanted, BUDGET, String.valueOf(usedUp(wanted).getMessage()));
+        return;
+      }
+      Revision target = folder.revision(fleet.ledger().target(wanted));
+      for (Replica replica : fleet.running()) {
+        tend(replica, wanted, target);
+      }
+      place(wanted, target);
+    } catch (ConsumerException e) {
+      if (!e.reason().equals(ServiceApi.BLOCKED)) {
+        throw e;
+      }
+      end(wanted, e.reason(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void tend(Replica replica, Definition wanted, Revision target) throws IOException {
+    Ledger.Entry entry = fleet.entry(replica);
+    Optional<String> failure = replica.failure(entry.wasHealthy(), wanted.startTimeoutS());
+    if (failure.isPresent()) {
+      say.accept("Stopping %s. %s".formatted(replica.name, failure.get()));
+      fleet.markFailed(replica, failure.get());
+      fleet.stop(replica.name);
+      return;
+    }
+    boolean isOutdated = !entry.revision().equals(target.id());
+    if (!isOutdated && replica.isHealthy()) {
+      fleet.save(fleet.ledger().withGood(target.id()));
+    }
+    extend(replica, wanted, target);
+    Optional<Replica.Departure> departure =
+        replica.judge(isOutdated, wanted.priceMax(), target.aheadS());
+    departure.ifPresent(
+        why -> say.accept("%s %s, and needs a successor.".formatted(replica.name, why.text)));
+    if (departure.filter(why -> why.isFault).isPresent()) {
+      fleet.markFailed(replica, "It " + departure.get().text + ".");
+    }
+  }
+
+  private void extend(Replica replica, Definition wanted, Revision target) throws IOException {
+    if (replica.seen().extendableS() == 0
+        || replica.seen().perSecond().compareTo(wanted.priceMax()) > 0) {
+      return;
+    }
+    long aheadS = target.aheadS();
+    Allowance allowance = Allowance.of(wanted, fleet.ledger());
+    try {
+      fleet.extend(
+          replica,
+          allowance.extensionS(replica.seen(), wanted.replicas(), aheadS, replica.leadS(aheadS)));
+    } catch (ConsumerException e) {
+      warn("%s cannot be extended: %s".formatted(replica.name, e.getMessage()));
+    }
+  }
+
+  private void place(Definition wanted, Revision target) throws IOException {
+    Placement placement = Placement.of(fleet.running(), wanted.replicas());
+    settled = placement.isSettled();
+    for (Replica replica : placement.surplus()) {
+      say.accept("Stopping " + replica.name + ", which is no longer needed.");
+      fleet.stop(replica.name);
+    }
+    if (placement.missing() == 0 || refusedChange != wanted.change()) {
+      refusal = Optional.empty();
+      nextOrderAtMs = 0;
+    }
+    Optional<ConsumerException> failure = failure(target, placement);
+    if (failure.isPresent()) {
+      giveUp(wanted, target, failure.get());
+      return;
+    }
+    conclude(wanted, placement);
+    if (placement.missing() > 0 && mayOrder(wanted, target)) {
+      order(wanted, target, placement);
+    }
+  }
+
+  /**
+   * Why this revision cannot run. One that has been healthy is tried as long as the budget lasts.
+   */
+  private Optional<ConsumerException> failure(Revision target, Placement placement) {
+    if (target.id().equals(fleet.ledger().goodRevision())) {
+      return refusal.filter(why -> why.reason().equals(BUDGET) && fleet.running().isEmpty());
+    }
+    if (!placement.staying().isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<ConsumerException> lasting = refusal.filter(why -> !isPassing(why));
+    List<Ledger.Entry> failed = failures().of(target);
+    if (failed.isEmpty() || (lasting.isEmpty() && !failures().rulesOut(target))) {
+      return lasting;
+    }
+    Ledger.Entry last = failed.getLast();
+    return Optional.of(
+        new ConsumerException(
+            "START_FAILED",
+            "No machine became healthy. The last one: %s See: assay serve logs %s --rental %s"
+                .formatted(last.failure().orElseThrow().reason(), folder.name(), last.name())));
+  }
+
+  private Failures failures() {
+    return new Failures(fleet.ledger(), clockMs.getAsLong());
+  }
+
+  private static boolean isPassing(ConsumerException why) {
+    return why.reason().matches("(COORDINATOR|CHAIN|HTTP)_.*|QUOTE_DIFFERS|TOO_BUSY");
+  }
+
+  private void giveUp(Definition wanted, Revision target, ConsumerException why)
+      throws IOException {
+    String good = fleet.ledger().goodRevision();
+    boolean canRollBack = !good.isEmpty() && !good.equals(target.id());
+    if (!canRollBack) {
+      end(wanted, why.reason(), String.valueOf(why.getMessage()));
+      return;
+    }
+    String problem = "The update failed, and the earlier revision goes on. " + why.getMessage();
+    say.accept(problem);
+    refusal = Optional.empty();
+    fleet.save(
+        fleet
+            .ledger()
+            .with(
+                new Ledger.Outcome(
+                    wanted.change(), good, Ledger.Stage.ROLLED_BACK, why.reason(), problem)));
+  }
+
+  private void end(Definition wanted, String reason, String problem) throws IOException {
+    fleet.stopAll();
+    // A later start that fails must not bring back what ran before this end.
+    fleet.save(
+        fleet
+            .ledger()
+            .withGood("")
+            .with(
+                new Ledger.Outcome(
+                    wanted.change(),
+                    fleet.ledger().target(wanted),
+                    Ledger.Stage.ENDED,
+                    reason,
+                    problem)));
+  }
+
+  private void conclude(Definition wanted, Placement placement) throws IOException {
+    if (fleet.ledger().stageOf(wanted) == Ledger.Stage.ROLLED_BACK) {
+      return;
+    }
+    boolean isReady = placement.isSettled() && (placement.missing() == 0 || refusal.isPresent());
+    if (isReady && placement.missing() == 0) {
+      warnings.clear();
+    }
+    Ledger.Stage stage = isReady ? Ledger.Stage.READY : Ledger.Stage.WORKING;
+    String reason = refusal.map(ConsumerException::reason).orElse("");
+    fleet.save(
+        fleet
+            .ledger()
+            .with(
+                new Ledger.Outcome(
+                    wanted.change(),
+                    wanted.revision(),
+                    stage,
+                    reason,
+                    refusal.map(ServiceKeeper::unfilled).orElse(""))));
+  }
+
+  private static String unfilled(ConsumerException why) {
+    return "A machine is missing. " + why.getMessage();
+  }
+
+  private boolean mayOrder(Definition wanted, Revision target) throws IOException {
+    List<Replica> saving = target.volume().isEmpty() ? List.of() : fleet.saving();
+    for (Replica replica : saving) {
+      warn("Waiting until %s has saved the volume.".formatted(replica.name));
+      if (replica.isSnapshotOverdue(wanted.startTimeoutS())) {
+        warn(
+            "Warning: the last snapshot of %s is overdue. Its changes since the one before are lost."
+                .formatted(replica.name));
+        machines.stop(replica.name, true);
+      }
+    }
+    long nowMs = clockMs.getAsLong();
+    // An update may be what repairs a crashing program.
+    boolean isUntried =
+        fleet.ledger().rentals().stream().noneMatch(entry -> entry.revision().equals(target.id()));
+    long pausedUntilMs = isUntried ? 0 : failures().nextOrderAtMs(wanted.replicas());
+    if (nowMs < pausedUntilMs) {
+      warn(
+          "Several machines have failed. The next is ordered at "
+              + Instant.ofEpochSecond(pausedUntilMs / 1_000)
+              + ".");
+    }
+    // The owner may have stopped the service during this step.
+    return saving.isEmpty()
+        && nowMs >= Math.max(nextOrderAtMs, pausedUntilMs)
+        && folder.definition().equals(wanted);
+  }
+
+  private void order(Definition wanted, Revision target, Placement placement) throws IOException {
+    try {
+      OwnerWish owners = owners(wanted, target, placement);
+      BigInteger perSecond = machines.price(target, wanted.priceMax(), owners);
+      long seconds =
+          Allowance.of(wanted, fleet.ledger())
+              .orderS(perSecond, placement.missing(), target.aheadS());
+      if (seconds == 0) {
+        throw usedUp(wanted);
+      }
+      // A machine that fails to start then ties up less of the wallet.
+      long escrowS = wanted.startTimeoutS() + RentalTerms.TRANCHE_LEAD_S;
+      fleet.order(new Machines.Order(target, perSecond, seconds, escrowS, owners));
+      refusal = Optional.empty();
+    } catch (ConsumerException e) {
+      if (Set.of(ServiceApi.BLOCKED, "INTERRUPTED").contains(e.reason())) {
+        throw e;
+      }
+      refusal = Optional.of(e);
+      refusedChange = wanted.change();
+      nextOrderAtMs = clockMs.getAsLong() + RETRY_MS;
+      warn(unfilled(e));
+    }
+  }
+
+  /** Replicas never share a provider. One that has failed is taken only if no other fits. */
+  private OwnerWish owners(Definition wanted, Revision target, Placement placement) {
+    Set<Address> hosts = new HashSet<>();
+    placement.staying().forEach(replica -> hosts.add(fleet.entry(replica).provider()));
+    hosts.remove(Address.ZERO);
+    List<OwnerWish> choices = failures().choices(hosts);
+    return choices.subList(0, choices.size() - 1).stream()
+        .filter(choice -> isOffered(target, wanted, choice))
+        .findFirst()
+        .orElse(choices.getLast());
+  }
+
+  private boolean isOffered(Revision target, Definition wanted, OwnerWish owners) {
+    try {
+      BigInteger _ = machines.price(target, wanted.priceMax(), owners);
+      return true;
+    } catch (ConsumerException _) {
+      return false;
+    }
+  }
+
+  private ConsumerException usedUp(Definition wanted) {
+    return new ConsumerException(
+        BUDGET,
+        "The budget of %s is spent or signed for. Raise it: assay serve update %s --budget AMOUNT"
+            .formatted(Units.dollars(wanted.budget()), folder.name()));
+  }
+
+  /** Says each problem once, until the service is well again. */
+  private void warn(String problem) {
+    if (warnings.size() >= WARNINGS_MAX) {
+      warnings.clear();
+    }
+    if (warnings.add(problem)) {
+      say.accept(problem);
+    }
+  }
+}
