@@ -5,7 +5,8 @@
 #   docs/examples/image.sh images/povray /usr/bin/povray /etc/povray
 #
 # With $IMAGE_ROOT, the image starts from that scratch folder, which is then deleted. With $IMAGE_COMPLETE too, that
-# folder is a whole system: it gets no busybox, and its files keep their owners.
+# folder is a whole system: it gets no busybox, and its files keep their owners. $IMAGE_CMD names the program
+# that the image runs, instead of /bin/sh.
 # A provider who names the folder "images" in agent.json runs it; a consumer orders it by the digest.
 set -eu
 [ $# -ge 1 ] || { echo "usage: $0 FOLDER [PROGRAM-OR-FOLDER...]" >&2; exit 2; }
@@ -61,8 +62,8 @@ oci=application/vnd.oci.image
 tar --sort=name --mtime=@0 $owners --numeric-owner -C "$root" -cf "$into/layer" .
 layer=$(keep "$into/layer")
 architecture=$(uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/')
-printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=%s"],"Cmd":["/bin/sh"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
-  "$architecture" "$search" "$layer" >"$into/config"
+printf '{"architecture":"%s","os":"linux","config":{"Env":["PATH=%s"],"Cmd":["%s"]},"rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \
+  "$architecture" "$search" "${IMAGE_CMD:-/bin/sh}" "$layer" >"$into/config"
 config=$(keep "$into/config")
 printf '{"schemaVersion":2,"mediaType":"%s.manifest.v1+json","config":{"mediaType":"%s.config.v1+json","digest":"sha256:%s","size":%s},"layers":[{"mediaType":"%s.layer.v1.tar","digest":"sha256:%s","size":%s}]}' \
   "$oci" "$oci" "$config" "$(size "$config")" "$oci" "$layer" "$(size "$layer")" >"$into/manifest"

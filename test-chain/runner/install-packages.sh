@@ -29,6 +29,8 @@ if [[ $1 != build ]]; then
   compgen -G '/usr/lib/*/libnss_wrapper.so' >/dev/null || packages+=(libnss-wrapper)
   has rsync || packages+=(rsync)
   has restic || packages+=(restic)
+  # Services get their HTTPS addresses from Caddy.
+  has caddy || packages+=(caddy)
   has docker-registry || packages+=(docker-registry)
   has softhsm2-util || packages+=(softhsm2)
   # Device readings travel through a real MQTT broker.
@@ -47,6 +49,9 @@ fi
 if [[ $1 == deep ]]; then
   # The testnet story has a network namespace for each role, and a TLS proxy.
   [[ -x /usr/sbin/nginx ]] || packages+=(nginx)
+  # Services get certificates from a test authority, and `bench jobs` loads them with h2load.
+  has pebble || packages+=(pebble)
+  has h2load || packages+=(nghttp2-client)
   # The peer of `bench telemetry`.
   has iperf3 || packages+=(iperf3)
   # Ordinary containers and rentals run on a Debian image.

@@ -37,6 +37,7 @@ export const SHARDS = {
     about: "a renter's mishaps, the testnet's windows, and a GPU that models share",
     classes: /\.(RentalCases|SharedCard|TestnetRentals|ComposeFiles)Test/,
   },
+  serve: { about: "services at HTTPS addresses, which outlive their providers", classes: /\.ServeTest/ },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };

@@ -87,3 +87,15 @@ coordinator:
       keySecret: {name: "", key: secret}
     existingClaim: ""
     persistence: {size: 25Gi, accessMode: ReadWriteMany}
+  # Services at HTTPS addresses; see docs/operate/services.md. They need `replicas: 1`.
+  services:
+    # Setting this enables them. Point *.DOMAIN at the Service below.
+    domain: ""
+    # An init container copies /usr/bin/caddy from this image.
+    caddyImage: caddy:2.11.2
+    # Ports 443 and 80. It must not terminate TLS.
+    service: {type: LoadBalancer}
+    # Wallets and host names. A change needs no restart.
+    blocked: []
+    # Caddy's certificates.
+    persistence: {size: 1Gi}

@@ -4,6 +4,7 @@ The pod of any role. Its workload also has:
   settings      configuration keys, as variable names without ASSAY_ROLE_
   otherSecrets  optional: file name -> {name, key}
   objectsClaim  optional: the claim for the coordinators' large files
+  services      optional: the name of the claim and the block list of a coordinator that runs services
 */}}
 {{- define "assay.pod" -}}
 {{- $values := .values }}
@@ -78,6 +79,18 @@ spec:
         - {name: secret, mountPath: /etc/assay, readOnly: true}
         - {name: keys, mountPath: /run/assay}
         - {name: data, mountPath: /var/lib/assay}
+    {{- if .services }}
+    - name: caddy
+      image: {{ $values.services.caddyImage | quote }}
+      command: [cp, /usr/bin/caddy, /opt/caddy/caddy]
+      securityContext:
+        {{- toYaml $values.securityContext | nindent 8 }}
+      resources:
+        requests: {cpu: 10m, memory: 16Mi}
+        limits: {memory: 128Mi}
+      volumeMounts:
+        - {name: caddy, mountPath: /opt/caddy}
+    {{- end }}
   containers:
     - name: {{ .role }}
       image: {{ $image | quote }}
@@ -116,6 +129,10 @@ spec:
         {{- if .objectsClaim }}
         - {name: objects, mountPath: /var/lib/assay-objects}
         {{- end }}
+        {{- if .services }}
+        - {name: caddy, mountPath: /opt/caddy, readOnly: true}
+        - {name: blocked, mountPath: /etc/assay-services, readOnly: true}
+        {{- end }}
   volumes:
     - name: secret
       projected:
@@ -130,7 +147,11 @@ spec:
           {{- end }}
     - {name: keys, emptyDir: {medium: Memory}}
     - {name: tmp, emptyDir: {}}
-    {{- if not $values.persistence }}
+    {{- if .services }}
+    - {name: caddy, emptyDir: {}}
+    - {name: blocked, configMap: {name: {{ quote .services }}}}
+    - {name: data, persistentVolumeClaim: {claimName: {{ quote .services }}}}
+    {{- else if not $values.persistence }}
     - {name: data, emptyDir: {}}
     {{- end }}
     {{- with .objectsClaim }}

@@ -34,6 +34,24 @@
 {{- $_ = set $coordinator "objectsClaim" ($values.objects.existingClaim | default $name) }}
 {{- $_ = set $coordinator.settings "OBJECTS__FOLDER" "/var/lib/assay-objects/objects" }}
 {{- end }}
+{{- $agentPorts := list "grpc" }}
+{{- if $values.services.domain }}
+{{- if gt (int $values.replicas) 1 }}
+{{- fail "Services need one coordinator, because their connections live in its memory. Set coordinator.replicas to 1." }}
+{{- end }}
+{{- $_ = set $values "strategy" (dict "type" "Recreate") }}
+{{- $_ = merge $values.ports (dict "relay" 8482 "services-https" 8443 "services-http" 8080) }}
+{{- $agentPorts = append $agentPorts "relay" }}
+{{- $_ = set $coordinator "services" (printf "%s-services" .Release.Name) }}
+{{- $_ = merge $coordinator.settings (dict
+  "SERVICES__DOMAIN" $values.services.domain
+  "SERVICES__RELAY_PORT" (int $values.ports.relay)
+  "SERVICES__HTTPS_PORT" (int (get $values.ports "services-https"))
+  "SERVICES__HTTP_PORT" (int (get $values.ports "services-http"))
+  "SERVICES__PUBLIC_PORT" 443
+  "SERVICES__CADDY" "/opt/caddy/caddy"
+  "SERVICES__BLOCK_FILE" "/etc/assay-services/blocked.txt") }}
+{{- end }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -63,7 +81,7 @@ metadata:
   annotations: {{ toJson ($values.service.annotations | default dict) }}
 spec:
   {{- toYaml (omit $values.service "annotations") | nindent 2 }}
-  {{- include "assay.serviceSpec" (set $coordinator "expose" (list "grpc")) | nindent 2 }}
+  {{- include "assay.serviceSpec" (set $coordinator "expose" $agentPorts) | nindent 2 }}
 ---
 {{ include "assay.disruptionBudget" (dict "root" . "role" "coordinator") }}
 {{- if not (or $s3.endpoint $values.objects.existingClaim) }}
@@ -76,6 +94,38 @@ metadata:
     helm.sh/resource-policy: keep
 spec:
   {{- include "assay.claim" $values.objects.persistence | nindent 2 }}
+{{- end }}
+{{- if $coordinator.services }}
+{{- $own := dict "root" . "role" "coordinator" "name" $coordinator.services }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "assay.metadata" $own | nindent 2 }}
+  annotations: {{ toJson ($values.services.service.annotations | default dict) }}
+spec:
+  {{- toYaml (omit $values.services.service "annotations") | nindent 2 }}
+  selector:
+    {{- include "assay.selector" $coordinator | nindent 4 }}
+  ports:
+    - {name: https, port: 443, targetPort: services-https}
+    - {name: http, port: 80, targetPort: services-http}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "assay.metadata" $own | nindent 2 }}
+data:
+  blocked.txt: {{ join "\n" $values.services.blocked | quote }}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  {{- include "assay.metadata" $own | nindent 2 }}
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  {{- include "assay.claim" $values.services.persistence | nindent 2 }}
 {{- end }}
 {{- with $values.ingress }}
 {{- if .host }}

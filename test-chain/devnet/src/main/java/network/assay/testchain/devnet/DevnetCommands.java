@@ -85,6 +85,11 @@ final class DevnetCommands implements Runnable {
       @Option(names = "--images", paramLabel = "FOLDER", description = IMAGES)
           @Nullable Path images,
       @Option(
+              names = "--services",
+              description =
+                  "Also run services at HTTPS addresses, with a local authority. Needs --images and Caddy.")
+          boolean services,
+      @Option(
               names = "--simulated-tee",
               description = "Let one provider sell grade attested, with a TEE that proves nothing.")
           boolean simulatedTee,
@@ -126,6 +131,9 @@ final class DevnetCommands implements Runnable {
     if (programs || fineTuning) {
       DevnetPrograms.requireTools();
     }
+    if (services) {
+      requireServices(images);
+    }
     Files.createDirectories(folder);
     List<String> more = new ArrayList<>(List.of("--chain", chain));
     Path sold = images == null && (programs || fineTuning) ? DevnetPrograms.images() : images;
@@ -145,6 +153,9 @@ final class DevnetCommands implements Runnable {
         more.addAll(List.of("--program", DevnetPrograms.lora(base, progress).toString()));
       }
     }
+    if (services) {
+      more.add("--services");
+    }
     if (simulatedTee) {
       more.add("--simulated-tee");
     }
@@ -163,7 +174,18 @@ final class DevnetCommands implements Runnable {
             json
                 ? state.toJson(true, health(state))
                 : "up: " + hint(state, model.orElse(HubModels.CHAT)));
+    if (services && !json) {
+      out().println(DevnetServices.hint(new DevnetLayout(folder)));
+    }
     return 0;
+  }
+
+  private static void requireServices(@Nullable Path images) {
+    Optional<String> problem =
+        images == null ? Optional.of("add --images FOLDER") : DevnetServices.unfit();
+    if (problem.isPresent()) {
+      throw new DevnetException("--services: " + problem.get());
+    }
   }
 
   private static String hint(DevnetState state) {
@@ -212,6 +234,7 @@ final class DevnetCommands implements Runnable {
       @Mixin Where where,
       @Option(names = "--chain", defaultValue = "anvil") String chain,
       @Option(names = "--images") @Nullable Path images,
+      @Option(names = "--services") boolean services,
       @Option(names = "--simulated-tee") boolean simulatedTee,
       @Option(names = "--program") @Nullable List<Path> programs,
       @Option(names = "--model") Optional<String> model)
@@ -264,6 +287,9 @@ final class DevnetCommands implements Runnable {
         devnet.shareAuditors();
         checkpoint.attachToOracles(devnet);
         checkpoint.attachToProvider(devnet, "one");
+      }
+      if (services) {
+        DevnetServices.enable(devnet, DevnetServices.settings());
       }
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());

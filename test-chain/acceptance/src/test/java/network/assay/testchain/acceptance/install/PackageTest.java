@@ -96,7 +96,7 @@ class PackageTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"oracle", "coordinator", "agent"})
+  @ValueSource(strings = {"oracle", "coordinator", "agent", "serve@"})
   void systemdAcceptsTheUnit(String role) throws Exception {
     assumeTrue(onPath("systemd-analyze").isPresent(), "Install systemd.");
     String name = "assay-" + role + ".service";

@@ -89,6 +89,25 @@ class HelmChartTest {
         .doesNotContain("OBJECTS__FOLDER");
   }
 
+  @Test
+  void servicesAreOffUntilTheyHaveADomain() throws Exception {
+    List<JsonNode> objects =
+        render(
+            "--set",
+            "coordinator.replicas=1,coordinator.services.domain=apps.example,coordinator.services.blocked={a.example,b.example}");
+
+    assertThat(render().toString()).doesNotContain("caddy", "SERVICES__");
+    JsonNode coordinator = ofKind("Deployment", objects).getFirst();
+    assertThat(coordinator.at("/spec/strategy/type").asString()).isEqualTo("Recreate");
+    assertThat(coordinator.toString())
+        .contains("SERVICES__DOMAIN", "/usr/bin/caddy", "assay-services");
+    assertThat(ofKind("Service", objects))
+        .flatMap(service -> service.at("/spec/ports").findValuesAsString("port"))
+        .contains("443", "80", "8482");
+    assertThat(ofKind("ConfigMap", objects).getFirst().at("/data/blocked.txt").asString())
+        .isEqualTo("a.example\nb.example");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "oracles.two.secret=oracle-one, both use the Secret oracle-one",
@@ -96,6 +115,7 @@ class HelmChartTest {
     "agents.two.hostNetwork=true, secret",
     "coordinator.database.url=, coordinator.database.url",
     "coordinator.database.url=postgres://host/name, jdbc:postgresql",
+    "coordinator.services.domain=apps.example, Services need one coordinator",
     "coordinators.replicas=2, coordinators"
   })
   void refusesWrongValues(String value, String message) throws Exception {

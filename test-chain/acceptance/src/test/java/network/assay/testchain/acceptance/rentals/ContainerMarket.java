@@ -33,6 +33,7 @@ import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.testchain.acceptance.StoryChain;
 import network.assay.testchain.devnet.Devnet;
+import network.assay.testchain.devnet.JavaCommand;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import org.junit.jupiter.api.Assumptions;
@@ -163,7 +164,15 @@ final class ContainerMarket implements AutoCloseable {
         JsonMapper.shared().createObjectNode());
   }
 
-  private Ran assay(StringWriter err, String command, String... words) {
+  /** Starts a consumer command as a process of its own. */
+  Process spawn(Path log, String command, String... words) throws IOException {
+    List<String> all = new ArrayList<>(JavaCommand.same());
+    all.add(ConsumerCommand.class.getName());
+    all.addAll(arguments(command, words));
+    return new ProcessBuilder(all).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+  }
+
+  private List<String> arguments(String command, String... words) {
     List<String> all = new ArrayList<>(List.of(command.split(" ")));
     all.addAll(
         List.of(
@@ -172,6 +181,11 @@ final class ContainerMarket implements AutoCloseable {
             "--key=" + devnet.layout().keyFile(wallet),
             "--orders=" + folder.resolve("my orders")));
     all.addAll(List.of(words));
+    return all;
+  }
+
+  private Ran assay(StringWriter err, String command, String... words) {
+    List<String> all = arguments(command, words);
     StringWriter out = new StringWriter();
     int code =
         ConsumerCommand.execute(

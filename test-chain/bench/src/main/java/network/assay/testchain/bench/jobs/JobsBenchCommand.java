@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "jobs",
     description =
-        "Measure durable state transitions, warm starts, failover after a node is lost, and rentals.",
+        "Measure durable state transitions, warm starts, failover after a node is lost, rentals and services.",
     exitCodeList = {"0:The measurements finished.", "1:A measurement failed."})
 public final class JobsBenchCommand extends BenchmarkCommand {
 
@@ -33,7 +33,8 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     CONTAINER,
     LARGE,
     LOST,
-    RENTAL
+    RENTAL,
+    SERVICE
   }
 
   @Option(
@@ -108,7 +109,56 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.RENTAL)) {
       rental(Files.createDirectory(folder.resolve("r")), progress);
     }
+    if (parts.contains(Part.SERVICE)) {
+      service(Files.createDirectory(folder.resolve("s")), progress);
+    }
     return new BenchReport("jobs", machine(), versions(), figures, peers, goals);
+  }
+
+  private void service(Path folder, Progress progress) throws IOException {
+    try {
+      ServiceSpeed.Measured measured = ServiceSpeed.measure(folder, progress);
+      serviceSpeed(measured.service(), measured.caddy());
+      slowClients(measured.slow());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DevnetException("interrupted", e);
+    }
+  }
+
+  private void serviceSpeed(ServiceSpeed.Speed service, ServiceSpeed.Speed caddy) {
+    figures.put("service_requests_per_s", service.many().perS());
+    figures.put("service_refused_requests", service.one().failed() + service.many().failed());
+    figures.put("service_latency_p50_us", service.one().p50Us());
+    figures.put("service_latency_p99_us", service.one().p99Us());
+    peers.put(
+        "Caddy alone",
+        "%d requests/s, p50 %d µs, p99 %d µs"
+            .formatted(caddy.many().perS(), caddy.one().p50Us(), caddy.one().p99Us()));
+    goals.add(
+        Goal.atLeast(
+            "requests to a service",
+            Estimate.timed((double) service.many().perS()),
+            1_000,
+            "per s"));
+    goals.add(
+        Goal.atMost(
+            "latency of a service above Caddy alone, p50",
+            Estimate.timed((service.one().p50Us() - caddy.one().p50Us()) / 1_000.0),
+            5,
+            "ms"));
+  }
+
+  private void slowClients(ServiceSpeed.Slow slow) {
+    figures.put("slow_clients_admitted", (long) slow.admitted());
+    figures.put("slow_clients_growth_after_30_s_bytes", slow.growthBytes());
+    figures.put("slow_clients_growth_after_60_s_bytes", slow.laterGrowthBytes());
+    goals.add(
+        Goal.atMost(
+            ServiceSpeed.SLOW_CLIENTS + " slow clients, growth of all roles' and Caddy's memory",
+            Math.max(slow.growthBytes(), slow.laterGrowthBytes()) >> 20,
+            384,
+            "MiB"));
   }
 
   private void rental(Path folder, Progress progress) throws IOException {

@@ -58,7 +58,7 @@ final class LargeInput {
   }
 
   /** Reads the usage that the collector recorded. The current usage includes new garbage. */
-  private static long liveBytes() {
+  static long liveBytes() {
     ManagementFactory.getMemoryMXBean().gc();
     return ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)

@@ -1,5 +1,7 @@
 package network.assay.testchain.bench.jobs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -115,7 +117,7 @@ public final class RentalSpeed {
   }
 
   /** In a new JVM, as a user's command is. */
-  private JsonNode assay(String... words) throws IOException, InterruptedException {
+  JsonNode assay(String... words) throws IOException, InterruptedException {
     List<String> all =
         new ArrayList<>(
             List.of(
@@ -123,7 +125,8 @@ public final class RentalSpeed {
                 "-cp",
                 System.getProperty("java.class.path"),
                 ConsumerCommand.class.getName()));
-    all.addAll(List.of(words));
+    int command = Stream.of(words).takeWhile(word -> !word.equals("--")).toList().size();
+    all.addAll(List.of(words).subList(0, command));
     all.addAll(
         List.of(
             "--json",
@@ -131,11 +134,13 @@ public final class RentalSpeed {
             "--deployment=" + devnet.layout().deployment(),
             "--key=" + devnet.layout().keyFile("consumer"),
             "--orders=" + folder.resolve("orders")));
+    all.addAll(List.of(words).subList(command, words.length));
     Path errors = folder.resolve("errors");
     Process process = new ProcessBuilder(all).redirectError(errors.toFile()).start();
     byte[] out = process.getInputStream().readAllBytes();
     if (process.waitFor() != 0) {
-      throw new DevnetException("assay rent failed: " + Files.readString(errors));
+      throw new DevnetException(
+          "assay " + words[0] + " failed: " + new String(out, UTF_8) + Files.readString(errors));
     }
     return JsonMapper.shared().readTree(out);
   }

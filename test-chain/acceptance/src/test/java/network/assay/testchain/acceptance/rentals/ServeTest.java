@@ -1,0 +1,365 @@
+package network.assay.testchain.acceptance.rentals;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import network.assay.agent.app.AgentCommand;
+import network.assay.oracle.models.gguf.ByteModel;
+import network.assay.oracle.models.llama.LlamaInstallation;
+import network.assay.testchain.acceptance.Role;
+import network.assay.testchain.devnet.DevnetServices;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Services behind stock Caddy, with certificates from pebble. The agents and the consumer's command
+ * are processes, which the stories kill. No port leads into a provider's containers.
+ */
+@Tag("integration")
+@Tag("deep")
+@Timeout(900)
+class ServeTest {
+  private static final Path SDL = Path.of("../../../shared/inputs/consumer/sdl.yaml");
+  private static final List<String> HOSTS = List.of("first", "second");
+  private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
+  private static final List<Role> AGENTS = new ArrayList<>();
+
+  /** It notes each start in its volume, and serves that folder too. */
+  private static final String LLAMA =
+      "echo start >>/workspace/starts; exec $0 -m $1 --port 8080 --path /workspace -c 512 -b 16 -t 1 --chat-template chatml";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path folder;
+
+  private static ContainerMarket market;
+  private static TestAuthority authority;
+
+  @BeforeAll
+  static void start() throws Exception {
+    assumeTrue(DevnetServices.unfit().isEmpty(), "SKIPPED: " + DevnetServices.unfit());
+    ObjectNode settings = DevnetServices.settings();
+    authority = closing(new TestAuthority(folder.resolve("pebble"), settings));
+    Path images = Files.createDirectories(folder.resolve("images"));
+    var providers =
+        HOSTS.stream()
+            .map(name -> new ContainerMarket.Provider(name, 100 << 20, ports -> ports))
+            .toArray(ContainerMarket.Provider[]::new);
+    market =
+        closing(new ContainerMarket(folder, images, images, UnaryOperator.identity(), providers));
+    DevnetServices.enable(market.devnet, settings);
+    market.devnet.startServices(true);
+    for (String host : HOSTS) {
+      Path config = market.devnet.layout().agentConfig(host);
+      AGENTS.add(closing(new Role(AgentCommand.class.getName(), "agent", config, Map.of())));
+    }
+  }
+
+  private static <T extends AutoCloseable> T closing(T resource) {
+    OPENED.push(resource);
+    return resource;
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    for (AutoCloseable resource : OPENED) {
+      resource.close();
+    }
+  }
+
+  @BeforeEach
+  void awaitProviders() {
+    await("two providers of services", 4)
+        .until(() ->
+            JsonMapper.shared()
+                    .readTree(market.get("/v1/network"))
+                    .findValuesAsString("httpService")
+                    .stream()
+                    .filter("1"::equals)
+                    .count()
+                >= HOSTS.size());
+  }
+
+  @Test
+  void aModelServerKeepsItsAddressAndItsVolumeWhenItsProviderIsKilled() throws Exception {
+    assumeTrue(LlamaInstallation.find().isPresent(), "llama.cpp is missing.");
+    String server = LlamaInstallation.require().server().toString();
+    String model =
+        ByteModel.publish(folder.resolve("model.gguf"), ByteModel.Layout.DENSE).toString();
+    String image = image("llama", "/bin/sh", server, model);
+    BigInteger before = market.wealth();
+    JsonNode service =
+        serve(
+            "chat",
+            "--image=" + image,
+            "--port=8080",
+            "--health=/health",
+            "--volume=data",
+            "--snapshot-every=10s",
+            "--disk=100Mi",
+            "--",
+            "sh",
+            "-c",
+            LLAMA,
+            server,
+            model);
+    String address = service.path("address").asString();
+    String token = service.path("token").asString();
+    keep("chat").destroyForcibly().waitFor();
+    Process keeper = keep("chat");
+
+    assertThat(curl(address + "/health").output()).contains("This service is private");
+    assertStreams(address, token);
+    assertThat(market.assay("rent --max-price=1/h --volume=data", "--image=" + image).notes())
+        .contains("The service chat has the volume");
+    await("a snapshot", 2)
+        .untilAsserted(() ->
+            assertThat(market.restic("data", "dump latest /workspace/starts"))
+                .isEqualTo("start\n"));
+    int killed = kill(service.at("/machines/0/provider").asString());
+
+    long killedNs = System.nanoTime();
+    await("the same address, with the volume", 3)
+        .until(() ->
+            curl("-H", "Assay-Token: " + token, address + "/starts")
+                .output()
+                .equals("start\nstart\n"));
+    System.out.printf(
+        "The service moved in %d s.%n", Duration.ofNanos(System.nanoTime() - killedNs).toSeconds());
+    assertStreams(address, token);
+    AGENTS.get(killed).restart();
+    assertWalletEqualsReceipts("chat", before, 2);
+    assertThat(keeper.waitFor()).isZero();
+  }
+
+  @Test
+  void twoReplicasOfAnAkashFileAreUpdatedAndOutliveAProvider() throws Exception {
+    assumeTrue(Files.exists(SDL), "../shared/inputs/consumer is absent");
+    Path program = Files.writeString(folder.resolve("service.py"), Shell.resource("service.py"));
+    assertThat(program.toFile().setExecutable(true, false)).isTrue();
+    String library =
+        Shell.run("/usr/bin/python3", "-c", "import sysconfig as s; print(s.get_path('stdlib'))")
+            .strip();
+    String image =
+        image("python", program.toString(), "/usr/bin/python3", library, program.toString());
+    BigInteger before = market.wealth();
+    JsonNode service =
+        serve(
+            "web",
+            SDL.toString(),
+            "--with-image=" + image,
+            "--disk=100Mi",
+            "--replicas=2",
+            "--time=4m");
+    String address = service.path("address").asString();
+    String token = service.path("token").asString();
+    Process keeper = keep("web");
+
+    assertThat(service.findValuesAsString("provider")).hasSize(2).doesNotHaveDuplicates();
+    assertThat(answers(address, token)).hasSize(2).allMatch(line -> line.startsWith("first "));
+    assertCarriesEveryKindOfTraffic(address, token);
+    assertThat(market.assay("serve logs web").succeeded().out()).contains("listening as first");
+
+    long endS = service.at("/machines/0/endsAtS").asLong();
+    await("an extension", 3).until(() -> machines("web").path(0).path("endsAtS").asLong() > endS);
+    String custom = updateWithDomain(address, token);
+    assertThat(answers(custom, token)).hasSize(2).allMatch(line -> line.startsWith("second "));
+
+    int killed = kill(service.at("/machines/0/provider").asString());
+    Thread.sleep(Duration.ofSeconds(10));
+    await("requests without a failure", 1)
+        .during(Duration.ofSeconds(15))
+        .until(() -> !answers(address, token).isEmpty());
+    AGENTS.get(killed).restart();
+    keeper.destroyForcibly().waitFor();
+    assertWalletEqualsReceipts("web", before, 4);
+  }
+
+  private static JsonNode machines(String name) {
+    return market
+        .assay("serve list --json")
+        .succeeded()
+        .json()
+        .path("services")
+        .valueStream()
+        .filter(service -> service.path("name").asString().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .path("machines");
+  }
+
+  private static void assertCarriesEveryKindOfTraffic(String address, String token)
+      throws Exception {
+    String header = "Assay-Token: " + token;
+    assertThat(client("socket", address, token).path("text").asString()).isEqualTo("ping");
+    assertThat(curl("-N", "-m5", "-H", header, address + "/events").output())
+        .startsWith("data: one");
+    String file = folder.resolve("upload").toString();
+    String digest =
+        Shell.run("sh", "-c", "head -c 100M /dev/urandom | tee \"$0\" | sha256sum", file);
+    assertThat(curl("-m120", "-T", file, "-H", header, address + "/f").output())
+        .isEqualTo(digest.split(" ", 2)[0]);
+  }
+
+  /** Requests go on meanwhile, and none may fail. Returns the custom address. */
+  private static String updateWithDomain(String address, String token) throws Exception {
+    String host = URI.create(address).getHost();
+    String update = "serve update web --env=VERSION=second --domain=www.example.test";
+    assertThat(market.assay(update).notes())
+        .contains("DOMAIN_NOT_PROVEN", "_assay.www.example.test", host);
+    authority.setText("_assay.www.example.test", host);
+    assertThat(
+            market
+                .assay(
+                    "serve thief --port=1 --budget=1 --max-price=1/h --domain=www.example.test",
+                    "--image=sha256:" + "0".repeat(64))
+                .notes())
+        .contains("DOMAIN_NOT_PROVEN");
+
+    var updated =
+        CompletableFuture.supplyAsync(() -> market.assay(update), Thread::startVirtualThread);
+    await("the update", 4).until(() -> !answers(address, token).isEmpty() && updated.isDone());
+    updated.get().succeeded();
+    return address.replace(host, "www.example.test");
+  }
+
+  /** The distinct answers to six requests, all of which must succeed. */
+  private static List<String> answers(String address, String token) {
+    Shell.Ran ran =
+        curl("--fail", "--fail-early", "-H", "Authorization: Bearer " + token, address + "/[1-6]");
+    assertThat(ran.exitCode()).as(ran.output()).isZero();
+    return ran.output().lines().distinct().toList();
+  }
+
+  private static void assertStreams(String address, String token) {
+    JsonNode answer = client("chat", address, token);
+    assertThat(answer.path("text").asString()).isEqualTo("hello from a service");
+    assertThat(answer.path("chunks").asInt()).isGreaterThan(5);
+  }
+
+  private static void assertWalletEqualsReceipts(String name, BigInteger before, int rentalsMin)
+      throws IOException {
+    JsonNode stopped = market.assay("serve stop --json --wait-refund", name).succeeded().json();
+    List<BigInteger> paid = new ArrayList<>();
+    try (var receipts =
+        Files.newDirectoryStream(
+            folder.resolve("my orders/services/" + name + "/rentals"), "receipt-*")) {
+      receipts.forEach(file ->
+          paid.add(new BigInteger(JsonMapper.shared().readTree(file).path("paid").asString())));
+    }
+    BigInteger sum = paid.stream().reduce(BigInteger.ZERO, BigInteger::add);
+    assertThat(paid).hasSizeGreaterThanOrEqualTo(rentalsMin);
+    assertThat(sum).isPositive().hasToString(stopped.path("spent").asString());
+    await("the refunds", 1)
+        .untilAsserted(() -> assertThat(before.subtract(market.wealth())).isEqualTo(sum));
+    assertThat(market.assay("serve", name).succeeded().notes()).contains("The service has ended");
+  }
+
+  private static String image(String name, String command, String... paths) {
+    String script = Path.of("../../docs/examples/image.sh").toAbsolutePath().toString();
+    Stream<String> fixed =
+        Stream.of(
+            "env",
+            "IMAGE_CMD=" + command,
+            script,
+            folder.resolve("images").resolve(name).toString());
+    return Shell.run(Stream.concat(fixed, Stream.of(paths)).toArray(String[]::new)).strip();
+  }
+
+  /** An agent that has just started publishes its offer a moment before its key. */
+  private static JsonNode serve(String name, String... words) {
+    String command =
+        "serve "
+            + name
+            + " --json --exit-when-ready --max-price=0.50/h --budget=5 --start-timeout=2m";
+    var ran =
+        await("an offer", 6)
+            .until(() -> market.assay(command, words), each -> !each.out().contains("NO_OFFER"));
+    System.out.println(ran.notes());
+    assertThat(ran.exitCode())
+        .as(() -> ran.out() + market.assay("serve logs", name).out())
+        .isZero();
+    return ran.json();
+  }
+
+  /** Starts the command as systemd's unit does, and waits until it has taken over. */
+  private static Process keep(String name) throws IOException {
+    Path log = folder.resolve(name + ".log");
+    Process keeper = market.spawn(log, "serve", name);
+    OPENED.push(keeper::destroyForcibly);
+    await("the command", 2)
+        .until(() -> Files.readString(log).contains("Keep this command running"));
+    return keeper;
+  }
+
+  /** A power cut. Returns the provider's number. */
+  private static int kill(String provider) throws Exception {
+    int number =
+        HOSTS.stream()
+            .map(host -> market.devnet.providerAddress(host).hex())
+            .toList()
+            .indexOf(provider);
+    AGENTS.get(number).kill();
+    market.removeContainers(number);
+    return number;
+  }
+
+  private static Shell.Ran curl(String... words) {
+    Stream<String> fixed =
+        Stream.of(
+            "curl",
+            "-sS",
+            "-m60",
+            "--noproxy",
+            "*",
+            "--connect-to",
+            "::127.0.0.1:",
+            "--cacert",
+            authority.root());
+    return Shell.tryRun(Stream.concat(fixed, Stream.of(words)).toArray(String[]::new));
+  }
+
+  private static JsonNode client(String kind, String address, String token) {
+    return JsonMapper.shared()
+        .readTree(
+            Shell.run(
+                "env",
+                "NODE_EXTRA_CA_CERTS=" + authority.root(),
+                "node",
+                "clients/service.mjs",
+                kind,
+                address,
+                token));
+  }
+
+  private static ConditionFactory await(String what, int minutes) {
+    return Awaitility.await(what)
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(500))
+        .atMost(Duration.ofMinutes(minutes));
+  }
+}
