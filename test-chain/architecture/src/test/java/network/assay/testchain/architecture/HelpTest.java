@@ -78,6 +78,7 @@ class HelpTest {
   @ParameterizedTest
   @CsvSource({
     "assay rent, --volume, --coordinator",
+    "assay serve, --port, --coordinator",
     "assay run, --image, --key",
     "assay finetune, --epochs, --rpc",
     "assay wallet faucet, --eth, --deployment",

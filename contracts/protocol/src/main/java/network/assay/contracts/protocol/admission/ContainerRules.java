@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FileNames;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.image.ImageReference;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /** What every container must meet, whichever device runs it. */
 public final class ContainerRules {

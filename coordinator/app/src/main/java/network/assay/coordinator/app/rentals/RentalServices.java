@@ -2,7 +2,7 @@ package network.assay.coordinator.app.rentals;
 
 import java.util.Optional;
 import network.assay.contracts.protocol.ContainerFeature;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.wire.RentalOrders;
 import network.assay.coordinator.app.services.ServiceController;
 import network.assay.coordinator.app.services.ServiceDirectory;

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.protocol.text.SavedText;
 import network.assay.contracts.service.ConfigProblem;
 

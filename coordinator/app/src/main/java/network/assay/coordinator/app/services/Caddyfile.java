@@ -25,6 +25,8 @@ final class Caddyfile {
             "httpPort", Integer.toString(config.httpPort()),
             "httpsPort", Integer.toString(config.httpsPort()),
             "gatePort", Integer.toString(gatePort),
+            // Idle connections count against a service's limit.
+            "idleConnections", Integer.toString(Math.ceilDiv(config.connectionsMax(), 4)),
             "storage", quoted(storage),
             "bind", config.host().map(host -> "bind " + quoted(host)).orElse(""),
             "address", config.addressOf("{host}"),

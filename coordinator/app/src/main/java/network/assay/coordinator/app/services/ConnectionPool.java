@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /** Counts the relay's connections, each of which holds a bounded buffer. Thread-safe. */
 final class ConnectionPool {
-  static final int ALL_MAX = 2_048;
+  /** At 0.45 MB of direct memory each, they leave a third of the default gigabyte to the rest. */
+  static final int ALL_MAX = 1_536;
 
   /** The rest is for services with few connections, so that busy ones cannot lock them out. */
   static final int SHARED_MAX = 1_024;

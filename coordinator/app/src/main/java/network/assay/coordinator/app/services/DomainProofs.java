@@ -9,7 +9,7 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /** Asks DNS whether a custom domain names a service. */
 record DomainProofs(Optional<String> server) {
@@ -21,7 +21,9 @@ record DomainProofs(Optional<String> server) {
   }
 
   /** Blocks for a few seconds at most. */
+  @SuppressWarnings("BanJNDI") // A domain cannot name another provider, and TXT records are text.
   Verdict check(String domain, String serviceHost) {
+    ServiceTerms.requireDomain(domain);
     try {
       DirContext dns = new InitialDirContext(environment());
       try {

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /**
  * Answers Caddy's two questions, on a loopback port: whether a name may get a certificate, and
@@ -49,7 +50,8 @@ public final class Gate implements AutoCloseable {
 
   public Gate(ServiceDirectory directory) throws IOException {
     this.directory = directory;
-    this.server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), BACKLOG);
+    this.server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), BACKLOG);
     server.createContext("/certificate", call -> send(call, certificate(call.getRequestURI())));
     server.createContext("/request", call -> send(call, request(call.getRequestHeaders())));
     server.setExecutor(threads);

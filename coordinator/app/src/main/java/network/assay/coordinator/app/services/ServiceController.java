@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.app.chain.Chain;
 import network.assay.coordinator.app.problem.RefusedException;
 import org.springframework.web.bind.annotation.GetMapping;

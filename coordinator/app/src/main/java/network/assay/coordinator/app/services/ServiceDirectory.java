@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.JobIds;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.FollowedSetting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package network.assay.coordinator.app.services;
 
 import java.util.Optional;
-import network.assay.contracts.protocol.internal.RateBudget;
+import network.assay.contracts.protocol.service.internal.RateBudget;
 
 /** The limits of one service, which its replicas share. */
 final class ServiceLimits {

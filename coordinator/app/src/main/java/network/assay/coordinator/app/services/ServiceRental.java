@@ -2,7 +2,7 @@ package network.assay.coordinator.app.services;
 
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
 /**
  * A rental that asks to be served.

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.ConfigProblem;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 

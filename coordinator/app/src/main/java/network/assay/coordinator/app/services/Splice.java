@@ -8,8 +8,8 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import network.assay.contracts.protocol.internal.RateBudget;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.RateBudget;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.wire.ServiceData;
 
 /** Copies one connection between Caddy's socket and an agent's stream, within a traffic limit. */

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.internal.RentalTerms;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.NodeCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +66,7 @@ class ServiceHostingTest {
   @BeforeAll
   static void start() throws IOException {
     assumeTrue(Files.exists(Path.of(CADDY)), "Install the package caddy.");
-    config = config("apps.localhost");
+    config = config("apps.localhost", Optional.empty());
     certificate = NodeCertificate.loadOrGenerate(folder.resolve("tls.pem"));
     files = closing(new ServiceFiles(folder));
     directory =
@@ -76,7 +76,7 @@ class ServiceHostingTest {
     caddy = closing(new CaddyProcess(config, files, closing(new Gate(directory))));
   }
 
-  private static ServicesConfig config(String domain) throws IOException {
+  private static ServicesConfig config(String domain, Optional<Path> wildcard) throws IOException {
     return new ServicesConfig(
         domain,
         Optional.of("127.0.0.1"),
@@ -89,8 +89,8 @@ class ServiceHostingTest {
         Optional.empty(),
         Optional.empty(),
         true,
-        Optional.empty(),
-        Optional.empty(),
+        wildcard,
+        wildcard.map(file -> Path.of(file + ".key")),
         Optional.empty(),
         Optional.empty(),
         200,
@@ -122,14 +122,15 @@ class ServiceHostingTest {
     private final CountDownLatch release = new CountDownLatch(1);
     private final AtomicInteger waiting = new AtomicInteger();
     private final ServiceRental rental;
-    private final TestAgent agent;
+    private final RelayAgent agent;
     private final String label;
     private final String address;
     private volatile int healthStatus = 200;
 
     Machine(Address wallet, String name, String token, String label) throws IOException {
       this.label = label;
-      HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+      HttpServer server =
+          HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
       server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
       server.createContext("/", this::answer);
       server.start();
@@ -140,7 +141,7 @@ class ServiceHostingTest {
       String ticket = directory.billed(rental, false).orElseThrow();
       agent =
           closing(
-              new TestAgent(
+              new RelayAgent(
                   directory.relayPort(), certificate.pin(), ticket, server.getAddress().getPort()));
       address = config.addressOf(config.hostOf(wallet, name));
       awaitHealth(true);
@@ -383,8 +384,42 @@ class ServiceHostingTest {
   }
 
   @Test
+  void aWildcardCertificateServesEveryName() throws Exception {
+    String file = folder.resolve("wildcard.pem").toString();
+    Process openssl =
+        new ProcessBuilder(
+                "openssl",
+                "req",
+                "-x509",
+                "-newkey",
+                "rsa:2048",
+                "-nodes",
+                "-subj",
+                "/CN=services",
+                "-addext",
+                "subjectAltName=DNS:*.apps.localhost",
+                "-keyout",
+                file + ".key",
+                "-out",
+                file)
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    assertThat(openssl.waitFor()).isZero();
+    ServicesConfig other = config("apps.localhost", Optional.of(Path.of(file)));
+    String host = URI.create(new Machine(WALLET, "wildcard", TOKEN, "own").address).getHost();
+
+    try (ServiceFiles own = new ServiceFiles(folder.resolve("other"));
+        Gate gate = new Gate(directory);
+        CaddyProcess _ = new CaddyProcess(other, own, gate)) {
+      assertThat(curl("--cacert", file, other.addressOf(host))).endsWith("[401]");
+      assertThat(curl("--cacert", file, "-H", "Assay-Token: " + TOKEN, other.addressOf(host)))
+          .startsWith("own ");
+    }
+  }
+
+  @Test
   void servicesNeedADomainOfTheirOwn() throws IOException {
-    ServicesConfig below = config("apps.example.co.uk");
+    ServicesConfig below = config("apps.example.co.uk", Optional.empty());
 
     assertThatThrownBy(() -> below.requireApartFrom("api.example.co.uk"))
         .hasMessageContaining("both belong to example.co.uk");

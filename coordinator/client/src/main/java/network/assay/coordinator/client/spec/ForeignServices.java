@@ -149,7 +149,10 @@ final class ForeignServices {
               : ServiceGroup.changed(options, List.of(), options.restart()));
     }
     if (main.options().restart() == ServiceOptions.Restart.ALWAYS) {
-      main.note("A job runs " + mainName + " once. Only a rental restarts it whenever it ends.");
+      main.note(
+          "A job runs "
+              + mainName
+              + " once. Only a rental or a service restarts it whenever it ends.");
     }
     all.values().removeIf(ServiceOptions.NONE::equals);
     return all;

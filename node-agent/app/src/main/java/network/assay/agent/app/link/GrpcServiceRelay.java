@@ -15,7 +15,7 @@ import java.util.function.IntFunction;
 import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.RentalLink;
 import network.assay.agent.execute.container.Sandbox;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.wire.AgentServicesGrpc;
 import network.assay.contracts.wire.ServiceCall;
 import network.assay.contracts.wire.ServiceData;

@@ -15,7 +15,7 @@ import network.assay.agent.runtime.proxy.EgressProxy;
 import network.assay.agent.runtime.proxy.ServedPorts;
 import network.assay.agent.runtime.proxy.ServicePort;
 import network.assay.contracts.protocol.ContainerFeature;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import org.jspecify.annotations.Nullable;
 
 /**

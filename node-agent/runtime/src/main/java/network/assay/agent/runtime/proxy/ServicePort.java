@@ -6,11 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import network.assay.agent.execute.container.Sandbox;
-import network.assay.contracts.protocol.internal.RateBudget;
+import network.assay.contracts.protocol.service.internal.RateBudget;
 
 /** The port of a rental that the coordinator serves. Nothing listens for it on the host. */
 public final class ServicePort implements AutoCloseable {
@@ -38,7 +39,8 @@ public final class ServicePort implements AutoCloseable {
     Socket socket = socket();
     try {
       socket.setTcpNoDelay(true);
-      socket.connect(new InetSocketAddress("127.0.0.1", port), CONNECT_TIMEOUT_MS);
+      socket.connect(
+          new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), CONNECT_TIMEOUT_MS);
       return new Sandbox.Connection(
           paced(socket.getInputStream()), paced(socket.getOutputStream()), () -> drop(socket));
     } catch (IOException e) {

@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -136,6 +138,11 @@ class ServeTest {
     assertStreams(address, token);
     assertThat(market.assay("rent --max-price=1/h --volume=data", "--image=" + image).notes())
         .contains("The service chat has the volume");
+    market.devnet.stopCoordinator();
+    market.devnet.startCoordinator();
+    await("the service after a restart of the coordinator", 1)
+        .until(() ->
+            curl("-H", "Assay-Token: " + token, address + "/starts").output().equals("start\n"));
     await("a snapshot", 2)
         .untilAsserted(() ->
             assertThat(market.restic("data", "dump latest /workspace/starts"))
@@ -185,7 +192,7 @@ class ServeTest {
     assertThat(market.assay("serve logs web").succeeded().out()).contains("listening as first");
 
     long endS = service.at("/machines/0/endsAtS").asLong();
-    await("an extension", 3).until(() -> machines("web").path(0).path("endsAtS").asLong() > endS);
+    await("an extension", 3).until(() -> listed("web").at("/machines/0/endsAtS").asLong() > endS);
     String custom = updateWithDomain(address, token);
     assertThat(answers(custom, token)).hasSize(2).allMatch(line -> line.startsWith("second "));
 
@@ -199,7 +206,7 @@ class ServeTest {
     assertWalletEqualsReceipts("web", before, 4);
   }
 
-  private static JsonNode machines(String name) {
+  private static JsonNode listed(String name) {
     return market
         .assay("serve list --json")
         .succeeded()
@@ -208,8 +215,7 @@ class ServeTest {
         .valueStream()
         .filter(service -> service.path("name").asString().equals(name))
         .findFirst()
-        .orElseThrow()
-        .path("machines");
+        .orElseThrow();
   }
 
   private static void assertCarriesEveryKindOfTraffic(String address, String token)
@@ -242,8 +248,14 @@ class ServeTest {
 
     var updated =
         CompletableFuture.supplyAsync(() -> market.assay(update), Thread::startVirtualThread);
-    await("the update", 4).until(() -> !answers(address, token).isEmpty() && updated.isDone());
+    Set<String> states = new HashSet<>();
+    await("the update", 4)
+        .until(() -> {
+          states.add(listed("web").path("state").asString());
+          return !answers(address, token).isEmpty() && updated.isDone();
+        });
     updated.get().succeeded();
+    assertThat(states).contains("UPDATING");
     return address.replace(host, "www.example.test");
   }
 
@@ -276,6 +288,8 @@ class ServeTest {
     assertThat(sum).isPositive().hasToString(stopped.path("spent").asString());
     await("the refunds", 1)
         .untilAsserted(() -> assertThat(before.subtract(market.wealth())).isEqualTo(sum));
+    assertThat(market.assay("serve update --budget=6", name).succeeded().notes())
+        .contains("stays stopped");
     assertThat(market.assay("serve", name).succeeded().notes()).contains("The service has ended");
   }
 

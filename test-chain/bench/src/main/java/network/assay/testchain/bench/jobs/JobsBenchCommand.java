@@ -150,13 +150,14 @@ public final class JobsBenchCommand extends BenchmarkCommand {
   }
 
   private void slowClients(ServiceSpeed.Slow slow) {
+    figures.put("slow_clients_caddy_growth_bytes", slow.laterGrowth().caddyBytes());
     figures.put("slow_clients_admitted", (long) slow.admitted());
-    figures.put("slow_clients_growth_after_30_s_bytes", slow.growthBytes());
-    figures.put("slow_clients_growth_after_60_s_bytes", slow.laterGrowthBytes());
+    figures.put("slow_clients_growth_after_30_s_bytes", slow.growth().sumBytes());
+    figures.put("slow_clients_growth_after_60_s_bytes", slow.laterGrowth().sumBytes());
     goals.add(
         Goal.atMost(
             ServiceSpeed.SLOW_CLIENTS + " slow clients, growth of all roles' and Caddy's memory",
-            Math.max(slow.growthBytes(), slow.laterGrowthBytes()) >> 20,
+            Math.max(slow.growth().sumBytes(), slow.laterGrowth().sumBytes()) >> 20,
             384,
             "MiB"));
   }

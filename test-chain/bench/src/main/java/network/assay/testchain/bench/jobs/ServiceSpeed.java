@@ -48,29 +48,22 @@ final class ServiceSpeed {
       """
           .formatted(NGINX);
 
-  private static final String PEER =
-      """
-      {
-      admin off
-      skip_install_trust
-      auto_https disable_redirects
-      storage file_system "%s"
-      }
-      https://localhost:%d {
-      bind 127.0.0.1
-      tls internal
-      reverse_proxy 127.0.0.1:%d
-      }
-      """;
-
   /** The latency is that of one connection, and the rate that of many. */
   record Speed(HttpLoad.Measured one, HttpLoad.Measured many) {}
 
-  /**
-   * The growth of memory, twice in a row. It is the live memory of all roles, and Caddy's resident
-   * memory.
-   */
-  record Slow(int admitted, long growthBytes, long laterGrowthBytes) {}
+  /** The live memory of all roles, and Caddy's resident memory. */
+  record Memory(long rolesBytes, long caddyBytes) {
+    Memory since(Memory before) {
+      return new Memory(rolesBytes - before.rolesBytes, caddyBytes - before.caddyBytes);
+    }
+
+    long sumBytes() {
+      return rolesBytes + caddyBytes;
+    }
+  }
+
+  /** The growth of memory, twice in a row. */
+  record Slow(int admitted, Memory growth, Memory laterGrowth) {}
 
   record Measured(Speed service, Speed caddy, Slow slow) {}
 
@@ -169,8 +162,7 @@ final class ServiceSpeed {
     int port = LoopbackPorts.reserve();
     int serverPort = LoopbackPorts.reserve();
     Path own = Files.createDirectories(folder.resolve("peer"));
-    Path config =
-        Files.writeString(own.resolve("Caddyfile"), PEER.formatted(own, port, serverPort));
+    Path config = Files.writeString(own.resolve("Caddyfile"), peerConfig(own, port, serverPort));
     Process server = start(own, "sh", "-c", SERVER, own.toString(), Integer.toString(serverPort));
     Process caddy = start(own, "caddy", "run", "--config", config.toString());
     try {
@@ -184,6 +176,23 @@ final class ServiceSpeed {
     }
   }
 
+  private static String peerConfig(Path storage, int port, int serverPort) {
+    return """
+    {
+    admin off
+    skip_install_trust
+    auto_https disable_redirects
+    storage file_system "%s"
+    }
+    https://localhost:%d {
+    bind 127.0.0.1
+    tls internal
+    reverse_proxy 127.0.0.1:%d
+    }
+    """
+        .formatted(storage, port, serverPort);
+  }
+
   private static Process start(Path home, String... command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     List.of("XDG_CONFIG_HOME", "XDG_DATA_HOME")
@@ -193,7 +202,7 @@ final class ServiceSpeed {
 
   private Slow slowClients(HttpLoad load) throws IOException, InterruptedException {
     URI address = URI.create(load.address());
-    long before = memoryBytes();
+    Memory before = memory();
     Process clients =
         new ProcessBuilder(
                 "python3",
@@ -213,15 +222,15 @@ final class ServiceSpeed {
         throw new DevnetException("The slow clients failed: " + output.lines().toList());
       }
       Thread.sleep(SETTLE);
-      long growth = memoryBytes() - before;
+      Memory growth = memory().since(before);
       Thread.sleep(SETTLE);
-      return new Slow(Integer.parseInt(admitted), growth, memoryBytes() - before);
+      return new Slow(Integer.parseInt(admitted), growth, memory().since(before));
     } finally {
       clients.destroy();
     }
   }
 
-  private long memoryBytes() throws IOException {
+  private Memory memory() throws IOException {
     ProcessHandle caddy =
         ProcessHandle.current()
             .children()
@@ -237,8 +246,7 @@ final class ServiceSpeed {
         Files.readString(Path.of("/proc/" + caddy.pid() + "/status"))
             .replaceFirst("(?s).*VmRSS:\\s*([0-9]+).*", "$1");
     // Netty counts the buffers that it allocates past the JVM's own pool.
-    return LargeInput.liveBytes()
-        + Math.max(0, PlatformDependent.usedDirectMemory())
-        + (Long.parseLong(resident) << 10);
+    long roles = LargeInput.liveBytes() + Math.max(0, PlatformDependent.usedDirectMemory());
+    return new Memory(roles, Long.parseLong(resident) << 10);
   }
 }

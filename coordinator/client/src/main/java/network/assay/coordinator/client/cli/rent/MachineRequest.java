@@ -205,7 +205,6 @@ public final class MachineRequest {
       job = job.with(ContainerFeature.INTERRUPTIBLE);
       say.accept("An interruptible rental pays half, so offers up to twice your --max-price fit.");
     }
-    say.accept(ContainerOptions.describeLimits(job));
     Map<String, Path> files = new LinkedHashMap<>(machine.services().inputs());
     files.putAll(container.inputs());
     ContainerSetup setup = setup(machine.services().setup(), sshKey, volumeKey);

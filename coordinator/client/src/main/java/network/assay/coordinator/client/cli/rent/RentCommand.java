@@ -5,10 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.coordinator.client.rental.internal.RentalStore;
@@ -60,7 +62,9 @@ public final class RentCommand implements Callable<Integer> {
               client.store(),
               client.store().publicKey(),
               Map.of(RentalTerms.ACCESS, RentalTerms.hash(token)));
-      long diskBytes = forms.getFirst().container().orElseThrow().limits().diskBytes();
+      ContainerJob job = forms.getFirst().container().orElseThrow();
+      say(ContainerOptions.describeLimits(job));
+      long diskBytes = job.limits().diskBytes();
       if (!volume.isEmpty()) {
         VolumeChecks.requireNoService(options.orders(), volume, "");
         new VolumeChecks(client, options.coordinator(), volume, this::say).before(diskBytes);

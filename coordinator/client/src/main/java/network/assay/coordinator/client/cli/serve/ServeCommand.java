@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.service.internal.Ledger;
+import network.assay.coordinator.client.service.internal.ServiceFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,10 +35,9 @@ import picocli.CommandLine.Spec;
       "The command runs as long as the service. With NAME alone, it takes over an existing service. "
           + "A machine has the size of one from assay rent."
     })
-public final class ServeCommand implements Callable<Integer> {
+public final class ServeCommand extends ServeOptions implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
-  @Mixin private ServeOptions service = new ServeOptions();
 
   @Parameters(
       index = "0",
@@ -58,31 +58,45 @@ public final class ServeCommand implements Callable<Integer> {
       description = "Return once the service is ready, for example to hand it to systemd.")
   private boolean exitsWhenReady;
 
+  @Option(names = "--replace", description = "Forget the earlier options of a service that exists.")
+  private boolean replaces;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (name == null) {
       throw new CommandLine.ParameterException(
           spec.commandLine(), "Give the service's NAME, or a subcommand.");
     }
-    ServiceCommandLine line = ServiceCommandLine.of(spec, service, words);
+    ServiceCommandLine line = ServiceCommandLine.of(spec, this, words);
     try (ServiceSession session =
         line.isEmpty()
             ? ServiceSession.open(spec, options, name)
             : ServiceSession.openOrCreate(spec, options, name)) {
       if (!line.isEmpty()) {
-        new ServiceChange(session).apply(line, line.isComplete(), false);
+        change(session, line);
       } else if (hasEnded(session)) {
         return 0;
       }
-      watch(session, !line.isEmpty());
+      try (InterruptNotice _ = new InterruptNotice(session)) {
+        watch(session, !line.isEmpty());
+      }
       return 0;
     }
+  }
+
+  private void change(ServiceSession session, ServiceCommandLine line)
+      throws IOException, InterruptedException {
+    ServiceFolder folder = session.folder;
+    if (folder.exists() && line.isComplete() && !replaces) {
+      line.requireAllOf(folder.definition(), folder.target().arguments());
+    }
+    folder.save(new ServiceChange(session).prepare(line, replaces || line.isComplete(), false));
   }
 
   /** A restart by systemd must not spend money on a service that has ended. */
   private static boolean hasEnded(ServiceSession session) throws IOException {
     Ledger ledger = session.folder.ledger();
-    if (ledger.stageOf(session.folder.definition()) != Ledger.Stage.ENDED) {
+    if (!ledger.hasEnded(session.folder.definition()) || !ledger.running().isEmpty()) {
       return false;
     }
     session.say(

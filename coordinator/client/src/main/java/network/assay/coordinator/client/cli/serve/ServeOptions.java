@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.internal.RentalTerms;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.cli.CommandLines;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.Dollars;
@@ -21,13 +21,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options that define a service. */
-final class ServeOptions {
+/**
+ * The options that define a service. Its commands extend it, because the help would list a mixin's
+ * {@code --port} among the common options.
+ */
+class ServeOptions {
   /** These change a running service without a new machine. */
   static final Set<String> SETTINGS =
-      Set.of("--budget", "--replicas", "--max-price", "--start-timeout");
+      Set.of("--budget", "--replicas", "--max-price", "--start-timeout", "--unhealthy-after");
 
-  private static final long START_TIMEOUT_MIN_S = 10;
+  private static final long TIMEOUT_MIN_S = 10;
 
   @Option(
       names = "--port",
@@ -78,6 +81,13 @@ final class ServeOptions {
       description =
           "How long a machine may load its image, and then how long it may take to become healthy. Default: 10m.")
   private String startTimeout = "10m";
+
+  @Option(
+      names = "--unhealthy-after",
+      paramLabel = "TIME",
+      description =
+          "How long a machine may fail its health check before it is replaced. Default: 1m.")
+  private String unhealthyAfter = "1m";
 
   @Mixin private MachineOptions machine = new MachineOptions();
 
@@ -147,10 +157,18 @@ final class ServeOptions {
   }
 
   long startTimeoutS() {
-    long seconds = RunnableSpec.timeMs(startTimeout) / 1_000;
-    if (seconds < START_TIMEOUT_MIN_S) {
+    return seconds("--start-timeout", startTimeout);
+  }
+
+  long unhealthyMaxS() {
+    return seconds("--unhealthy-after", unhealthyAfter);
+  }
+
+  private static long seconds(String option, String time) {
+    long seconds = RunnableSpec.timeMs(time) / 1_000;
+    if (seconds < TIMEOUT_MIN_S) {
       throw new ConsumerException(
-          "INVALID_SERVICE", "--start-timeout must be at least " + START_TIMEOUT_MIN_S + "s.");
+          "INVALID_SERVICE", option + " must be at least " + TIMEOUT_MIN_S + "s.");
     }
     return seconds;
   }

@@ -5,7 +5,9 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.admission.Resource;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.cli.rent.MachineRequest;
@@ -19,7 +21,7 @@ import network.assay.coordinator.client.service.internal.ServiceApi;
 import network.assay.coordinator.client.service.internal.ServiceFolder;
 import network.assay.coordinator.client.service.internal.ServiceKeeper;
 
-/** Checks a command line before anything is paid, and stores it as what the service should be. */
+/** Checks a command line before anything is paid, and turns it into what the service should be. */
 final class ServiceChange {
   private static final long AHEAD_MIN_S = 120;
 
@@ -34,11 +36,11 @@ final class ServiceChange {
   }
 
   /**
-   * Stores the change.
+   * Returns the new definition, whose revision is stored.
    *
    * @param replaces whether the earlier options are forgotten
    */
-  void apply(ServiceCommandLine given, boolean replaces, boolean newToken)
+  Definition prepare(ServiceCommandLine given, boolean replaces, boolean newToken)
       throws IOException, InterruptedException {
     boolean isNew = replaces || !folder.exists();
     ServiceCommandLine line =
@@ -61,7 +63,7 @@ final class ServiceChange {
       session.say(view.limits());
     }
     warnOfLowBudget(settings);
-    folder.save(settings.running(revision.id()));
+    return settings.running(revision.id());
   }
 
   private Definition settings(ServiceCommandLine line, ServeOptions options) throws IOException {
@@ -74,6 +76,7 @@ final class ServiceChange {
         options.budget(),
         options.machine().paidMax(),
         options.startTimeoutS(),
+        options.unhealthyMaxS(),
         false,
         line.settings());
   }
@@ -89,11 +92,20 @@ final class ServiceChange {
     List<JobRequest> forms = machine.forms(volumes, session.client.store().publicKey(), Map.of());
     Revision revision =
         Revision.of(token, options.machine().volume(), terms, forms, line.toArguments());
+    session.say(size(forms.getFirst().container().orElseThrow().limits()));
     if (revision.aheadS() < AHEAD_MIN_S) {
       throw new ConsumerException(
           "INVALID_SERVICE", "--time must be at least " + AHEAD_MIN_S + "s.");
     }
     return revision;
+  }
+
+  private static String size(ContainerJob.Limits limits) {
+    return "Each machine has %s, %s and %s. Use --cpu, --memory and --disk to change that."
+        .formatted(
+            Resource.CPU.format(limits.cpuMillis()),
+            Resource.MEMORY.describe(limits.memoryBytes()),
+            Resource.DISK.describe(limits.diskBytes()));
   }
 
   private String token(ServeOptions options, boolean newToken) throws IOException {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.rent.MachineOptions;
 import network.assay.coordinator.client.service.internal.Definition;
@@ -48,6 +49,20 @@ record ServiceCommandLine(Map<String, List<String>> options, MachineOptions.Targ
     return !ServeOptions.SETTINGS.containsAll(options.keySet())
         || target.file().isPresent()
         || !target.command().isEmpty();
+  }
+
+  /** Refuses a full command line that would silently lose a volume, or another earlier option. */
+  void requireAllOf(Definition settings, Revision.Arguments earlier) {
+    Set<String> omitted = new TreeSet<>(earlier.options().keySet());
+    omitted.addAll(settings.options().keySet());
+    omitted.removeAll(options.keySet());
+    omitted.remove(IMAGE);
+    if (!omitted.isEmpty()) {
+      throw new ConsumerException(
+          "SERVICE_EXISTS",
+          "The service exists, and also has %s. Give that again, or add --replace to drop it. assay serve update keeps it."
+              .formatted(String.join(", ", omitted)));
+    }
   }
 
   /** Takes everything that it does not say from the earlier command line. */

@@ -13,6 +13,7 @@ import network.assay.coordinator.client.cli.rent.RentalCommands;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.coordinator.client.rental.internal.RentalState;
+import network.assay.coordinator.client.service.internal.Definition;
 import network.assay.coordinator.client.service.internal.Ledger;
 import network.assay.coordinator.client.service.internal.ServiceFolder;
 import picocli.CommandLine.Command;
@@ -66,12 +67,11 @@ final class ServiceCommands {
       modelTransformer = ServeOptions.Help.class,
       description = {
         "Change a service, and wait for the result. An option that you give replaces all its earlier values.",
-        "--budget, --replicas, --max-price and --start-timeout keep the machines. Any other change starts new ones."
+        "--budget, --replicas, --max-price and the two timeouts keep the machines. Any other change starts new ones."
       })
-  static final class Update implements Callable<Integer> {
+  static final class Update extends ServeOptions implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ClientOptions options = new ClientOptions();
-    @Mixin private ServeOptions service = new ServeOptions();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The service.")
     private String name = "";
@@ -92,15 +92,30 @@ final class ServiceCommands {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-      ServiceCommandLine line = ServiceCommandLine.of(spec, service, words);
+      ServiceCommandLine line = ServiceCommandLine.of(spec, this, words);
       if (line.isEmpty() && !newToken) {
         throw new ConsumerException(
             "MISSING_OPTION", "Give what should change, such as --image or --budget.");
       }
       try (ServiceSession session = ServiceSession.open(spec, options, name)) {
-        new ServiceChange(session).apply(line, replaces, newToken);
-        new ServiceWatch(session).awaitAndPrint();
+        boolean isStopped = session.folder.definition().stopped();
+        Definition wanted = new ServiceChange(session).prepare(line, replaces, newToken);
+        session.folder.save(isStopped ? wanted.stoppedAt(wanted.revision()) : wanted);
+        if (isStopped) {
+          session.say(
+              "The service stays stopped. To start it, run: assay serve %s --budget AMOUNT"
+                  .formatted(name));
+          session.print(session.report(false, true));
+        } else {
+          await(session);
+        }
         return 0;
+      }
+    }
+
+    private static void await(ServiceSession session) throws IOException, InterruptedException {
+      try (InterruptNotice _ = new InterruptNotice(session)) {
+        new ServiceWatch(session).awaitAndPrint();
       }
     }
   }

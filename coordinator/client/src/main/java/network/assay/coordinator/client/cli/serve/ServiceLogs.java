@@ -64,11 +64,7 @@ final class ServiceLogs implements Callable<Integer> {
   }
 
   private static List<String> current(Ledger ledger) {
-    List<String> running =
-        ledger.rentals().stream()
-            .filter(entry -> !entry.stopped())
-            .map(Ledger.Entry::name)
-            .toList();
+    List<String> running = ledger.running().stream().map(Ledger.Entry::name).toList();
     return running.isEmpty() && !ledger.rentals().isEmpty()
         ? List.of(ledger.rentals().getLast().name())
         : running;

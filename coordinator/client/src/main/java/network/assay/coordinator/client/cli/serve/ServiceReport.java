@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.service.internal.ServiceStatus;
@@ -43,6 +43,9 @@ record ServiceReport(ServiceStatus status, String token) {
     status.machines().stream()
         .filter(machine -> machine.state() != RentalState.ENDED)
         .forEach(machine -> lines.addAll(machine(machine)));
+    if (status.state() == ServiceStatus.State.UPDATING) {
+      lines.add("  An update is not finished. The old machines admit visitors as they did before.");
+    }
     if (!status.problem().isEmpty()) {
       lines.add("  " + status.problem());
     }

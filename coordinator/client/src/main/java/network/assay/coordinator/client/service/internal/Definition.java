@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Address;
  * @param revision the id of what runs on its machines
  * @param budget for all its rentals since its first start, in token base units
  * @param priceMax of a machine's second
+ * @param unhealthyMaxS how long a machine may fail its health check while its provider answers
  * @param options those that gave these values, for the next update
  */
 public record Definition(
@@ -24,10 +25,11 @@ public record Definition(
     BigInteger budget,
     BigInteger priceMax,
     long startTimeoutS,
+    long unhealthyMaxS,
     boolean stopped,
     Map<String, List<String>> options) {
 
-  Definition stoppedAt(String id) {
+  public Definition stoppedAt(String id) {
     return new Definition(
         change + 1,
         coordinator,
@@ -37,12 +39,23 @@ public record Definition(
         budget,
         priceMax,
         startTimeoutS,
+        unhealthyMaxS,
         true,
         options);
   }
 
   public Definition running(String id) {
     return new Definition(
-        change, coordinator, wallet, id, replicas, budget, priceMax, startTimeoutS, false, options);
+        change,
+        coordinator,
+        wallet,
+        id,
+        replicas,
+        budget,
+        priceMax,
+        startTimeoutS,
+        unhealthyMaxS,
+        false,
+        options);
   }
 }

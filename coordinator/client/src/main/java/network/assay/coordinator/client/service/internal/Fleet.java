@@ -179,10 +179,8 @@ final class Fleet {
   }
 
   void stopAll() throws IOException {
-    for (Ledger.Entry entry : ledger.rentals()) {
-      if (!entry.stopped()) {
-        stop(entry.name());
-      }
+    for (Ledger.Entry entry : ledger.running()) {
+      stop(entry.name());
     }
   }
 }

@@ -87,6 +87,11 @@ public record Ledger(List<Entry> rentals, String goodRevision, Outcome outcome) 
     return rentals.stream().map(Entry::cost).reduce(BigInteger.ZERO, BigInteger::add);
   }
 
+  /** The rentals that may still be billed. */
+  public List<Entry> running() {
+    return rentals.stream().filter(entry -> !entry.stopped()).toList();
+  }
+
   Optional<Entry> find(String name) {
     return rentals.stream().filter(entry -> entry.name().equals(name)).findFirst();
   }

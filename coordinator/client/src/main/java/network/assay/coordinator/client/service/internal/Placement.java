@@ -13,8 +13,14 @@ record Placement(List<Replica> staying, List<Replica> leaving, List<Replica> sur
   private static final Comparator<Replica> HEALTHY_FIRST =
       Comparator.comparing(each -> !each.isHealthy());
 
-  static Placement of(List<Replica> running, int wanted) {
-    List<Replica> sorted = running.stream().sorted(HEALTHY_FIRST).toList();
+  /**
+   * Places the machines, which come in the order of their start.
+   *
+   * @param hasVolume if so, the newest stays, because it takes the volume from the others
+   */
+  static Placement of(List<Replica> running, int wanted, boolean hasVolume) {
+    List<Replica> sorted =
+        hasVolume ? running.reversed() : running.stream().sorted(HEALTHY_FIRST).toList();
     List<Replica> staying =
         sorted.stream().filter(each -> !each.isLeaving()).limit(wanted).toList();
     long unfilled = wanted - staying.stream().filter(Replica::isHealthy).count();

@@ -21,7 +21,6 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OrderFollower;
 import network.assay.coordinator.client.OwnerWish;
-import network.assay.coordinator.client.cli.order.JobProgress;
 import network.assay.coordinator.client.rental.internal.PriceRefusal;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
@@ -64,8 +63,9 @@ final class RentedReplicas implements Machines {
   @Override
   public Optional<Observation> observe(String name) throws IOException {
     try {
-      RentalClient.Status status = step(name);
-      return Optional.of(observation(client.store().find(name), status));
+      // Read first, because a login in the background may finish after the status was taken.
+      RentalFile rental = client.store().find(name);
+      return Optional.of(observation(rental, step(name)));
     } catch (ConsumerException e) {
       if (e.reason().equals(UNKNOWN_JOB)) {
         return Optional.empty();
@@ -169,7 +169,7 @@ final class RentedReplicas implements Machines {
         record.path("holdsVolume").asBoolean(false),
         runs && served.isObject()
             ? ServiceApi.printable(served.path("detail"))
-            : JobProgress.rentalNote(status.note()),
+            : ServiceStatus.note(status),
         ServiceStatus.warnings(status, served));
   }
 
@@ -215,7 +215,7 @@ final class RentedReplicas implements Machines {
    */
   private void warnOfCredit(BigInteger least) {
     BigInteger credit = client.orders().credit();
-    if (credit.compareTo(least.add(mentionedCredit)) >= 0) {
+    if (credit.compareTo(least.max(mentionedCredit.shiftLeft(1))) >= 0) {
       mentionedCredit = credit;
       say.accept(
           "%s of refunds are your credit, which cannot pay for rentals. To move it to your wallet, run: assay wallet withdraw"

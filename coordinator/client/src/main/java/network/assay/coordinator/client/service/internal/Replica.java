@@ -1,6 +1,5 @@
 package network.assay.coordinator.client.service.internal;
 
-import java.math.BigInteger;
 import java.util.Optional;
 
 /** Follows one rental over time, and judges it. No I/O and no clock. */
@@ -8,8 +7,8 @@ final class Replica {
   /** Long enough for an agent or a coordinator to restart. */
   static final long GRACE_MS = 60_000;
 
-  /** By then it is stopped even without a successor, which may need its place. */
-  private static final long GIVE_UP_MS = 300_000;
+  /** This much later it is stopped even without a successor, which may need its place. */
+  private static final long GIVE_UP_MS = 240_000;
 
   /** Time in which this command slept, or could not ask, counts against no machine. */
   private static final long STEP_MAX_MS = 10_000;
@@ -22,7 +21,7 @@ final class Replica {
 
   /** Why a machine needs a successor. */
   enum Departure {
-    UNHEALTHY("has been unhealthy for a minute", true),
+    UNHEALTHY("has been unhealthy for too long", true),
     ANNOUNCED("is about to be ended by its provider", true),
     OUTDATED("runs another revision", false),
     TOO_DEAR("costs more than --max-price", false),
@@ -73,11 +72,12 @@ final class Replica {
   }
 
   /** Why it must be stopped now, without waiting for a successor. */
-  Optional<String> failure(boolean wasHealthy, long startTimeoutS) {
+  Optional<String> failure(boolean wasHealthy, Definition wanted) {
     if (wasHealthy) {
-      return Optional.of("It has been unhealthy for five minutes. " + seen.note())
-          .filter(_ -> unhealthyMs > GIVE_UP_MS);
+      return Optional.of("It has not recovered. " + seen.note())
+          .filter(_ -> overdueMs(wanted) > GIVE_UP_MS);
     }
+    long startTimeoutS = wanted.startTimeoutS();
     if (silentMs > GRACE_MS) {
       return Optional.of("Its provider has not answered for a minute.");
     }
@@ -101,6 +101,11 @@ final class Replica {
     return silentMs > 2 * GRACE_MS || savingMs / 1_000 > Math.max(timeoutS, SNAPSHOT_MIN_S);
   }
 
+  /** Positive once it has been silent or unhealthy for longer than it may. */
+  private long overdueMs(Definition wanted) {
+    return Math.max(silentMs - GRACE_MS, unhealthyMs - wanted.unhealthyMaxS() * 1_000);
+  }
+
   /** How long before its end a successor is ordered. */
   long leadS(long aheadS) {
     return Math.min(
@@ -108,14 +113,14 @@ final class Replica {
   }
 
   /** Decides anew whether it needs a successor. Returns the reason if that has changed. */
-  Optional<Departure> judge(boolean isOutdated, BigInteger priceMax, long aheadS) {
+  Optional<Departure> judge(boolean isOutdated, Definition wanted, long aheadS) {
     Optional<Departure> before = departure;
-    departure = departure(isOutdated, priceMax, aheadS);
+    departure = departure(isOutdated, wanted, aheadS);
     return departure.filter(_ -> !departure.equals(before));
   }
 
-  private Optional<Departure> departure(boolean isOutdated, BigInteger priceMax, long aheadS) {
-    if (unhealthyMs > GRACE_MS) {
+  private Optional<Departure> departure(boolean isOutdated, Definition wanted, long aheadS) {
+    if (overdueMs(wanted) > 0) {
       return Optional.of(Departure.UNHEALTHY);
     }
     if (seen.ending()) {
@@ -124,7 +129,7 @@ final class Replica {
     if (isOutdated) {
       return Optional.of(Departure.OUTDATED);
     }
-    if (seen.perSecond().compareTo(priceMax) > 0) {
+    if (seen.perSecond().compareTo(wanted.priceMax()) > 0) {
       return Optional.of(Departure.TOO_DEAR);
     }
     return Optional.of(Departure.EXPIRING).filter(_ -> seen.leftS() < leadS(aheadS));

@@ -19,7 +19,7 @@ import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.internal.RentalTerms;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.InputFiles;
 import network.assay.coordinator.client.JobRequest;

@@ -1,8 +1,7 @@
 package network.assay.coordinator.client.service.internal;
 
-import java.util.Set;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
@@ -58,7 +57,7 @@ public record ServiceApi(CoordinatorApi api, Address wallet, String name) {
     try {
       return new View(api.get(route()));
     } catch (ConsumerException e) {
-      if (Set.of("NO_SUCH_PAGE", "HTTP_404", "NO_SERVICES").contains(e.reason())) {
+      if (e.reason().equals("NO_SUCH_PAGE")) { // An earlier release has no such route.
         throw new ConsumerException("NO_SERVICES", "This coordinator offers no services.", e);
       }
       throw e;

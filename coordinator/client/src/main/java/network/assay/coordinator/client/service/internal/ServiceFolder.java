@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import tools.jackson.core.JacksonException;
@@ -155,6 +155,7 @@ public final class ServiceFolder {
     }
     RentalStore.write(created().resolve("service.json"), JSON.writeValueAsString(wanted));
     needed.add(ledger().goodRevision());
+    ledger().running().forEach(entry -> needed.add(entry.revision()));
     try (DirectoryStream<Path> revisions = Files.newDirectoryStream(folder, revisionFolder("*"))) {
       for (Path revision : revisions) {
         if (needed.stream().noneMatch(id -> revision.endsWith(revisionFolder(id)))) {

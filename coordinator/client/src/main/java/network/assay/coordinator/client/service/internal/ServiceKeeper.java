@@ -109,7 +109,7 @@ public final class ServiceKeeper {
 
   private void tend(Replica replica, Definition wanted, Revision target) throws IOException {
     Ledger.Entry entry = fleet.entry(replica);
-    Optional<String> failure = replica.failure(entry.wasHealthy(), wanted.startTimeoutS());
+    Optional<String> failure = replica.failure(entry.wasHealthy(), wanted);
     if (failure.isPresent()) {
       say.accept("Stopping %s. %s".formatted(replica.name, failure.get()));
       fleet.markFailed(replica, failure.get());
@@ -121,8 +121,7 @@ public final class ServiceKeeper {
       fleet.save(fleet.ledger().withGood(target.id()));
     }
     extend(replica, wanted, target);
-    Optional<Replica.Departure> departure =
-        replica.judge(isOutdated, wanted.priceMax(), target.aheadS());
+    Optional<Replica.Departure> departure = replica.judge(isOutdated, wanted, target.aheadS());
     departure.ifPresent(
         why -> say.accept("%s %s, and needs a successor.".formatted(replica.name, why.text)));
     if (departure.filter(why -> why.isFault).isPresent()) {
@@ -147,7 +146,8 @@ public final class ServiceKeeper {
   }
 
   private void place(Definition wanted, Revision target) throws IOException {
-    Placement placement = Placement.of(fleet.running(), wanted.replicas());
+    Placement placement =
+        Placement.of(fleet.running(), wanted.replicas(), !target.volume().isEmpty());
     settled = placement.isSettled();
     for (Replica replica : placement.surplus()) {
       say.accept("Stopping " + replica.name + ", which is no longer needed.");
@@ -207,7 +207,11 @@ public final class ServiceKeeper {
       end(wanted, why.reason(), String.valueOf(why.getMessage()));
       return;
     }
-    String problem = "The update failed, and the earlier revision goes on. " + why.getMessage();
+    String token = folder.revision(good).token();
+    String access = token.isEmpty() ? " It is still public." : " The old token still works.";
+    String problem =
+        "The update failed, and the earlier revision goes on.%s %s"
+            .formatted(token.equals(target.token()) ? "" : access, why.getMessage());
     say.accept(problem);
     refusal = Optional.empty();
     fleet.save(

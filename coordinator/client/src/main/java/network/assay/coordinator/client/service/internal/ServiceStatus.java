@@ -34,6 +34,8 @@ public record ServiceStatus(
   public enum State {
     STARTING,
     READY,
+    /** Machines of an earlier revision still run. */
+    UPDATING,
     /** It has fewer healthy machines than replicas. */
     DEGRADED,
     ENDED
@@ -73,7 +75,7 @@ public record ServiceStatus(
         state(wanted, ledger, machines),
         view.address(),
         target.terms().domains(),
-        target.token().isEmpty(),
+        target.token().isEmpty() || runsInPublic(folder, ledger),
         target.volume(),
         wanted.replicas(),
         wanted.budget().toString(),
@@ -83,9 +85,23 @@ public record ServiceStatus(
         machines);
   }
 
+  /** Each machine keeps the rule with which it was ordered. */
+  private static boolean runsInPublic(ServiceFolder folder, Ledger ledger) throws IOException {
+    for (Ledger.Entry entry : ledger.running()) {
+      if (folder.revision(entry.revision()).token().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private static State state(Definition wanted, Ledger ledger, List<Machine> machines) {
     if (ledger.hasEnded(wanted)) {
       return State.ENDED;
+    }
+    if (ledger.running().stream()
+        .anyMatch(entry -> !entry.revision().equals(ledger.target(wanted)))) {
+      return State.UPDATING;
     }
     if (machines.stream().filter(Machine::healthy).count() >= wanted.replicas()) {
       return State.READY;
@@ -105,9 +121,7 @@ public record ServiceStatus(
         status.pricePerHour(),
         status.spent(),
         status.endsAtS(),
-        served.isObject()
-            ? ServiceApi.printable(served.path("detail"))
-            : JobProgress.rentalNote(status.note()),
+        served.isObject() ? ServiceApi.printable(served.path("detail")) : note(status),
         warnings(status, served));
   }
 
@@ -117,5 +131,9 @@ public record ServiceStatus(
             status.warnings().stream().filter(text -> !text.contains("assay rent resume")),
             served.path("warnings").valueStream().map(ServiceApi::printable))
         .toList();
+  }
+
+  static String note(RentalClient.Status status) {
+    return JobProgress.rentalNote(status.note()).replace("See assay job logs.", "").strip();
   }
 }

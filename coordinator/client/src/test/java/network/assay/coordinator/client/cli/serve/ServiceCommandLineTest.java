@@ -26,6 +26,7 @@ class ServiceCommandLineTest {
           BigInteger.TEN,
           BigInteger.ONE,
           600,
+          60,
           false,
           Map.of("--budget", List.of("10")));
 
@@ -65,6 +66,15 @@ class ServiceCommandLineTest {
         .contains("other.yaml");
     assertThatThrownBy(() -> line("--cpu=2", "").over(SETTINGS, earlier, false))
         .hasMessageContaining("/elsewhere");
+  }
+
+  @Test
+  void aFullCommandLineCannotLoseAnOptionSilently() {
+    var earlier = line("--image=a --volume=v", "").toArguments();
+
+    line("--image=b --volume=w --budget=1", "").requireAllOf(SETTINGS, earlier);
+    assertThatThrownBy(() -> line("--image=b --budget=1", "").requireAllOf(SETTINGS, earlier))
+        .hasMessageContaining("also has --volume");
   }
 
   @Test

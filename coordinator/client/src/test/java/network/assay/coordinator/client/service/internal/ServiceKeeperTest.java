@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ContainerJob;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OwnerWish;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +38,7 @@ class ServiceKeeperTest {
   private Ledger.Outcome outcome;
   private long budget = 100 * HOUR_COST;
   private int replicas = 1;
+  private long unhealthyMaxS = 60;
 
   @BeforeEach
   void open() throws IOException {
@@ -81,6 +82,7 @@ class ServiceKeeperTest {
             BigInteger.valueOf(budget),
             BigInteger.valueOf(SimulatedMarket.PRICE),
             600,
+            unhealthyMaxS,
             false,
             Map.of()));
   }
@@ -307,6 +309,34 @@ class ServiceKeeperTest {
     assertThat(run(HOUR_S)).isBetween(600L, 720L);
 
     assertThat(said).anyMatch(line -> line.contains("is overdue"));
+  }
+
+  @Test
+  void aBusyServerGetsTheTimeThatItsOwnerAllowsButADeadProviderDoesNot() throws IOException {
+    unhealthyMaxS = 900;
+    start("");
+    market.rentals.getFirst().sick = true;
+    run(600);
+    assertThat(market.rentals).hasSize(1);
+    market.rentals.getFirst().sick = false;
+
+    market.providers.getFirst().dead = true;
+
+    assertThat(run(600)).isLessThan(180);
+  }
+
+  @Test
+  void aSuccessorThatTakesTheVolumeIsKeptWhenItsPredecessorRecovers() throws IOException {
+    start("data");
+    market.takesVolumeLate = true;
+    market.providers.getFirst().draining = true;
+    run(STEP_S);
+    market.providers.getFirst().draining = false;
+
+    run(600);
+
+    assertThat(market.rentals).hasSize(2);
+    assertThat(market.healthy()).containsExactly(market.rentals.getLast());
   }
 
   @Test

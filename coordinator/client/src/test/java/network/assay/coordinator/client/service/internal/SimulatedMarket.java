@@ -22,6 +22,7 @@ final class SimulatedMarket implements Machines {
   long nowS = 1_000_000;
   boolean down;
   boolean blocked;
+  boolean takesVolumeLate;
   boolean losesExtensionReply;
 
   static final class Provider {
@@ -164,7 +165,7 @@ final class SimulatedMarket implements Machines {
   @Override
   public Ordered order(Order order) {
     Rental rental = new Rental(offer(order.owners()), order.revision(), order.seconds());
-    if (!order.revision().volume().isEmpty()) {
+    if (!order.revision().volume().isEmpty() && !takesVolumeLate) {
       rentals.forEach(Rental::stop);
     }
     rentals.add(rental);

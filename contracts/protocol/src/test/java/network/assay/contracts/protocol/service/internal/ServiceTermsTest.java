@@ -1,4 +1,4 @@
-package network.assay.contracts.protocol.internal;
+package network.assay.contracts.protocol.service.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,4 +1,4 @@
-package network.assay.contracts.protocol.internal;
+package network.assay.contracts.protocol.service.internal;
 
 import java.util.concurrent.TimeUnit;
 

@@ -5,22 +5,23 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import java.net.InetAddress;
 import java.net.Socket;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.protocol.internal.ServiceTerms;
+import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.Tls;
 import network.assay.contracts.wire.AgentServicesGrpc;
 import network.assay.contracts.wire.ServiceData;
 
 /** The agent's end of the relay, in front of a server on this machine. */
-final class TestAgent implements AutoCloseable {
+final class RelayAgent implements AutoCloseable {
   private final ManagedChannel channel;
   private final int serverPort;
 
   /** While it is set, the agent stays attached and opens no connection. */
   volatile boolean silent;
 
-  TestAgent(int relayPort, Bytes32 pin, String ticket, int serverPort) {
+  RelayAgent(int relayPort, Bytes32 pin, String ticket, int serverPort) {
     this.channel =
         NettyChannelBuilder.forAddress("127.0.0.1", relayPort)
             .sslContext(Tls.anonymousClientTo(pin))
@@ -47,7 +48,7 @@ final class TestAgent implements AutoCloseable {
 
   private void connect(String ticket) throws Exception {
     var call = stub(ticket).connect();
-    try (Socket server = new Socket("127.0.0.1", serverPort)) {
+    try (Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
       background(() -> {
         byte[] buffer = new byte[ServiceTerms.CHUNK_BYTES];
         for (int read = server.getInputStream().read(buffer);
