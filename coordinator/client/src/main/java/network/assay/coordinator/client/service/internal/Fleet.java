@@ -46,6 +46,10 @@ final class Fleet {
     }
   }
 
+  Failures failures() {
+    return new Failures(ledger, clockMs.getAsLong());
+  }
+
   Ledger.Entry entry(Replica replica) {
     return ledger.find(replica.name).orElseThrow();
   }

@@ -2,44 +2,33 @@ package network.assay.coordinator.client.service.internal;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import network.assay.contracts.client.governance.Units;
-import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.OwnerWish;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 
 /** Keeps a service's machines as its owner wants them. The caller holds the service's lock. */
 public final class ServiceKeeper {
-  private static final long RETRY_MS = 10_000;
-  private static final int WARNINGS_MAX = 100;
-  private static final String BUDGET = "BUDGET";
 
   private final ServiceFolder folder;
   private final Machines machines;
-  private final LongSupplier clockMs;
   private final Consumer<String> say;
   private final Fleet fleet;
-  private final Set<String> warnings = new HashSet<>();
-  private Optional<ConsumerException> refusal = Optional.empty();
+  private final Warnings warnings;
+  private final MachineOrders orders;
   private boolean settled;
-  private long refusedChange;
-  private long nextOrderAtMs;
 
   ServiceKeeper(ServiceFolder folder, Machines machines, LongSupplier clockMs, Consumer<String> say)
       throws IOException {
     this.folder = folder;
     this.machines = machines;
-    this.clockMs = clockMs;
     this.say = say;
     this.fleet = new Fleet(folder, machines, clockMs, say);
+    this.warnings = new Warnings(say);
+    this.orders = new MachineOrders(folder, machines, fleet, clockMs, warnings);
   }
 
   public static ServiceKeeper of(
@@ -73,7 +62,7 @@ public final class ServiceKeeper {
       if (e.reason().equals("INTERRUPTED")) {
         throw e;
       }
-      warn("%s Trying again.".formatted(e.getMessage()));
+      warnings.say("%s Trying again.".formatted(e.getMessage()));
       return working;
     }
     Ledger.Outcome outcome = fleet.ledger().outcome();
@@ -91,7 +80,7 @@ public final class ServiceKeeper {
       fleet.observe();
       // Only a budget that was lowered can be below what is signed for.
       if (fleet.spentSoon().compareTo(wanted.budget()) > 0) {
-        end(wanted, BUDGET, String.valueOf(usedUp(wanted).getMessage()));
+        end(wanted, MachineOrders.BUDGET, String.valueOf(orders.usedUp(wanted).getMessage()));
         return;
       }
       Revision target = folder.revision(fleet.ledger().target(wanted));
@@ -141,7 +130,7 @@ public final class ServiceKeeper {
           replica,
           allowance.extensionS(replica.seen(), wanted.replicas(), aheadS, replica.leadS(aheadS)));
     } catch (ConsumerException e) {
-      warn("%s cannot be extended: %s".formatted(replica.name, e.getMessage()));
+      warnings.say("%s cannot be extended: %s".formatted(replica.name, e.getMessage()));
     }
   }
 
@@ -153,9 +142,8 @@ public final class ServiceKeeper {
       say.accept("Stopping " + replica.name + ", which is no longer needed.");
       fleet.stop(replica.name);
     }
-    if (placement.missing() == 0 || refusedChange != wanted.change()) {
-      refusal = Optional.empty();
-      nextOrderAtMs = 0;
+    if (placement.missing() == 0 || !orders.wasRefusedFor(wanted)) {
+      orders.forgetRefusal();
     }
     Optional<ConsumerException> failure = failure(target, placement);
     if (failure.isPresent()) {
@@ -163,8 +151,8 @@ public final class ServiceKeeper {
       return;
     }
     conclude(wanted, placement);
-    if (placement.missing() > 0 && mayOrder(wanted, target)) {
-      order(wanted, target, placement);
+    if (placement.missing() > 0) {
+      orders.orderIfDue(wanted, target, placement);
     }
   }
 
@@ -173,14 +161,16 @@ public final class ServiceKeeper {
    */
   private Optional<ConsumerException> failure(Revision target, Placement placement) {
     if (target.id().equals(fleet.ledger().goodRevision())) {
-      return refusal.filter(why -> why.reason().equals(BUDGET) && fleet.running().isEmpty());
+      return orders
+          .refusal()
+          .filter(why -> why.reason().equals(MachineOrders.BUDGET) && fleet.running().isEmpty());
     }
     if (!placement.staying().isEmpty()) {
       return Optional.empty();
     }
-    Optional<ConsumerException> lasting = refusal.filter(why -> !isPassing(why));
-    List<Ledger.Entry> failed = failures().of(target);
-    if (failed.isEmpty() || (lasting.isEmpty() && !failures().rulesOut(target))) {
+    Optional<ConsumerException> lasting = orders.refusal().filter(why -> !isPassing(why));
+    List<Ledger.Entry> failed = fleet.failures().of(target);
+    if (failed.isEmpty() || (lasting.isEmpty() && !fleet.failures().rulesOut(target))) {
       return lasting;
     }
     Ledger.Entry last = failed.getLast();
@@ -189,10 +179,6 @@ public final class ServiceKeeper {
             "START_FAILED",
             "No machine became healthy. The last one: %s See: assay serve logs %s --rental %s"
                 .formatted(last.failure().orElseThrow().reason(), folder.name(), last.name())));
-  }
-
-  private Failures failures() {
-    return new Failures(fleet.ledger(), clockMs.getAsLong());
   }
 
   private static boolean isPassing(ConsumerException why) {
@@ -213,7 +199,7 @@ public final class ServiceKeeper {
         "The update failed, and the earlier revision goes on.%s %s"
             .formatted(token.equals(target.token()) ? "" : access, why.getMessage());
     say.accept(problem);
-    refusal = Optional.empty();
+    orders.forgetRefusal();
     fleet.save(
         fleet
             .ledger()
@@ -242,12 +228,13 @@ public final class ServiceKeeper {
     if (fleet.ledger().stageOf(wanted) == Ledger.Stage.ROLLED_BACK) {
       return;
     }
-    boolean isReady = placement.isSettled() && (placement.missing() == 0 || refusal.isPresent());
+    boolean isReady =
+        placement.isSettled() && (placement.missing() == 0 || orders.refusal().isPresent());
     if (isReady && placement.missing() == 0) {
       warnings.clear();
     }
     Ledger.Stage stage = isReady ? Ledger.Stage.READY : Ledger.Stage.WORKING;
-    String reason = refusal.map(ConsumerException::reason).orElse("");
+    String reason = orders.refusal().map(ConsumerException::reason).orElse("");
     fleet.save(
         fleet
             .ledger()
@@ -257,101 +244,6 @@ public final class ServiceKeeper {
                     wanted.revision(),
                     stage,
                     reason,
-                    refusal.map(ServiceKeeper::unfilled).orElse(""))));
-  }
-
-  private static String unfilled(ConsumerException why) {
-    return "A machine is missing. " + why.getMessage();
-  }
-
-  private boolean mayOrder(Definition wanted, Revision target) throws IOException {
-    List<Replica> saving = target.volume().isEmpty() ? List.of() : fleet.saving();
-    for (Replica replica : saving) {
-      warn("Waiting until %s has saved the volume.".formatted(replica.name));
-      if (replica.isSnapshotOverdue(wanted.startTimeoutS())) {
-        warn(
-            "Warning: the last snapshot of %s is overdue. Its changes since the one before are lost."
-                .formatted(replica.name));
-        machines.stop(replica.name, true);
-      }
-    }
-    long nowMs = clockMs.getAsLong();
-    // An update may be what repairs a crashing program.
-    boolean isUntried =
-        fleet.ledger().rentals().stream().noneMatch(entry -> entry.revision().equals(target.id()));
-    long pausedUntilMs = isUntried ? 0 : failures().nextOrderAtMs(wanted.replicas());
-    if (nowMs < pausedUntilMs) {
-      warn(
-          "Several machines have failed. The next is ordered at "
-              + Instant.ofEpochSecond(pausedUntilMs / 1_000)
-              + ".");
-    }
-    // The owner may have stopped the service during this step.
-    return saving.isEmpty()
-        && nowMs >= Math.max(nextOrderAtMs, pausedUntilMs)
-        && folder.definition().equals(wanted);
-  }
-
-  private void order(Definition wanted, Revision target, Placement placement) throws IOException {
-    try {
-      OwnerWish owners = owners(wanted, target, placement);
-      BigInteger perSecond = machines.price(target, wanted.priceMax(), owners);
-      long seconds =
-          Allowance.of(wanted, fleet.ledger())
-              .orderS(perSecond, placement.missing(), target.aheadS());
-      if (seconds == 0) {
-        throw usedUp(wanted);
-      }
-      // A machine that fails to start then ties up less of the wallet.
-      long escrowS = wanted.startTimeoutS() + RentalTerms.TRANCHE_LEAD_S;
-      fleet.order(new Machines.Order(target, perSecond, seconds, escrowS, owners));
-      refusal = Optional.empty();
-    } catch (ConsumerException e) {
-      if (Set.of(ServiceApi.BLOCKED, "INTERRUPTED").contains(e.reason())) {
-        throw e;
-      }
-      refusal = Optional.of(e);
-      refusedChange = wanted.change();
-      nextOrderAtMs = clockMs.getAsLong() + RETRY_MS;
-      warn(unfilled(e));
-    }
-  }
-
-  /** Replicas never share a provider. One that has failed is taken only if no other fits. */
-  private OwnerWish owners(Definition wanted, Revision target, Placement placement) {
-    Set<Address> hosts = new HashSet<>();
-    placement.staying().forEach(replica -> hosts.add(fleet.entry(replica).provider()));
-    hosts.remove(Address.ZERO);
-    List<OwnerWish> choices = failures().choices(hosts);
-    return choices.subList(0, choices.size() - 1).stream()
-        .filter(choice -> isOffered(target, wanted, choice))
-        .findFirst()
-        .orElse(choices.getLast());
-  }
-
-  private boolean isOffered(Revision target, Definition wanted, OwnerWish owners) {
-    try {
-      BigInteger _ = machines.price(target, wanted.priceMax(), owners);
-      return true;
-    } catch (ConsumerException _) {
-      return false;
-    }
-  }
-
-  private ConsumerException usedUp(Definition wanted) {
-    return new ConsumerException(
-        BUDGET,
-        "The budget of %s is spent or signed for. Raise it: assay serve update %s --budget AMOUNT"
-            .formatted(Units.dollars(wanted.budget()), folder.name()));
-  }
-
-  /** Says each problem once, until the service is well again. */
-  private void warn(String problem) {
-    if (warnings.size() >= WARNINGS_MAX) {
-      warnings.clear();
-    }
-    if (warnings.add(problem)) {
-      say.accept(problem);
-    }
+                    orders.refusal().map(MachineOrders::unfilled).orElse(""))));
   }
 }
