@@ -112,7 +112,7 @@ final class Replica {
         Math.min(aheadS, seen.signedS()) / 3, Math.max(LEAD_MIN_S, 2 * startingMs / 1_000));
   }
 
-  /** Decides anew whether it needs a successor. Returns the reason if that has changed. */
+  /** Decides again whether it needs a successor. Returns the reason if that has changed. */
   Optional<Departure> judge(boolean isOutdated, Definition wanted, long aheadS) {
     Optional<Departure> before = departure;
     departure = departure(isOutdated, wanted, aheadS);
