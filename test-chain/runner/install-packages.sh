@@ -52,7 +52,9 @@ if [[ $1 == deep ]]; then
   # Services get certificates from a test authority, and `bench jobs` loads them with h2load.
   has pebble || packages+=(pebble)
   has h2load || packages+=(nghttp2-client)
-  # The peer of `bench telemetry`.
+  # The nodes of a cluster reach each other through Nebula.
+  has nebula || packages+=(nebula)
+  # The peer of `bench telemetry`, and the load of `bench jobs` on a cluster.
   has iperf3 || packages+=(iperf3)
   # Ordinary containers and rentals run on a Debian image.
   [[ -x /usr/sbin/debootstrap ]] || packages+=(debootstrap)

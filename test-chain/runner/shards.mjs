@@ -38,6 +38,7 @@ export const SHARDS = {
     classes: /\.(RentalCases|SharedCard|TestnetRentals|ComposeFiles)Test/,
   },
   serve: { about: "services at HTTPS addresses, which outlive their providers", classes: /\.ServeTest/ },
+  clusters: { about: "Ray, torchrun and Flower on rented nodes behind NAT", classes: /\.rentals\.ClusterTest/ },
   services: { about: "long tests of one service", classes: /^network\.assay\.(contracts|oracle|coordinator|agent)\./ },
   stories: { about: "long tests of a whole network", classes: /\.acceptance\./ },
 };

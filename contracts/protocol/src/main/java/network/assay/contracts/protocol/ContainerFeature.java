@@ -42,7 +42,9 @@ public enum ContainerFeature {
   /** A rental at half the price, which its device ends when an ordinary order needs the room. */
   INTERRUPTIBLE,
   /** A rental with a port that the coordinator serves at an HTTPS address. */
-  HTTP_SERVICE;
+  HTTP_SERVICE,
+  /** A rental that reaches the other nodes of its cluster, over an encrypted network. */
+  CLUSTER;
 
   /** Whether only some providers offer it. Replicas, programs and attested jobs never use it. */
   public boolean isOptIn() {

@@ -255,6 +255,12 @@ public record ContainerJob(
         "features",
         "http-service with rental",
         features);
+    require(
+        !features.contains(ContainerFeature.CLUSTER)
+            || features.containsAll(Set.of(ContainerFeature.RENTAL, ContainerFeature.OPEN_NETWORK)),
+        "features",
+        "cluster with rental and open-network",
+        features);
   }
 
   private static void requireOutputs(List<Output> outputs, Set<ContainerFeature> features) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import network.assay.contracts.service.config.ConfigLoader;
 import network.assay.coordinator.app.agents.OracleEntry;
 import network.assay.coordinator.app.api.HttpLimits;
+import network.assay.coordinator.app.clusters.ClustersConfig;
 import network.assay.coordinator.app.services.ServicesConfig;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -49,7 +50,8 @@ public record CoordinatorConfig(
     @DefaultValue List<String> walletFactories,
     Optional<Long> receiptRetentionS,
     @DefaultValue HttpLimits limits,
-    Optional<ServicesConfig> services) {
+    Optional<ServicesConfig> services,
+    Optional<ClustersConfig> clusters) {
   private static final int PORT_MAX = 65_535;
 
   /** Records of sent transactions prevent duplicates, so they must outlive every retry. */

@@ -1,7 +1,9 @@
 package network.assay.coordinator.app;
 
+import network.assay.coordinator.app.clusters.ClusterController;
 import network.assay.coordinator.app.rentals.AgentRentalService;
 import network.assay.coordinator.app.rentals.RentalBilling;
+import network.assay.coordinator.app.rentals.RentalClusters;
 import network.assay.coordinator.app.rentals.RentalController;
 import network.assay.coordinator.app.rentals.RentalCover;
 import network.assay.coordinator.app.rentals.RentalServices;
@@ -25,6 +27,8 @@ import org.springframework.context.annotation.Import;
   Volumes.class,
   RentalServices.class,
   ServiceController.class,
+  RentalClusters.class,
+  ClusterController.class,
   AgentRentalService.class,
   RentalController.class,
   VolumeController.class

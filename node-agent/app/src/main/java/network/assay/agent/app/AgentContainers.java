@@ -90,7 +90,8 @@ final class AgentContainers {
             openNetwork.map(OpenNetwork::rules),
             rent.map(Rent::store),
             rent.filter(Rent::interruptible).isPresent(),
-            rent.filter(Rent::services).isPresent());
+            rent.filter(Rent::services).isPresent(),
+            rent.filter(Rent::clusters).isPresent());
       } catch (IllegalArgumentException e) {
         throw new ConfigProblem("containers: " + e.getMessage(), e);
       }
@@ -124,13 +125,15 @@ final class AgentContainers {
    * @param interruptible whether idle capacity is rented at half the price until it is ordered
    * @param noticeS how long an interruptible rental runs on after that order
    * @param services whether the coordinator may serve a rental's port at an HTTPS address
+   * @param clusters whether a rental may be a node of a cluster
    */
   record Rent(
       URI store,
       Optional<Long> reserveS,
       @DefaultValue("false") boolean interruptible,
       @DefaultValue("120") long noticeS,
-      @DefaultValue("false") boolean services) {
+      @DefaultValue("false") boolean services,
+      @DefaultValue("false") boolean clusters) {
     Rent {
       if (noticeS < 10 || noticeS > 600) {
         throw new IllegalArgumentException(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 
 /** The connection between a rented machine and the coordinator. */
 public interface RentalLink extends AutoCloseable {
@@ -16,6 +17,7 @@ public interface RentalLink extends AutoCloseable {
    * @param volumeLost whether the store takes no further snapshot
    * @param warning for the renter; empty for none
    * @param service present once visitors may reach the rental
+   * @param relay present once a node may join its cluster
    */
   record Orders(
       String end,
@@ -23,7 +25,8 @@ public interface RentalLink extends AutoCloseable {
       VolumeAccess volume,
       boolean volumeLost,
       String warning,
-      Optional<ServiceRoute> service) {}
+      Optional<ServiceRoute> service,
+      Optional<RelayRoute> relay) {}
 
   /** Where the coordinator relays a service's connections. */
   record ServiceRoute(String ticket, int port) {}

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import network.assay.agent.runtime.container.Sandboxes;
 import network.assay.contracts.client.assay.MarketParams;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -90,6 +91,11 @@ final class DevnetCommands implements Runnable {
                   "Also run services at HTTPS addresses, with a local authority. Needs --images and Caddy.")
           boolean services,
       @Option(
+              names = "--clusters",
+              description =
+                  "Also rent out clusters. Rentals then do not reach the internet. Needs --images and Nebula.")
+          boolean clusters,
+      @Option(
               names = "--simulated-tee",
               description = "Let one provider sell grade attested, with a TEE that proves nothing.")
           boolean simulatedTee,
@@ -132,7 +138,10 @@ final class DevnetCommands implements Runnable {
       DevnetPrograms.requireTools();
     }
     if (services) {
-      requireServices(images);
+      requireHost("--services", images, DevnetServices.unfit());
+    }
+    if (clusters) {
+      requireHost("--clusters", images, Sandboxes.clustersUnfit());
     }
     Files.createDirectories(folder);
     List<String> more = new ArrayList<>(List.of("--chain", chain));
@@ -156,6 +165,9 @@ final class DevnetCommands implements Runnable {
     if (services) {
       more.add("--services");
     }
+    if (clusters) {
+      more.add("--clusters");
+    }
     if (simulatedTee) {
       more.add("--simulated-tee");
     }
@@ -174,17 +186,19 @@ final class DevnetCommands implements Runnable {
             json
                 ? state.toJson(true, health(state))
                 : "up: " + hint(state, model.orElse(HubModels.CHAT)));
+    if (clusters && !json) {
+      out().println(DevnetClusters.HINT);
+    }
     if (services && !json) {
       out().println(DevnetServices.hint(new DevnetLayout(folder)));
     }
     return 0;
   }
 
-  private static void requireServices(@Nullable Path images) {
-    Optional<String> problem =
-        images == null ? Optional.of("add --images FOLDER") : DevnetServices.unfit();
+  private static void requireHost(String option, @Nullable Path images, Optional<String> unfit) {
+    Optional<String> problem = images == null ? Optional.of("add --images FOLDER") : unfit;
     if (problem.isPresent()) {
-      throw new DevnetException("--services: " + problem.get());
+      throw new DevnetException(option + ": " + problem.get());
     }
   }
 
@@ -235,6 +249,7 @@ final class DevnetCommands implements Runnable {
       @Option(names = "--chain", defaultValue = "anvil") String chain,
       @Option(names = "--images") @Nullable Path images,
       @Option(names = "--services") boolean services,
+      @Option(names = "--clusters") boolean clusters,
       @Option(names = "--simulated-tee") boolean simulatedTee,
       @Option(names = "--program") @Nullable List<Path> programs,
       @Option(names = "--model") Optional<String> model)
@@ -290,6 +305,9 @@ final class DevnetCommands implements Runnable {
       }
       if (services) {
         DevnetServices.enable(devnet, DevnetServices.settings());
+      }
+      if (clusters) {
+        NatNetwork _ = DevnetClusters.enable(devnet, folder); // 'devnet down' removes it.
       }
       devnet.startRoles(true);
       devnet.sendGasMoney(devnet.consumer().address());

@@ -77,6 +77,7 @@ record DevnetProviders(Path folder) {
         DevnetPrograms.removeSandbox(state(name));
       }
     }
+    new NatNetwork(folder).close();
   }
 
   private ContainerHome home(String name) throws IOException {

@@ -55,7 +55,8 @@ public final class DevnetServices {
     }
   }
 
-  private static void edit(Path file, Consumer<ObjectNode> change) {
+  /** Changes a configuration file. */
+  public static void edit(Path file, Consumer<ObjectNode> change) {
     ObjectNode config = (ObjectNode) JSON.readTree(file);
     change.accept(config);
     JSON.writeValue(file, config);

@@ -8,6 +8,7 @@ import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FileNames;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.image.ImageReference;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
 
@@ -39,21 +40,19 @@ public final class ContainerRules {
   /** The first thing in the job that no device would take. */
   static Optional<Refusal> check(ContainerJob job) {
     return Stream.of(
-            limits(job),
-            imageName(job),
-            environment(job),
-            arguments(job),
-            egress(job),
-            service(job))
+            limits(job), imageName(job), environment(job), arguments(job), egress(job), terms(job))
         .flatMap(problems -> problems)
         .findFirst()
         .map(problem -> new Refusal("INVALID_SPEC", problem));
   }
 
-  private static Stream<String> service(ContainerJob job) {
+  private static Stream<String> terms(ContainerJob job) {
     try {
       if (job.has(ContainerFeature.HTTP_SERVICE)) {
         ServiceTerms _ = ServiceTerms.of(job.env());
+      }
+      if (job.has(ContainerFeature.CLUSTER)) {
+        ClusterTerms _ = ClusterTerms.of(job.env());
       }
       return Stream.empty();
     } catch (ProtocolException e) {

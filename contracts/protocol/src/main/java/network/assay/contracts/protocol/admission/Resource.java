@@ -37,7 +37,8 @@ public enum Resource {
       "serviceOptions",
       "Compose's options for services (health checks, users, restarts, sealed variables)"),
   INTERRUPTIBLE("interruptible", "room for an interruptible rental (--interruptible)"),
-  HTTP_SERVICE("httpService", "services at an HTTPS address (assay serve)");
+  HTTP_SERVICE("httpService", "services at an HTTPS address (assay serve)"),
+  CLUSTER("cluster", "clusters (--nodes)");
 
   private static final List<String> BYTE_UNITS = List.of("bytes", "KiB", "MiB", "GiB", "TiB");
 
@@ -86,7 +87,8 @@ public enum Resource {
           RENTAL,
           SERVICE_OPTIONS,
           INTERRUPTIBLE,
-          HTTP_SERVICE ->
+          HTTP_SERVICE,
+          CLUSTER ->
           amount > 0 ? "yes" : "no";
     };
   }

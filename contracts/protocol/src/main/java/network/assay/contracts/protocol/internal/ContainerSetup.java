@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.admission.ContainerRules;
+import network.assay.contracts.protocol.cluster.internal.NodeKeys;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -29,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
  * @param snapshotS the interval of those snapshots
  * @param options by the name of a service, the job's own included. They need the feature {@code
  *     service-options}.
+ * @param node present for a node of a cluster
  */
 public record ContainerSetup(
     String name,
@@ -38,7 +41,8 @@ public record ContainerSetup(
     String volumeKey,
     int snapshotS,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        Map<String, ServiceOptions> options) {
+        Map<String, ServiceOptions> options,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<NodeKeys> node) {
   public static final String PATH = ".assay-setup.json";
   public static final int SERVICES_MAX = 15;
   public static final int MOUNTS_MAX = 32;
@@ -133,6 +137,18 @@ public record ContainerSetup(
     }
   }
 
+  /** Outside a cluster. */
+  public ContainerSetup(
+      String name,
+      List<Mount> mounts,
+      List<Service> services,
+      List<String> sshKeys,
+      String volumeKey,
+      int snapshotS,
+      Map<String, ServiceOptions> options) {
+    this(name, mounts, services, sshKeys, volumeKey, snapshotS, options, Optional.empty());
+  }
+
   /** Without options. */
   public ContainerSetup(
       String name,
@@ -175,7 +191,14 @@ public record ContainerSetup(
 
   public ContainerSetup with(List<Mount> otherMounts, List<Service> otherServices) {
     return new ContainerSetup(
-        name, otherMounts, otherServices, sshKeys, volumeKey, snapshotS, options);
+        name, otherMounts, otherServices, sshKeys, volumeKey, snapshotS, options, node);
+  }
+
+  /** The same for a node of a cluster. Only a node that has the volume may learn its key. */
+  public ContainerSetup ofNode(NodeKeys keys, boolean hasVolume) {
+    String ownVolumeKey = hasVolume ? volumeKey : "";
+    return new ContainerSetup(
+        name, mounts, services, sshKeys, ownVolumeKey, snapshotS, options, Optional.of(keys));
   }
 
   /** The mounts of all containers. */

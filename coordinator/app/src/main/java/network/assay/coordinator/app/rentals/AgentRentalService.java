@@ -44,6 +44,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
   private final Tunnels tunnels;
   private final Volumes volumes;
   private final RentalServices services;
+  private final RentalClusters clusters;
   private final LongSupplier clockMs;
 
   public AgentRentalService(
@@ -55,6 +56,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
       Tunnels tunnels,
       Volumes volumes,
       RentalServices services,
+      RentalClusters clusters,
       Eip712Domain marketDomain,
       LongSupplier clockMs) {
     this.database = database;
@@ -66,6 +68,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     this.tunnels = tunnels;
     this.volumes = volumes;
     this.services = services;
+    this.clusters = clusters;
     this.clockMs = clockMs;
   }
 
@@ -92,6 +95,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     RentalOrders.Builder orders = RentalOrders.newBuilder().setEnd(reasonToEnd(rental));
     if (!orders.getEnd().isEmpty() || rental.row().isGone()) {
       services.retire(rental);
+      clusters.retire(rental);
     }
     if (!orders.getEnd().isEmpty() && !rental.row().isGone()) {
       noteEnd(rental);
@@ -116,7 +120,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
 
   /** Empty while the rental goes on. */
   private String reasonToEnd(Rental rental) {
-    Optional<String> refusal = services.refusal(rental);
+    Optional<String> refusal = services.refusal(rental).or(() -> clusters.refusal(rental));
     refusal.ifPresent(_ -> database.run(tx -> Rentals.stop(tx, rental.jobId())));
     return refusal.or(() -> billing.meter(rental).reasonToEnd()).orElse("");
   }
@@ -170,6 +174,7 @@ public final class AgentRentalService extends AgentRentalsGrpc.AgentRentalsImplB
     RentalMeter meter = billing.meter(rental);
     if (meter.bills() && meter.releasedS() > 0 && !rental.row().isGone()) {
       services.billed(rental, state.getEnding(), orders);
+      clusters.billed(rental, orders);
     }
     if (rental.row().unanswered() || rental.row().hostKey().isEmpty() || meter.minute() > minute) {
       tunnels.probe(rental.jobId());

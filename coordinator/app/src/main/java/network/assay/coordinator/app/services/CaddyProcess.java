@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.coordinator.app.process.ChildProcesses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +23,6 @@ public final class CaddyProcess implements AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
   private static final String READY = "serving initial configuration";
 
-  /** The pipe closes when this JVM ends in any way. A Caddy that stayed would share the ports. */
-  private static final String WATCHER =
-      "exec 3<&0; (trap '' INT TERM; read -r _ <&3; kill -9 $$) >/dev/null 2>&1 &"
-          + " exec \"$@\" </dev/null 3<&-";
-
   private final ProcessBuilder builder;
   private volatile Process process;
   private boolean closed;
@@ -36,21 +32,10 @@ public final class CaddyProcess implements AutoCloseable {
     Path storage = Files.createDirectories(files.caddyStorage());
     Files.writeString(files.caddyfile(), Caddyfile.text(config, storage, gate.port()));
     this.builder =
-        new ProcessBuilder(
-                "/bin/sh",
-                "-c",
-                WATCHER,
-                "caddy",
-                config.caddy(),
-                "run",
-                "--config",
-                files.caddyfile().toString())
-            .redirectErrorStream(true);
-    // It needs none of the coordinator's secrets, and must send no visitor to a proxy.
-    builder
-        .environment()
-        .keySet()
-        .removeIf(name -> name.startsWith("ASSAY_") || name.equalsIgnoreCase("http_proxy"));
+        ChildProcesses.builder(
+            List.of(config.caddy(), "run", "--config", files.caddyfile().toString()));
+    // It must send no visitor to a proxy.
+    builder.environment().keySet().removeIf(name -> name.equalsIgnoreCase("http_proxy"));
     List.of("HOME", "XDG_DATA_HOME", "XDG_CONFIG_HOME")
         .forEach(name -> builder.environment().put(name, storage.toString()));
     this.process = start(builder);

@@ -41,7 +41,9 @@ public enum Offering {
     if (feature == ContainerFeature.SERVICE_OPTIONS) {
       return WRITABLE_ROOT;
     }
-    if (feature == ContainerFeature.INTERRUPTIBLE || feature == ContainerFeature.HTTP_SERVICE) {
+    if (Set.of(
+            ContainerFeature.INTERRUPTIBLE, ContainerFeature.HTTP_SERVICE, ContainerFeature.CLUSTER)
+        .contains(feature)) {
       return RENTALS;
     }
     return Stream.of(values())

@@ -22,6 +22,7 @@ import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -52,6 +53,7 @@ final class RentalAttendant implements AutoCloseable {
   private @Nullable String notice;
   private @Nullable Thread relay;
   private volatile String relayProblem = "";
+  private String clusterProblem = "";
 
   /**
    * Starts in the background.
@@ -114,6 +116,7 @@ final class RentalAttendant implements AutoCloseable {
       }
       orders.tunnels().forEach(id -> answer(id, shell.get()));
       orders.service().ifPresent(this::keepServing);
+      orders.relay().ifPresent(this::joinCluster);
       report(shell.get().snapshots());
       show(shell.get(), (warning + " " + clip(orders.warning())).strip());
       return 0;
@@ -148,9 +151,24 @@ final class RentalAttendant implements AutoCloseable {
     }
   }
 
+  private void joinCluster(RelayRoute route) {
+    try {
+      sandbox.joinCluster(run, route);
+      clusterProblem = "";
+    } catch (IOException e) {
+      if (clusterProblem.isEmpty()) {
+        LOG.warn("Rental {} has not joined its cluster: {}", JobIds.text(jobId), e.getMessage());
+      }
+      clusterProblem = clip("It has not joined its cluster. " + e.getMessage());
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   private String warning(Optional<Drain> drain) {
     return Stream.of(
             eviction.warning(),
+            clusterProblem,
             drain.map(Drain::warning).orElse(""),
             snapshots.replace(RentalTerms.SAVED, "").strip())
         .filter(text -> !text.isEmpty())

@@ -15,7 +15,9 @@ import network.assay.agent.execute.PortException;
 import network.assay.agent.execute.RentalLink;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import network.assay.contracts.wire.AgentRentalsGrpc;
 import network.assay.contracts.wire.RentalOrders;
 import network.assay.contracts.wire.RentalStage;
@@ -90,12 +92,17 @@ final class GrpcRental implements RentalLink {
           orders.getVolumeLost(),
           orders.getWarning(),
           Optional.of(new ServiceRoute(orders.getServiceTicket(), orders.getServicePort()))
-              .filter(route -> !route.ticket().isEmpty()));
+              .filter(route -> !route.ticket().isEmpty()),
+          Optional.of(orders.getClusterRelay())
+              .filter(_ -> orders.hasClusterRelay())
+              .map(given ->
+                  new RelayRoute(
+                      given.getEndpoint(), given.getGeneration(), given.getRevokedList())));
     } catch (StatusException e) {
       // gRPC would wait up to two minutes before it connects again.
       channel.resetConnectBackoff();
       throw Wire.failed("coordinator", e);
-    } catch (IllegalArgumentException e) {
+    } catch (IllegalArgumentException | ProtocolException e) {
       throw new PortException("coordinator: " + e.getMessage(), e);
     }
   }

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.admission.ContainerRules;
+import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.image.ImageReference;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 
@@ -195,6 +196,13 @@ public record ContainerSpec(
         options);
   }
 
+  /** Present for a node of a cluster. */
+  public Optional<ClusterTerms> cluster() {
+    return options.has(ContainerFeature.CLUSTER)
+        ? Optional.of(ClusterTerms.of(env))
+        : Optional.empty();
+  }
+
   /** Whether something must be done between its making and its first instruction. */
   public boolean waitsForUs() {
     return !devices.isEmpty()
@@ -236,7 +244,9 @@ public record ContainerSpec(
   public ContainerSpec of(ContainerSetup.Service service) {
     int at = service.image().lastIndexOf('@');
     Set<ContainerFeature> features = new HashSet<>(options.features());
-    features.removeAll(Set.of(ContainerFeature.KEEP_ENTRYPOINT, ContainerFeature.RENTAL));
+    features.removeAll(
+        Set.of(
+            ContainerFeature.KEEP_ENTRYPOINT, ContainerFeature.RENTAL, ContainerFeature.CLUSTER));
     if (service.keepEntrypoint()) {
       features.add(ContainerFeature.KEEP_ENTRYPOINT);
     }

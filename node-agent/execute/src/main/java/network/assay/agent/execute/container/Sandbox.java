@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 
 /**
  * Where containers of strangers run. Assumed: the kernel and the engine keep their promises. What
@@ -93,6 +94,14 @@ public interface Sandbox {
   /** Connects to the served port of a rental with the feature {@code http-service}. */
   default Connection connectToService(RunId run) throws IOException, InterruptedException {
     throw new IOException("This sandbox runs no services.");
+  }
+
+  /**
+   * Connects a running rental with the feature {@code cluster} to the other nodes. Call it with
+   * each report, because it also repairs the connection.
+   */
+  default void joinCluster(RunId run, RelayRoute route) throws IOException, InterruptedException {
+    throw new IOException("This sandbox runs no clusters.");
   }
 
   /** The two ends of a server's connection, and what ends the server. */

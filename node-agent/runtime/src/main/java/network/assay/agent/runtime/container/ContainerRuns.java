@@ -32,8 +32,8 @@ import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.StagingProgress;
 import network.assay.agent.runtime.proxy.EgressPolicy;
-import network.assay.agent.runtime.proxy.ServicePort;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,7 @@ public final class ContainerRuns implements Sandbox {
   private final ControlRuns controls;
   private final Map<RunId, StagingProgress> staging = new ConcurrentHashMap<>();
   private final Map<RunId, Watch> watches = new ConcurrentHashMap<>();
-  private final Map<RunId, ServicePort> services = new ConcurrentHashMap<>();
+  private final Map<RunId, NetworkAccess> networks = new ConcurrentHashMap<>();
   private final Map<RunId, ContainerSpec> specs = new ConcurrentHashMap<>();
   private final Set<RunId> busy = ConcurrentHashMap.newKeySet();
 
@@ -130,7 +130,7 @@ public final class ContainerRuns implements Sandbox {
     } finally {
       busy.remove(spec.run());
       groups.remove(spec.run());
-      services.remove(spec.run());
+      networks.remove(spec.run());
       staging.remove(spec.run());
     }
   }
@@ -317,8 +317,9 @@ public final class ContainerRuns implements Sandbox {
   private ContainerOutcome end(
       ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
-    doors.service().ifPresent(port -> services.put(spec.run(), port));
+    networks.put(spec.run(), doors);
     Engine.State.Ended ended = untilEnd(spec, folder, watch);
+    doors.overlay().ifPresent(Overlay::close);
     RunMounts.gatherResults(spec, folder);
     ContainerOutcome outcome = RunResults.judge(spec, folder, ended, watch.elapsedMs(), doors);
     Outcomes.write(folder.outcome(), outcome);
@@ -467,11 +468,18 @@ public final class ContainerRuns implements Sandbox {
 
   @Override
   public Connection connectToService(RunId run) throws IOException, InterruptedException {
-    ServicePort port = services.get(run);
-    if (port == null) {
-      throw new IOException("Run " + run + " serves no port.");
-    }
-    return port.connect();
+    return Optional.ofNullable(networks.get(run))
+        .flatMap(NetworkAccess::service)
+        .orElseThrow(() -> new IOException("Run " + run + " serves no port."))
+        .connect();
+  }
+
+  @Override
+  public void joinCluster(RunId run, RelayRoute route) throws IOException, InterruptedException {
+    Optional.ofNullable(networks.get(run))
+        .flatMap(NetworkAccess::overlay)
+        .orElseThrow(() -> new IOException("Run " + run + " is no running node of a cluster."))
+        .join(route);
   }
 
   @Override

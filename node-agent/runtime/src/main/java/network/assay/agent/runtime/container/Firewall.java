@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.PublicAddresses;
+import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -39,6 +40,7 @@ final class Firewall {
         chain output {
           type filter hook output priority 0; policy accept;
           oif lo accept
+          %6$s
           %1$s
           meta nfproto ipv6 reject
           ip daddr @closed counter name blocked reject
@@ -67,9 +69,11 @@ final class Firewall {
 
   private final RunFolder folder;
   private final OptIns.Network rules;
+  private final boolean inCluster;
   private List<String> closed = List.of();
 
-  Firewall(RunFolder folder, OptIns.Network rules) {
+  Firewall(RunFolder folder, OptIns.Network rules, boolean inCluster) {
+    this.inCluster = inCluster;
     this.folder = folder;
     this.rules = rules;
   }
@@ -87,7 +91,10 @@ final class Firewall {
             .map(max -> "ct state new ct count over " + max + " counter name connections reject")
             .orElse("");
     String sent = rules.sentBytesPerHour().map(Firewall::sendingLimit).orElse("");
-    load(RULES.formatted(dns, mail, rules.bytesPerS(), connections, sent) + elements(closed));
+    // Nebula wraps these packets, and its own then pass all rules and limits of tap0.
+    String nodes = inCluster ? "oifname " + ClusterTerms.INTERFACE + " accept" : "";
+    load(
+        RULES.formatted(dns, mail, rules.bytesPerS(), connections, sent, nodes) + elements(closed));
   }
 
   /** A job gets ten minutes' traffic in advance, so that a short one cannot send an hour's. */

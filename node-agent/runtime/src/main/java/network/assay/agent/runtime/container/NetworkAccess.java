@@ -27,6 +27,7 @@ final class NetworkAccess implements AutoCloseable {
   private final Optional<EgressPolicy> policy;
   private final SortedMap<Integer, Integer> serve;
   private final Optional<OpenNetwork> open;
+  private final Optional<Overlay> overlay;
   private final Optional<Integer> servicePort;
   private final long serviceBytesPerS;
   private @Nullable EgressProxy proxy;
@@ -39,11 +40,13 @@ final class NetworkAccess implements AutoCloseable {
    * @param policy empty where the operator lets nobody out
    */
   NetworkAccess(ContainerSpec spec, Optional<EgressPolicy> policy, ContainerHome home) {
+    RunFolder folder = RunFolder.of(home.runs(), spec.run());
+    this.overlay = spec.cluster().map(terms -> new Overlay(folder, spec, terms));
     this.open =
         home.optIns()
             .network()
             .filter(_ -> spec.options().has(ContainerFeature.OPEN_NETWORK))
-            .map(rules -> new OpenNetwork(RunFolder.of(home.runs(), spec.run()), rules));
+            .map(rules -> new OpenNetwork(folder, rules, overlay.isPresent()));
     this.rule = spec.network();
     this.serve = spec.serve();
     this.policy = policy;
@@ -73,6 +76,9 @@ final class NetworkAccess implements AutoCloseable {
     if (open.isPresent()) {
       open.get().open(pid);
     }
+    if (overlay.isPresent()) {
+      overlay.get().open(pid);
+    }
     listen(pid);
   }
 
@@ -93,11 +99,17 @@ final class NetworkAccess implements AutoCloseable {
     return Optional.ofNullable(service);
   }
 
+  /** Present for a rental with the feature {@code cluster}. */
+  Optional<Overlay> overlay() {
+    return overlay;
+  }
+
   /** Opens them again for a run of an earlier life, if that still runs. */
   void reopen(OptionalLong pid) throws InterruptedException {
     try {
       if (pid.isPresent() && refusal().isEmpty()) {
         open.ifPresent(OpenNetwork::follow);
+        overlay.ifPresent(network -> network.reopen(pid.getAsLong()));
         listen(pid.getAsLong());
       }
     } catch (IOException e) {

@@ -37,10 +37,10 @@ final class OpenNetwork implements AutoCloseable {
   private final Firewall firewall;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  OpenNetwork(RunFolder folder, OptIns.Network rules) {
+  OpenNetwork(RunFolder folder, OptIns.Network rules, boolean inCluster) {
     this.folder = folder;
     this.rules = rules;
-    this.firewall = new Firewall(folder, rules);
+    this.firewall = new Firewall(folder, rules, inCluster);
   }
 
   /** The content of the container's {@code resolv.conf}. */
@@ -101,8 +101,9 @@ final class OpenNetwork implements AutoCloseable {
     return Disk.isMounted(folder.netns()) ? firewall.limitsHit() : List.of();
   }
 
-  /** Ends the run's slirp4netns, if it has one, and releases the namespace. */
+  /** Ends the run's Nebula and slirp4netns, if it has them, and releases the namespace. */
   static void remove(RunFolder folder) throws SandboxException, IOException, InterruptedException {
+    Overlay.stop(folder);
     String pid = StateFiles.read(folder.slirp()).orElse("").strip();
     // Another process may have the id by now.
     if (pid.matches("[0-9]+")

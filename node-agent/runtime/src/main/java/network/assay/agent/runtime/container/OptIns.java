@@ -17,13 +17,15 @@ import network.assay.contracts.protocol.ContainerFeature;
  * @param store the coordinator's URL, where rentals keep their volumes; empty without rentals
  * @param interruptible whether rentals may be interruptible
  * @param services whether rentals may be served at an HTTPS address
+ * @param clusters whether rentals may be nodes of clusters
  */
 public record OptIns(
     boolean writableRoot,
     Optional<Network> network,
     Optional<URI> store,
     boolean interruptible,
-    boolean services) {
+    boolean services,
+    boolean clusters) {
   public static final OptIns NONE = new OptIns(false, Optional.empty(), Optional.empty());
 
   public OptIns {
@@ -32,9 +34,9 @@ public record OptIns(
     }
   }
 
-  /** Without interruptible rentals and services. */
+  /** Without interruptible rentals, services and clusters. */
   public OptIns(boolean writableRoot, Optional<Network> network, Optional<URI> store) {
-    this(writableRoot, network, store, false, false);
+    this(writableRoot, network, store, false, false, false);
   }
 
   /**
@@ -94,12 +96,16 @@ public record OptIns(
     if (store.isPresent() && services) {
       features.add(ContainerFeature.HTTP_SERVICE);
     }
+    if (store.isPresent() && clusters) {
+      features.add(ContainerFeature.CLUSTER);
+    }
     return features;
   }
 
   /** The programs that these features need and that are not installed, with their packages. */
   Optional<String> missing() {
-    return missing(network.isPresent(), store.isPresent());
+    return missing(network.isPresent(), store.isPresent())
+        .or(() -> clusters ? Overlay.unfit() : Optional.empty());
   }
 
   static Optional<String> missing(boolean network, boolean rentals) {

@@ -75,6 +75,9 @@ record PodmanOptions(
     if (spec.options().has(ContainerFeature.RENTAL)) {
       words.addAll(RentedMachines.mounts(setup, folder));
     }
+    if (spec.cluster().isPresent()) {
+      words.add(NodeLogins.lay(spec, folder));
+    }
     return words;
   }
 
@@ -91,7 +94,7 @@ record PodmanOptions(
                 "--cgroup-parent=/" + setup.cgroup(),
                 "--cgroupns=private",
                 "--no-hosts",
-                "--hostname=assay",
+                "--hostname=" + RunMounts.hostname(spec),
                 "--http-proxy=false",
                 "--pull=never",
                 "--image-volume=ignore",

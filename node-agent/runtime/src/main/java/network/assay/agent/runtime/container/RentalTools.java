@@ -17,19 +17,23 @@ import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 
 /**
- * Copies the host's sshd, scp, rsync and restic into one folder, with their libraries and loader.
- * They then run in any image.
+ * Copies the host's sshd, ssh, scp, rsync and restic into one folder, with their libraries and
+ * loader. They then run in any image.
  */
 final class RentalTools {
   /** Where a container finds the folder. */
   static final String INSIDE = "/assay/tools";
+
+  /** The commands that only the nodes of a cluster have in their PATH. */
+  static final String NODE_COMMANDS = INSIDE + "/cluster";
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Pattern LIBRARY = Pattern.compile("(/\\S+) \\(0x");
 
   /** Those after the shell are for {@link SparseRestore}. */
   private static final List<String> PROGRAMS =
-      List.of("sshd", "scp", "rsync", "restic", "sh", "grep", "dd", "chown", "chmod", "touch");
+      List.of(
+          "sshd", "ssh", "scp", "rsync", "restic", "sh", "grep", "dd", "chown", "chmod", "touch");
 
   private static final String NSS_WRAPPER = "lib/libnss_wrapper.so";
 
@@ -86,11 +90,22 @@ final class RentalTools {
     for (String name : List.of("scp", "rsync")) {
       writeWrapper(tools.resolve("bin/" + name), "/bin/sh", command(name));
     }
+    installNodeCommands(tools.resolve("cluster"));
     try (Stream<Path> all = Files.walk(tools)) {
       for (Path path : all.toList()) {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
       }
     }
+  }
+
+  private static void installNodeCommands(Path folder) throws IOException {
+    List<String> ssh = new ArrayList<>(command("ssh"));
+    ssh.addAll(List.of("-F", NodeLogins.CONFIG));
+    writeWrapper(folder.resolve("ssh"), "/bin/sh", ssh);
+    // scp would start /usr/bin/ssh, which the image lacks.
+    List<String> scp = new ArrayList<>(command("scp"));
+    scp.addAll(List.of("-S", NODE_COMMANDS + "/ssh"));
+    writeWrapper(folder.resolve("scp"), "/bin/sh", scp);
   }
 
   private static void installSshdHelpers(Path tools)

@@ -16,14 +16,15 @@ import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.admission.ContainerRules;
+import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The SSH server of rentals. No daemon runs in a container: each connection gets its own sshd,
- * within the container's namespaces and limits.
+ * The SSH server of rentals. Each of the renter's connections gets its own sshd, within the
+ * container's namespaces and limits. Only a cluster's node also has a daemon, for the other nodes.
  */
 final class RentedMachines {
-  private static final String ACCESS = "/assay/access";
+  static final String ACCESS = "/assay/access";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final String SSHD_CONFIG =
@@ -94,9 +95,28 @@ final class RentedMachines {
     Map<String, String> variables = environment(folder);
     write(folder, "environment", exports(variables));
     String path =
-        variables.getOrDefault("PATH", "/usr/bin:/bin") + ":" + RentalTools.INSIDE + "/bin";
+        variables.getOrDefault("PATH", "/usr/bin:/bin")
+            + (spec.cluster().isPresent() ? ":" + RentalTools.NODE_COMMANDS : "")
+            + ":"
+            + RentalTools.INSIDE
+            + "/bin";
     Files.writeString(folder.access().resolve("profile"), exports(Map.of("PATH", path)));
     write(folder, "shell", SHELL);
+    if (spec.cluster().isPresent()) {
+      listen(folder, ClusterTerms.address(spec.cluster().get().rank()));
+    }
+  }
+
+  /** Without -r, an older sshd would execute itself again, and without the lent libraries. */
+  private void listen(RunFolder folder, String address)
+      throws SandboxException, IOException, InterruptedException {
+    List<String> words = new ArrayList<>(ServiceContainer.exec(folder));
+    words.addAll(asRoot(folder));
+    words.addAll(RentalTools.sshd(setup.tools()));
+    words.addAll(
+        List.of(
+            "-r", "-f", ACCESS + "/sshd_config", "-oListenAddress=" + address, "-oPidFile=none"));
+    String _ = Commands.must(TIMEOUT, words.toArray(String[]::new));
   }
 
   private static String home(long pid) {
@@ -148,24 +168,31 @@ final class RentedMachines {
     List<String> words =
         new ArrayList<>(List.of("sh", "-c", "exec \"$@\" 3<&0 4>&1 </dev/null >/dev/null", "sh"));
     words.addAll(ServiceContainer.exec(folder));
-    words.addAll(
-        List.of(
-            "--preserve-fds=2",
-            "--user=0:0",
-            "--cwd=/",
-            "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
-            "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
-            "--env=LD_LIBRARY_PATH=" + RentalTools.INSIDE + "/lib",
-            "--env=LD_PRELOAD="));
+    words.add("--preserve-fds=2");
+    words.addAll(asRoot(folder));
+    words.addAll(RentalTools.command("sh"));
+    words.addAll(List.of("-c", "exec \"$@\" <&3 >&4 3<&- 4>&-", "sh"));
+    words.addAll(RentalTools.sshd(tools));
+    words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
+    return words;
+  }
+
+  /** The options of {@code runc exec} for sshd, and the container's id. */
+  private static List<String> asRoot(RunFolder folder) throws IOException {
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                "--user=0:0",
+                "--cwd=/",
+                "--env=NSS_WRAPPER_PASSWD=" + ACCESS + "/passwd",
+                "--env=NSS_WRAPPER_GROUP=" + ACCESS + "/group",
+                "--env=LD_LIBRARY_PATH=" + RentalTools.INSIDE + "/lib",
+                "--env=LD_PRELOAD="));
     // An image with another user starts without capabilities.
     for (String capability : WritableRoot.CAPABILITIES.split(",", -1)) {
       words.add("--cap=CAP_" + capability);
     }
     words.add(id(folder));
-    words.addAll(RentalTools.command("sh"));
-    words.addAll(List.of("-c", "exec \"$@\" <&3 >&4 3<&- 4>&-", "sh"));
-    words.addAll(RentalTools.sshd(tools));
-    words.addAll(List.of("-i", "-e", "-f", ACCESS + "/sshd_config"));
     return words;
   }
 

@@ -85,6 +85,11 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("slirp");
   }
 
+  /** The process id of its Nebula, where it is a node of a cluster. */
+  Path nebula() {
+    return path.resolve("nebula");
+  }
+
   /** A rental's SSH configuration, which is read-only inside. */
   Path access() {
     return path.resolve("access");

@@ -13,6 +13,7 @@ import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.runtime.proxy.EgressPlan;
 import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 
@@ -41,6 +42,9 @@ final class RunMounts {
     if (!hasOwnFiles(spec)) {
       return Optional.empty();
     }
+    if (spec.cluster().isPresent() && spec.options().setup().node().isEmpty()) {
+      return Optional.of("its setup has no keys for its cluster");
+    }
     Files.createDirectories(folder.etc());
     boolean online = spec.options().has(ContainerFeature.OPEN_NETWORK);
     write(folder, "hosts", hosts(spec));
@@ -48,7 +52,7 @@ final class RunMounts {
         folder,
         "resolv.conf",
         optIns.network().filter(_ -> online).map(OpenNetwork::resolvConf).orElse(""));
-    write(folder, "hostname", HOSTNAME + "\n");
+    write(folder, "hostname", hostname(spec) + "\n");
     write(folder, ".containerenv", "");
     for (Mount mount : spec.options().setup().allMounts().toList()) {
       Path source = source(folder, mount);
@@ -64,6 +68,10 @@ final class RunMounts {
     return Optional.empty();
   }
 
+  static String hostname(ContainerSpec spec) {
+    return spec.cluster().map(terms -> ClusterTerms.name(terms.rank())).orElse(HOSTNAME);
+  }
+
   /** All services share one network namespace, so every name means the loopback address. */
   private static String hosts(ContainerSpec spec) {
     ContainerSetup setup = spec.options().setup();
@@ -77,7 +85,11 @@ final class RunMounts {
             .collect(Collectors.joining(" "));
     String egress =
         spec.network() instanceof NetworkRule.Egress rule ? EgressPlan.of(rule).hosts() : "";
-    return "127.0.0.1 " + names + "\n" + egress;
+    return "127.0.0.1 "
+        + names
+        + "\n"
+        + egress
+        + spec.cluster().map(ClusterTerms::hosts).orElse("");
   }
 
   private static void write(RunFolder folder, String name, String text) throws IOException {

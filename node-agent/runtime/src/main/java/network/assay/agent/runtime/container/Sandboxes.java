@@ -111,4 +111,9 @@ public final class Sandboxes {
     Cgroups.remove("assay-" + home.journalId());
     StateFiles.removeAll(Path.of("/run/assay-" + home.journalId()));
   }
+
+  /** Why this host cannot run the nodes of clusters; empty if it can. */
+  public static Optional<String> clustersUnfit() {
+    return rentalsUnfit().or(Overlay::unfit);
+  }
 }

@@ -25,10 +25,10 @@ final class Termination {
 
   /**
    * Their end would hang up the terminals of the others. The lent sshd is named after its loader. A
-   * waiting runc holds the services together.
+   * waiting runc holds the services together, and Nebula lets programs save to another node.
    */
   private static final Pattern TERMINAL =
-      Pattern.compile("(?i)loader|sshd.*|tmux.*|screen|runc:.*");
+      Pattern.compile("(?i)loader|sshd.*|tmux.*|screen|runc:.*|nebula");
 
   private Termination() {}
 

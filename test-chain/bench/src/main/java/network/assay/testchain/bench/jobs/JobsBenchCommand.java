@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "jobs",
     description =
-        "Measure durable state transitions, warm starts, failover after a node is lost, rentals and services.",
+        "Measure durable state transitions, warm starts, failover after a node is lost, rentals, services and clusters.",
     exitCodeList = {"0:The measurements finished.", "1:A measurement failed."})
 public final class JobsBenchCommand extends BenchmarkCommand {
 
@@ -34,7 +34,8 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     LARGE,
     LOST,
     RENTAL,
-    SERVICE
+    SERVICE,
+    CLUSTER
   }
 
   @Option(
@@ -112,7 +113,35 @@ public final class JobsBenchCommand extends BenchmarkCommand {
     if (parts.contains(Part.SERVICE)) {
       service(Files.createDirectory(folder.resolve("s")), progress);
     }
+    if (parts.contains(Part.CLUSTER)) {
+      cluster(Files.createDirectory(folder.resolve("n")), progress);
+    }
     return new BenchReport("jobs", machine(), versions(), figures, peers, goals);
+  }
+
+  private void cluster(Path folder, Progress progress) throws IOException {
+    try {
+      ClusterSpeed.Measured measured = ClusterSpeed.measure(folder, progress);
+      spread("cluster_ready", measured.readyMs());
+      figures.put("cluster_direct_mbit_per_s", median(measured.direct()));
+      figures.put("cluster_relayed_mbit_per_s", measured.relayed());
+      peers.put("Nebula alone", median(measured.nebula()) + " Mbit/s");
+      goals.add(
+          Goal.atMost(
+              "rent → " + ClusterSpeed.NODES + " nodes ready with a cached image, p50",
+              Estimate.timed((double) median(measured.readyMs())),
+              30_000,
+              "ms"));
+      goals.add(
+          Goal.atLeast(
+              "bandwidth between two nodes, over Nebula alone",
+              Estimate.timed(100.0 * median(measured.direct()) / median(measured.nebula())),
+              80,
+              "%"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new DevnetException("interrupted", e);
+    }
   }
 
   private void service(Path folder, Progress progress) throws IOException {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -114,6 +115,20 @@ public final class RentalSpeed {
 
   public void stop(List<String> ssh) throws IOException, InterruptedException {
     JsonNode _ = assay("rent", "stop", ssh.getLast());
+  }
+
+  /** Whether this many offers have the feature, such as {@code cluster}. */
+  boolean areOffered(String feature, int offers) throws IOException {
+    try (InputStream in = devnet.coordinatorUrl().resolve("/v1/network").toURL().openStream()) {
+      return JsonMapper.shared()
+              .readTree(in)
+              .path("offers")
+              .valueStream()
+              .filter(offer -> offer.path("unit").asString("").equals("gpu-second"))
+              .filter(offer -> offer.at("/hardware/limits").path(feature).asInt(0) == 1)
+              .count()
+          >= offers;
+    }
   }
 
   /** In a new JVM, as a user's command is. */

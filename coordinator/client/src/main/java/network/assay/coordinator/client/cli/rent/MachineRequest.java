@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.ContainerJob;
+import network.assay.contracts.protocol.cluster.internal.NodeKeys;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
 import network.assay.contracts.protocol.internal.RentalTerms;
@@ -27,6 +29,7 @@ import network.assay.coordinator.client.cli.request.ContainerRequest;
 import network.assay.coordinator.client.cli.request.HardwareOptions;
 import network.assay.coordinator.client.cli.request.ImageChoice;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
+import network.assay.coordinator.client.rental.internal.MachineTemplate;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 import network.assay.coordinator.client.spec.JobFile;
 import network.assay.coordinator.client.spec.RunnableSpec;
@@ -36,6 +39,9 @@ import tools.jackson.databind.JsonNode;
 /** Turns a command's options, and its image or file, into the order of a rental. */
 public final class MachineRequest {
   private static final long GIB = 1L << 30;
+
+  /** In the path of an input, it stands for the number of a cluster's node. */
+  private static final String RANK = "{rank}";
 
   private static final Mount WORKSPACE =
       new Mount(ContainerSetup.Source.VOLUME, "workspace", "/workspace", false);
@@ -181,6 +187,36 @@ public final class MachineRequest {
    */
   public List<JobRequest> forms(RentalStore store, String sshKey, Map<String, String> variables)
       throws IOException {
+    return forms(store, sshKey, variables, container.inputs(), UnaryOperator.identity());
+  }
+
+  /** One order for all nodes of a cluster, or one for each if their inputs differ. */
+  List<MachineTemplate> nodeTemplates(RentalStore store, String sshKey, int nodes)
+      throws IOException {
+    boolean differ =
+        container.inputs().values().stream().anyMatch(file -> file.toString().contains(RANK));
+    List<MachineTemplate> templates = new ArrayList<>();
+    for (int rank = 0; rank < (differ ? nodes : 1); rank++) {
+      String number = Integer.toString(rank);
+      Map<String, Path> inputs = new LinkedHashMap<>();
+      container
+          .inputs()
+          .forEach((name, file) ->
+              inputs.put(
+                  name.replace(RANK, number), Path.of(file.toString().replace(RANK, number))));
+      UnaryOperator<ContainerSetup> asNode = setup -> setup.ofNode(NodeKeys.placeholder(), true);
+      templates.add(MachineTemplate.of(forms(store, sshKey, Map.of(), inputs, asNode)));
+    }
+    return templates;
+  }
+
+  private List<JobRequest> forms(
+      RentalStore store,
+      String sshKey,
+      Map<String, String> variables,
+      Map<String, Path> inputs,
+      UnaryOperator<ContainerSetup> change)
+      throws IOException {
     if (options.traffic() == Traffic.NONE) {
       throw new ConsumerException("INVALID_SPEC", "A rental always has outgoing traffic.");
     }
@@ -206,8 +242,8 @@ public final class MachineRequest {
       say.accept("An interruptible rental pays half, so offers up to twice your --max-price fit.");
     }
     Map<String, Path> files = new LinkedHashMap<>(machine.services().inputs());
-    files.putAll(container.inputs());
-    ContainerSetup setup = setup(machine.services().setup(), sshKey, volumeKey);
+    files.putAll(inputs);
+    ContainerSetup setup = change.apply(setup(machine.services().setup(), sshKey, volumeKey));
     JobRequest request =
         new ContainerRequest(container, options::isPrivate, say)
             .pack(job, machine.image(), files, Optional.of(SealWish.TO_DEVICE), setup, perSecond)

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
+import network.assay.coordinator.client.cluster.internal.ClusterFolder;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.coordinator.client.rental.internal.RentalStore;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
       VolumeCommand.class
     },
     description = {
-      "Rent a machine with a shell, and print how to connect. See docs/buy/rentals.md.",
+      "Rent a machine with a shell, or a cluster of them, and print how to connect. See docs/buy/rentals.md.",
       "It has 1 core, 1GiB of memory and 2GiB of disk for 1h, unless you ask for more. With GPUs it "
           + "has 4 cores, 16GiB of memory and 40GiB of disk for each."
     })
@@ -41,6 +42,7 @@ public final class RentCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private MachineOptions machine = new MachineOptions();
+  @Mixin private ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(
       paramLabel = "FILE or -- COMMAND",
@@ -52,8 +54,25 @@ public final class RentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    MachineRequest wanted =
-        machine.request(options, machine.target(words, spec, RentalTerms.IDLE), this::say);
+    MachineOptions.Target target = machine.target(words, spec, RentalTerms.IDLE);
+    return cluster.isGiven() ? rentCluster(target) : rentMachine(target);
+  }
+
+  private int rentCluster(MachineOptions.Target target) throws IOException, InterruptedException {
+    ClusterFolder folder = ClusterFolder.create(options.orders());
+    try {
+      new NewCluster(options, machine, cluster, this::say).prepare(folder, target);
+      say("If this command is interrupted, run: assay rent resume " + folder.name());
+      try (ClusterCommands commands = new ClusterCommands(spec, options, folder)) {
+        return commands.keep(cluster.exitsWhenReady());
+      }
+    } finally {
+      folder.deleteIfUnused();
+    }
+  }
+
+  private int rentMachine(MachineOptions.Target target) throws IOException, InterruptedException {
+    MachineRequest wanted = machine.request(options, target, this::say);
     String volume = machine.volume();
     try (RentalClient client = RentalCommands.open(options)) {
       String token = RentalStore.newToken();

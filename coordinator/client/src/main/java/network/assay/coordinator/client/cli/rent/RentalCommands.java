@@ -20,13 +20,17 @@ import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.options.Dollars;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.cli.order.JobProgress;
+import network.assay.coordinator.client.cluster.internal.ClusterFolder;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
 import network.assay.coordinator.client.rental.internal.RentalStart;
 import network.assay.coordinator.client.rental.internal.RentalState;
 import network.assay.coordinator.client.spec.RunnableSpec;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -80,7 +84,7 @@ public final class RentalCommands {
         .filter(Files::exists);
   }
 
-  private static String line(RentalClient.Status status) {
+  static String line(RentalClient.Status status) {
     boolean runs = status.endsAtS() > 0 && !status.isStopped();
     return "%s  %-11s  %s/h  spent %s%s%s%s%s"
         .formatted(
@@ -103,7 +107,6 @@ public final class RentalCommands {
           + JobProgress.rentalNote(status.note())
           + receipt(client, status).map(file -> "\nreceipt " + file).orElse("");
     }
-    String config = client.store().sshConfig().toString();
     return """
     %3$s
       ssh -F %1$s %2$s
@@ -113,7 +116,7 @@ public final class RentalCommands {
     %4$s It costs money until you run: assay rent stop %2$s\
     """
         .formatted(
-            config.matches("[\\w./-]+") ? config : "'" + config + "'",
+            quoted(client.store().sshConfig()),
             status.name(),
             line(status),
             status.volume().isEmpty()
@@ -121,7 +124,16 @@ public final class RentalCommands {
                 : "Only its volumes are kept.");
   }
 
-  @Command(name = "list", mixinStandardHelpOptions = true, description = "List your rentals.")
+  /** A path for a shell's command line. */
+  static String quoted(Path file) {
+    String text = file.toString();
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "List your rentals and clusters.")
   static final class ListRentals implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ClientOptions options = new ClientOptions();
@@ -149,9 +161,29 @@ public final class RentalCommands {
             }
           }
         }
+        List<Object> clusters = new ArrayList<>();
+        for (ClusterFolder folder : ClusterFolder.all(options.orders())) {
+          if (folder.plan().coordinator().equals(options.coordinator())
+              && (all || !folder.ledger().isClosed())) {
+            exitCode |= list(folder, clusters, lines);
+          }
+        }
         String text = lines.isEmpty() ? "No rentals." : String.join("\n", lines);
-        Output.print(spec, options.json(), Map.of("rentals", fields), text);
+        Output.print(spec, options.json(), Map.of("rentals", fields, "clusters", clusters), text);
         return exitCode;
+      }
+    }
+
+    private int list(ClusterFolder folder, List<Object> fields, List<String> lines)
+        throws IOException {
+      try (ClusterCommands cluster = new ClusterCommands(spec, options, folder)) {
+        ClusterReport report = cluster.report();
+        fields.add(report.fields());
+        lines.add(report.lines());
+        return 0;
+      } catch (ConsumerException e) {
+        spec.commandLine().getErr().println(folder.name() + ": " + e.getMessage());
+        return 1;
       }
     }
   }
@@ -159,16 +191,25 @@ public final class RentalCommands {
   @Command(
       name = "resume",
       mixinStandardHelpOptions = true,
-      description = "Finish an interrupted start, and print how to connect.")
+      description =
+          "Finish an interrupted start, and print how to connect. For a cluster, go on to keep it.")
   static final class Resume implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ClientOptions options = new ClientOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The rental.")
+    @Parameters(paramLabel = "NAME", description = "The rental or cluster.")
     private String name = "";
 
+    @Option(names = "--exit-when-ready", description = ClusterCommands.EXIT_WHEN_READY)
+    private boolean exitsWhenReady;
+
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+      if (ClusterFolder.isName(name)) {
+        try (ClusterCommands cluster = ClusterCommands.open(spec, options, name)) {
+          return cluster.keep(exitsWhenReady);
+        }
+      }
       try (RentalClient client = open(options)) {
         return start(spec, options, client, client.store().find(name));
       }
@@ -178,24 +219,41 @@ public final class RentalCommands {
   @Command(
       name = "extend",
       mixinStandardHelpOptions = true,
-      description = "Add time to a rental, at its price.")
+      description = "Add time to a rental, or to all nodes of a cluster, at their price.")
   static final class Extend implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ClientOptions options = new ClientOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The rental.")
+    @Parameters(paramLabel = "NAME", description = "The rental or cluster.")
     private String name = "";
 
+    @Option(names = "--time", paramLabel = "TIME", description = "The time to add, such as 2h.")
+    private @Nullable String time;
+
     @Option(
-        names = "--time",
-        paramLabel = "TIME",
-        required = true,
-        description = "The time to add, such as 2h.")
-    private String time = "";
+        names = "--budget",
+        paramLabel = "AMOUNT",
+        description =
+            "A cluster's new budget in all. Default: it grows by the price of the added time.")
+    private @Nullable String budget;
 
     @Override
     public Integer call() throws IOException {
-      long moreS = RunnableSpec.timeMs(time) / 1_000;
+      boolean isCluster = ClusterFolder.isName(name);
+      if (time == null && (budget == null || !isCluster)) {
+        throw new CommandLine.ParameterException(
+            spec.commandLine(), "Missing required option: '--time=TIME'");
+      }
+      if (budget != null && !isCluster) {
+        throw new CommandLine.ParameterException(
+            spec.commandLine(), "Only a cluster has a --budget.");
+      }
+      long moreS = time == null ? 0 : RunnableSpec.timeMs(time) / 1_000;
+      if (isCluster) {
+        try (ClusterCommands cluster = ClusterCommands.open(spec, options, name)) {
+          return cluster.extend(moreS, Optional.ofNullable(budget).map(Dollars::toBaseUnits));
+        }
+      }
       try (RentalClient client = open(options)) {
         print(
             spec, options, client, client.status(client.extend(client.store().find(name), moreS)));
@@ -207,12 +265,13 @@ public final class RentalCommands {
   @Command(
       name = "stop",
       mixinStandardHelpOptions = true,
-      description = "Stop a rental's billing, and wait until its volume is saved.")
+      description =
+          "Stop the billing of a rental or a whole cluster, and wait until its volume is saved.")
   static final class Stop implements Callable<Integer> {
     @Spec private CommandSpec spec = CommandSpec.create();
     @Mixin private ClientOptions options = new ClientOptions();
 
-    @Parameters(paramLabel = "NAME", description = "The rental.")
+    @Parameters(paramLabel = "NAME", description = "The rental or cluster.")
     private String name = "";
 
     @Option(
@@ -226,7 +285,12 @@ public final class RentalCommands {
     private boolean discards;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
+      if (ClusterFolder.isName(name)) {
+        try (ClusterCommands cluster = ClusterCommands.open(spec, options, name)) {
+          return cluster.stop(discards, waitsRefund);
+        }
+      }
       PrintWriter err = spec.commandLine().getErr();
       try (RentalClient client = open(options)) {
         RentalFile rental = client.store().find(name);

@@ -121,6 +121,20 @@ public final class ContainerOptions {
           "Require a writable root with Docker's usual capabilities. Default: where it is offered.")
   private boolean root;
 
+  private final Map<String, String> ownSecrets = new TreeMap<>();
+
+  /** Adds a secret that the command has made itself. */
+  public void addSecret(String name, String value) {
+    ownSecrets.put(name, value);
+  }
+
+  /** Takes this memory limit, unless --memory is given. */
+  public void defaultMemory(String size) {
+    if (memory == null) {
+      memory = size;
+    }
+  }
+
   /** Takes a file's process limit, unless it is 0 or --processes is given. */
   public void defaultProcesses(int count) {
     if (processes == null && count > 0) {
@@ -185,6 +199,8 @@ public final class ContainerOptions {
       }
       sealed.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, value));
     }
+    ownSecrets.forEach((name, value) ->
+        sealed.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, value)));
     if (registryLogin) {
       String name = ContainerSecrets.REGISTRY_LOGIN;
       sealed.put(ContainerSecrets.path(name), ContainerSecrets.encode(name, pinned.login()));

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
+import network.assay.coordinator.client.cli.rent.InterruptNotice;
 import network.assay.coordinator.client.service.internal.Ledger;
 import network.assay.coordinator.client.service.internal.ServiceFolder;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ public final class ServeCommand extends ServeOptions implements Callable<Integer
       } else if (hasEnded(session)) {
         return 0;
       }
-      try (InterruptNotice _ = new InterruptNotice(session)) {
+      try (InterruptNotice _ = session.interruptNotice()) {
         watch(session, !line.isEmpty());
       }
       return 0;

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.rent.InterruptNotice;
 import network.assay.coordinator.client.cli.rent.RentalCommands;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
@@ -114,7 +115,7 @@ final class ServiceCommands {
     }
 
     private static void await(ServiceSession session) throws IOException, InterruptedException {
-      try (InterruptNotice _ = new InterruptNotice(session)) {
+      try (InterruptNotice _ = session.interruptNotice()) {
         new ServiceWatch(session).awaitAndPrint();
       }
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
+import network.assay.coordinator.client.cli.rent.InterruptNotice;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.service.internal.Definition;
 import network.assay.coordinator.client.service.internal.ServiceApi;
@@ -58,6 +59,13 @@ final class ServiceSession implements AutoCloseable {
     Definition known = folder.definition();
     return known.wallet().equals(options.signer().address())
         && known.coordinator().resolve("/").equals(options.coordinator().resolve("/"));
+  }
+
+  InterruptNotice interruptNotice() {
+    String notice =
+        "The service goes on, and costs money. To keep it, or to finish a change, run: assay serve %1$s%nTo end it, run: assay serve stop %1$s"
+            .formatted(folder.name());
+    return new InterruptNotice(() -> say(notice));
   }
 
   void say(String sentence) {

@@ -155,6 +155,22 @@ public final class RentalClient implements AutoCloseable {
       List<JobRequest> forms, String token, String volume, long escrowS, Consumer<String> say)
       throws IOException {
     client.sendFiles(forms.getFirst());
+    Reservation reserved = reserve(forms, token, volume, escrowS, say);
+    send(reserved);
+    return reserved.rental();
+  }
+
+  /** A signed order that has not left this machine. Its device is reserved for a minute. */
+  public record Reservation(RentalFile rental, Address provider, ConsumerClient.Purchase purchase) {
+    /** The same, whose vouchers cover only this time until it is extended. */
+    public Reservation signedFor(long seconds) {
+      return new Reservation(rental.lasting(seconds), provider, purchase);
+    }
+  }
+
+  /** The first half of {@link #order}, which costs nothing. The files must have been sent. */
+  public Reservation reserve(
+      List<JobRequest> forms, String token, String volume, long escrowS, Consumer<String> say) {
     ConsumerClient.Quote quote = quote(forms, Math.min(escrowS, RentalTerms.TRANCHE_S));
     ContainerJob job = quote.request().container().orElseThrow();
     if (job.gpus() > 0 && !quote.request().hardware().confirmed()) {
@@ -179,15 +195,24 @@ public final class RentalClient implements AutoCloseable {
     if (rental.yields()) {
       say.accept(interruptibleTerms(rental));
     }
-    store.save(rental);
+    return new Reservation(rental, quote.owner(), purchase);
+  }
+
+  /** The second half of {@link #order}. */
+  public void send(Reservation reserved) throws IOException {
+    store.save(reserved.rental());
     try {
-      ConsumerClient.Submitted _ = client.send(purchase);
+      ConsumerClient.Submitted _ = client.send(reserved.purchase());
     } catch (ConsumerException e) {
       // Without vouchers, an order that was taken after all ends by itself and costs nothing.
-      store.delete(rental);
+      store.delete(reserved.rental());
       throw e;
     }
-    return rental;
+  }
+
+  /** Whether an order that failed in this way may work when it is repeated. */
+  public static boolean isTemporary(ConsumerException failure) {
+    return failure.reason().matches("(COORDINATOR|CHAIN|HTTP)_.*|QUOTE_DIFFERS|TOO_BUSY");
   }
 
   private static String interruptibleTerms(RentalFile rental) {

@@ -2,6 +2,7 @@ package network.assay.coordinator.client.rental.internal;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -28,6 +29,11 @@ public final class RentalStart {
   /** A service's image may have no shell. Its health check shows that its machine works. */
   public static RentalStart ofService(RentalClient client, RentalFile rental) {
     return new RentalStart(client, rental, false);
+  }
+
+  /** Whether a provider has caused this failure, which must then end only its own rental. */
+  public static boolean isRejection(ConsumerException failure) {
+    return Set.of("WRONG_MACHINE", "WRONG_HOST_KEY").contains(failure.reason());
   }
 
   /** Whether the machine was accepted although no login has shown its size. */

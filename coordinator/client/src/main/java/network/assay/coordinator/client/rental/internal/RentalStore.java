@@ -86,6 +86,11 @@ public final class RentalStore {
     return Files.readString(folder.resolve("id_ed25519.pub")).strip();
   }
 
+  /** The file of the key whose public half is {@link #publicKey}. */
+  public String privateKey() throws IOException {
+    return Files.readString(folder.resolve("id_ed25519"));
+  }
+
   public void save(RentalFile rental) throws IOException {
     write(file(rental.name()), CoordinatorApi.JSON.writeValueAsString(rental));
   }
@@ -141,6 +146,11 @@ public final class RentalStore {
 
   /** It names this installation of Assay, so it is written again by every rental command. */
   public void writeSshConfig() throws IOException {
+    write(sshConfig(), sshSection("assay-*"));
+  }
+
+  /** ssh's settings for hosts whose name, or whose {@code HostName}, is that of a rental. */
+  public String sshSection(String hosts) throws IOException {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
             .map(entry -> Path.of(entry).toAbsolutePath().toString())
@@ -152,23 +162,22 @@ public final class RentalStore {
             .formatted(
                 classPath.replace("\\", "\\\\").replace("\"", "\\\""), SshPipe.class.getName()));
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    write(
-        sshConfig(),
-        """
-        Host assay-*
-          User root
-          IdentityFile "%1$s/id_ed25519"
-          IdentitiesOnly yes
-          UserKnownHostsFile "%1$s/%%h.host"
-          StrictHostKeyChecking yes
-          ServerAliveInterval 30
-          ProxyCommand %2$s %3$s %4$s%%h.rental
-        """
-            .formatted(
-                folder.toString().replace("%", "%%"),
-                quoted(java),
-                quoted("@" + arguments),
-                quoted(folder + "/")));
+    return """
+    Host %5$s
+      User root
+      IdentityFile "%1$s/id_ed25519"
+      IdentitiesOnly yes
+      UserKnownHostsFile "%1$s/%%h.host"
+      StrictHostKeyChecking yes
+      ServerAliveInterval 30
+      ProxyCommand %2$s %3$s %4$s%%h.rental
+    """
+        .formatted(
+            folder.toString().replace("%", "%%"),
+            quoted(java),
+            quoted("@" + arguments),
+            quoted(folder + "/"),
+            hosts);
   }
 
   /** For the shell that runs a ProxyCommand, after ssh has expanded its percent signs. */

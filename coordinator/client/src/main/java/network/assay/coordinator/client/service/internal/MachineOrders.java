@@ -13,6 +13,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.OwnerWish;
+import network.assay.coordinator.client.rental.internal.Warnings;
 
 /** Decides when, from whom and for how long a service's next machine is ordered. */
 final class MachineOrders {

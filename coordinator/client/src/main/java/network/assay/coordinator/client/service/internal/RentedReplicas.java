@@ -8,11 +8,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.protocol.Address;
@@ -21,6 +16,7 @@ import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OrderFollower;
 import network.assay.coordinator.client.OwnerWish;
+import network.assay.coordinator.client.rental.internal.BackgroundSteps;
 import network.assay.coordinator.client.rental.internal.PriceRefusal;
 import network.assay.coordinator.client.rental.internal.RentalClient;
 import network.assay.coordinator.client.rental.internal.RentalFile;
@@ -37,14 +33,11 @@ final class RentedReplicas implements Machines {
   private static final Duration STEP_WAIT = Duration.ofSeconds(3);
   private static final String UNKNOWN_JOB = "UNKNOWN_JOB";
 
-  /** A provider can cause these, so each ends one rental and not the service. */
-  private static final Set<String> REJECTIONS = Set.of("WRONG_MACHINE", "WRONG_HOST_KEY");
-
   private final RentalClient client;
   private final ServiceApi api;
   private final Consumer<String> say;
   private final Map<String, RentalStart> starts = new HashMap<>();
-  private final Map<String, FutureTask<RentalClient.Status>> steps = new HashMap<>();
+  private final BackgroundSteps<RentalClient.Status> steps = new BackgroundSteps<>();
   private BigInteger mentionedCredit = BigInteger.ZERO;
   private ServiceApi.View view = new ServiceApi.View(MissingNode.getInstance());
 
@@ -81,7 +74,7 @@ final class RentedReplicas implements Machines {
           ? start(rental)
           : client.status(rental);
     } catch (ConsumerException e) {
-      if (!REJECTIONS.contains(e.reason())) {
+      if (!RentalStart.isRejection(e)) {
         throw e;
       }
       say.accept(e.getMessage());
@@ -93,7 +86,7 @@ final class RentedReplicas implements Machines {
   private RentalClient.Status start(RentalFile rental) throws IOException {
     RentalStart start =
         starts.computeIfAbsent(rental.name(), _ -> RentalStart.ofService(client, rental));
-    Optional<RentalClient.Status> done = inBackground(rental.name(), start);
+    Optional<RentalClient.Status> done = steps.poll(rental.name(), start::step, STEP_WAIT);
     if (done.isEmpty()) {
       return client.status(rental);
     }
@@ -107,37 +100,6 @@ final class RentedReplicas implements Machines {
       }
     }
     return status;
-  }
-
-  /**
-   * A provider can let a login hang, and the other machines must not wait for it. Empty until it
-   * ends.
-   */
-  private Optional<RentalClient.Status> inBackground(String name, RentalStart start)
-      throws IOException {
-    boolean isNew = !steps.containsKey(name);
-    FutureTask<RentalClient.Status> step =
-        steps.computeIfAbsent(name, _ -> new FutureTask<>(start::step));
-    if (isNew) {
-      Thread.ofPlatform().daemon().name("start-" + name).start(step);
-    }
-    try {
-      RentalClient.Status status =
-          step.get(isNew ? STEP_WAIT.toMillis() : 0, TimeUnit.MILLISECONDS);
-      steps.remove(name);
-      return Optional.of(status);
-    } catch (TimeoutException _) {
-      return Optional.empty();
-    } catch (ExecutionException e) {
-      steps.remove(name);
-      if (e.getCause() instanceof ConsumerException refused) {
-        throw refused;
-      }
-      throw new IOException("The start of " + name + " failed.", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ConsumerException("INTERRUPTED", "Interrupted.", e);
-    }
   }
 
   private Observation observation(RentalFile rental, RentalClient.Status status) {

@@ -1,30 +1,20 @@
 package network.assay.coordinator.client.service.internal;
 
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;
-import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.FilePackage;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.protocol.StoredFile;
-import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
-import network.assay.coordinator.client.HardwareWish;
-import network.assay.coordinator.client.InputFiles;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OwnerWish;
-import network.assay.coordinator.client.SealWish;
+import network.assay.coordinator.client.rental.internal.MachineTemplate;
+import network.assay.coordinator.client.rental.internal.MachineTemplate.Form;
+import network.assay.coordinator.client.rental.internal.MachineTemplate.LargeFile;
 import network.assay.coordinator.client.rental.internal.RentalStore;
 
 /**
@@ -61,10 +51,6 @@ public record Revision(
       Optional<String> file,
       List<String> command) {}
 
-  public record Form(ContainerJob job, HardwareWish hardware) {}
-
-  public record LargeFile(String path, StoredFile stored) {}
-
   /** A new revision, whose large files are still the owner's. */
   public static Revision of(
       String token,
@@ -72,19 +58,15 @@ public record Revision(
       ServiceTerms terms,
       List<JobRequest> requests,
       Arguments arguments) {
-    JobRequest first = requests.getFirst();
+    MachineTemplate machine = MachineTemplate.of(requests);
     return new Revision(
         newId(),
         token,
         volume,
         terms,
-        requests.stream()
-            .map(each -> new Form(each.container().orElseThrow(), each.hardware()))
-            .toList(),
-        first.input(),
-        first.large().values().stream()
-            .map(file -> new LargeFile(file.file().toString(), file.stored()))
-            .toList(),
+        machine.forms(),
+        machine.input(),
+        machine.large(),
         arguments);
   }
 
@@ -138,54 +120,12 @@ public record Revision(
    * @param access the token that controls the rental
    */
   List<JobRequest> requests(BigInteger offeredMax, long seconds, OwnerWish owners, String access) {
-    Map<Bytes32, InputFiles.Large> byRoot = new LinkedHashMap<>();
-    large.forEach(file ->
-        byRoot.put(
-            file.stored().sealedRoot(), new InputFiles.Large(Path.of(file.path()), file.stored())));
-    InputFiles files = new InputFiles(FilePackage.readInput(input), byRoot);
-    return forms.stream()
-        .map(form ->
-            JobRequest.ofContainer(served(form.job(), seconds, access), files, offeredMax)
-                .sealed(SealWish.TO_DEVICE)
-                .on(form.hardware())
-                .ownedBy(both(form.hardware().owners(), owners))
-                .bySecond(offeredMax.multiply(BigInteger.valueOf(seconds))))
-        .toList();
-  }
-
-  /** The owner's own choice of a provider goes first. */
-  private static OwnerWish both(OwnerWish given, OwnerWish more) {
-    Set<Address> excluded = new HashSet<>(given.not());
-    excluded.addAll(more.not());
-    return new OwnerWish(given.only().isZero() ? more.only() : given.only(), excluded);
-  }
-
-  private ContainerJob served(ContainerJob job, long seconds, String access) {
-    SortedMap<String, String> env = new TreeMap<>(job.env());
+    MachineTemplate machine = new MachineTemplate(forms, input, large);
+    Map<String, String> env = new HashMap<>(machine.job().env());
     env.putAll(terms.toVariables());
-    env.put(RentalTerms.ACCESS, RentalTerms.hash(access));
-    ContainerJob.Limits size = job.limits();
-    return new ContainerJob(
-            job.image(),
-            job.imageName(),
-            job.argv(),
-            env,
-            job.outputs(),
-            job.egress(),
-            new ContainerJob.Limits(
-                size.cpuMillis(),
-                size.memoryBytes(),
-                size.pidsMax(),
-                size.diskBytes(),
-                size.filesMax(),
-                seconds * 1_000,
-                size.logBytesMax()),
-            job.gpus(),
-            job.serve(),
-            job.workingDirectory(),
-            job.sealedTo(),
-            job.features())
-        .with(ContainerFeature.HTTP_SERVICE);
+    return machine
+        .with(ContainerFeature.HTTP_SERVICE, env)
+        .requests(offeredMax, seconds, owners, access);
   }
 
   /** It holds secrets. */

@@ -9,6 +9,7 @@ import java.util.function.LongSupplier;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.OwnerWish;
 import network.assay.coordinator.client.rental.internal.RentalClient;
+import network.assay.coordinator.client.rental.internal.Warnings;
 
 /** Keeps a service's machines as its owner wants them. The caller holds the service's lock. */
 public final class ServiceKeeper {
@@ -168,7 +169,8 @@ public final class ServiceKeeper {
     if (!placement.staying().isEmpty()) {
       return Optional.empty();
     }
-    Optional<ConsumerException> lasting = orders.refusal().filter(why -> !isPassing(why));
+    Optional<ConsumerException> lasting =
+        orders.refusal().filter(why -> !RentalClient.isTemporary(why));
     List<Ledger.Entry> failed = fleet.failures().of(target);
     if (failed.isEmpty() || (lasting.isEmpty() && !fleet.failures().rulesOut(target))) {
       return lasting;
@@ -179,10 +181,6 @@ public final class ServiceKeeper {
             "START_FAILED",
             "No machine became healthy. The last one: %s See: assay serve logs %s --rental %s"
                 .formatted(last.failure().orElseThrow().reason(), folder.name(), last.name())));
-  }
-
-  private static boolean isPassing(ConsumerException why) {
-    return why.reason().matches("(COORDINATOR|CHAIN|HTTP)_.*|QUOTE_DIFFERS|TOO_BUSY");
   }
 
   private void giveUp(Definition wanted, Revision target, ConsumerException why)

@@ -1,21 +1,21 @@
-package network.assay.coordinator.client.service.internal;
+package network.assay.coordinator.client.rental.internal;
 
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Says each problem once, until the service is well again. */
-final class Warnings {
+/** Says each problem once, until all is well again. */
+public final class Warnings {
   private static final int REMEMBERED_MAX = 100;
 
   private final Consumer<String> out;
   private final Set<String> said = new HashSet<>();
 
-  Warnings(Consumer<String> out) {
+  public Warnings(Consumer<String> out) {
     this.out = out;
   }
 
-  void say(String problem) {
+  public void say(String problem) {
     if (said.size() >= REMEMBERED_MAX) {
       clear();
     }
@@ -24,7 +24,7 @@ final class Warnings {
     }
   }
 
-  void clear() {
+  public void clear() {
     said.clear();
   }
 }
