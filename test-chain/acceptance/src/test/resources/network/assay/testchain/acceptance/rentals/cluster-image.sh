@@ -13,12 +13,12 @@ mkdir -p "$packages" "$root/usr/bin"
 "$into/venv/bin/pip" install --quiet --no-compile --target "$packages" 'ray[default]==2.61.0' flwr==1.42.0 'numpy<2'
 rm -rf "$into/venv" "$packages"/bin/uv* "$packages"/bin/py-spy "$packages"/ray/jars "$packages"/ray/rllib
 mv "$packages"/bin/* "$root/usr/bin"
+cp /usr/bin/torchrun "$root/usr/bin"
 sed -i '1s|.*|#!/usr/bin/python3|' "$root"/usr/bin/*
 debian=/usr/lib/python3/dist-packages
 stdlib=$(/usr/bin/python3 -c "import sysconfig; print(sysconfig.get_path('stdlib'))")
 cp -R "$debian"/torch "$debian"/torch-*.egg-info "$packages"
 cp -R "$stdlib" "$root$stdlib"
-cp /usr/bin/torchrun "$root/usr/bin"
 rm -rf "$packages/torch/include" "$packages/torch/test" "$root$stdlib/test" "$root$stdlib"/config-*
 # The image's files have no times, so Python would compile everything again in each container.
 /usr/bin/python3 -m compileall -qq -f --invalidation-mode unchecked-hash "$root/usr/lib" || true
