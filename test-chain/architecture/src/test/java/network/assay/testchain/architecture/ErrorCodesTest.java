@@ -44,7 +44,7 @@ class ErrorCodesTest {
               "(ASSAY|HF|HUGGING|HUGGINGFACE|TRANSFORMERS|XDG|LLAMA|OMP|DOCKER|CONTAINERS|RESTIC)_.*",
               ".*_(PROXY|NUM_THREADS|CA_BUNDLE|OPTIONS)|SSL_CERT_FILE|CONSOLE_LOG_.*",
               "ETHERSCAN_API_KEY|VLLM_.*|REGISTRY_AUTH_FILE|(NVIDIA|CUDA)_VISIBLE_DEVICES",
-              "CUDA_DEVICE_ORDER|PCI_BUS_ID",
+              "CUDA_DEVICE_ORDER|PCI_BUS_ID|PET_.*|RAY_AUTH_.*",
               // Names that other specifications define, and placeholders in help texts.
               "(EV|NV|TPM[ST]|TDX(?=_\\d)|Q\\d)_.*|.*_ROLE(?<!WRONG_ROLE)|TD_QE|DOMAIN_SEPARATOR",
               "DELEGATION_MULTIPLE|PG_VERSION|UNIX_SECONDS|F8_E4M3|PROVIDER_KEY_FILE|PRETTY_NAME",

@@ -383,7 +383,7 @@ final class DevnetCommands implements Runnable {
       HttpResponse<String> answer =
           http.send(
               HttpRequest.newBuilder(URI.create(state.coordinator() + path))
-                  .timeout(Duration.ofSeconds(3))
+                  .timeout(Duration.ofSeconds(20))
                   .build(),
               HttpResponse.BodyHandlers.ofString());
       return JsonMapper.shared().readTree(answer.body());

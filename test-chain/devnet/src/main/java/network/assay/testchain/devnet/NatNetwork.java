@@ -97,6 +97,11 @@ public final class NatNetwork implements AutoCloseable {
     }
   }
 
+  /** Pulls a host's cable at its router, or plugs it in again. */
+  public void setConnected(int host, boolean isConnected) {
+    ip("router" + routerOf(host), "link set host" + host + (isConnected ? " up" : " down"));
+  }
+
   /** What the public server has sent so far. */
   public long serverSentBytes() {
     String link = run(List.of("ip", "-n", prefix + "server", "-s", "-json", "link", "show", "lan"));

@@ -476,10 +476,20 @@ public final class ContainerRuns implements Sandbox {
 
   @Override
   public void joinCluster(RunId run, RelayRoute route) throws IOException, InterruptedException {
-    Optional.ofNullable(networks.get(run))
-        .flatMap(NetworkAccess::overlay)
-        .orElseThrow(() -> new IOException("Run " + run + " is no running node of a cluster."))
-        .join(route);
+    Overlay overlay =
+        Optional.ofNullable(networks.get(run))
+            .flatMap(NetworkAccess::overlay)
+            .orElseThrow(() -> new IOException("Run " + run + " is no running node of a cluster."));
+    overlay.join(route);
+    // The daemon runs in the container, where a program or a lack of memory can kill it.
+    Optional<String> address = overlay.addressWithoutSsh();
+    try {
+      if (address.isPresent()) {
+        engine.machines().orElseThrow().listen(folder(run), address.get());
+      }
+    } catch (SandboxException e) {
+      throw new IOException("Its SSH server for the other nodes does not start.", e);
+    }
   }
 
   @Override

@@ -1,6 +1,7 @@
 package network.assay.agent.runtime.container;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.SandboxException;
@@ -26,6 +28,10 @@ final class Overlay {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
   private static final int SHOWN_CHARS_MAX = 200;
+  private static final int SOCKETS_READ_MAX = 4_096;
+
+  /** Port 22 and the state LISTEN, in the kernel's table of sockets. */
+  private static final Pattern SSH_LISTENER = Pattern.compile(":0016 0+:0000 0A ");
 
   /** The interface outlives Nebula, so programs keep their connections when it restarts. */
   private static final String INTERFACE =
@@ -130,6 +136,25 @@ final class Overlay {
     start(config);
     if (failure.isPresent()) {
       throw new IOException("Nebula ended: " + failure.get());
+    }
+  }
+
+  /** The node's address, if its container runs and nothing listens for SSH there. */
+  synchronized Optional<String> addressWithoutSsh() throws IOException {
+    boolean listens = containerPid == 0 || listensForSsh("tcp") || listensForSsh("tcp6");
+    return listens ? Optional.empty() : Optional.of(ClusterTerms.address(terms.rank()));
+  }
+
+  /** The kernel lists the listening sockets first. */
+  private boolean listensForSsh(String table) throws IOException {
+    Path file = Path.of("/proc", Long.toString(containerPid), "net", table);
+    if (!Files.exists(file)) {
+      return false;
+    }
+    try (Stream<String> sockets = Files.lines(file)) {
+      return sockets.limit(SOCKETS_READ_MAX).anyMatch(SSH_LISTENER.asPredicate());
+    } catch (UncheckedIOException e) {
+      throw new IOException("Cannot read the node's sockets.", e);
     }
   }
 

@@ -107,8 +107,11 @@ final class RentedMachines {
     }
   }
 
-  /** Without -r, an older sshd would execute itself again, and without the lent libraries. */
-  private void listen(RunFolder folder, String address)
+  /**
+   * Starts the daemon of a node. Without -r, an older sshd would execute itself again, and without
+   * the lent libraries.
+   */
+  void listen(RunFolder folder, String address)
       throws SandboxException, IOException, InterruptedException {
     List<String> words = new ArrayList<>(ServiceContainer.exec(folder));
     words.addAll(asRoot(folder));

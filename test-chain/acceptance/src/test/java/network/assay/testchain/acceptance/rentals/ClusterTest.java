@@ -169,6 +169,11 @@ class ClusterTest {
     assertThat(market.assay("rent --nodes=2 --max-price=1/h", "--image=" + smallImage).notes())
         .contains("NO_RELAY", "already has 2 clusters");
     assertClosedToNodes(one);
+    one.ssh(
+        "node2",
+        "kill $(cat /proc/[0-9]*/stat | awk '$2 == \"(loader)\" && $4 == 1 { print $1 }')");
+    await("the node's SSH server again", 1)
+        .until(() -> one.trySsh("node0", "ssh node2 true").exitCode() == 0);
 
     long endS = one.listed().path("endsAtS").asLong();
     JsonNode extended =
@@ -178,6 +183,15 @@ class ClusterTest {
         .allMatch(end -> Math.abs(end.asLong() - endS - 600) < 30);
     assertThat(market.assay("rent list").out())
         .contains(one.name(), other.name(), "node2", "assay rent resume");
+    String worker = one.json().at("/nodes/1/rental/name").asString();
+    assertThat(
+            market
+                .assay("rent stop --json", worker)
+                .succeeded()
+                .json()
+                .path("nodes")
+                .findValuesAsString("stopped"))
+        .containsExactly("false", "true", "false");
     assertWalletEquals(before, stopAndAddReceipts(one, 3).add(stopAndAddReceipts(other, 2)));
   }
 
@@ -235,9 +249,12 @@ class ClusterTest {
     await("a result of the worker", 3)
         .untilAsserted(() -> assertThat(output).content().contains("node2 found"));
 
+    // A power cut. Removing the containers takes a while, so the cable goes first.
+    network.setConnected(KILLED, false);
     killedAgent.kill();
-    market.removeContainers(KILLED);
     assertThat(output).content().doesNotContain("primes:");
+    market.removeContainers(KILLED);
+    network.setConnected(KILLED, true);
     assertThat(batch.waitFor()).as(Files.readString(output)).isZero();
     // The number of primes below 2,400,000.
     assertThat(output).content().contains("primes: 176302");
@@ -264,15 +281,21 @@ class ClusterTest {
             "--input=data.csv=" + EXAMPLES.resolve("data/{rank}.csv"),
             "--",
             "sh",
-            "/assay/in/federated/node.sh");
-    assertThat(cluster.ssh("node1", "ls /assay/in; cat /assay/in/data.csv"))
-        .isEqualTo("data.csv\nfederated\n" + Files.readString(EXAMPLES.resolve("data/1.csv")));
+            "-c",
+            "echo inputs: $(ls /assay/in) $(cat /assay/in/data.csv); exec sh /assay/in/federated/node.sh");
 
-    assertThat(market.assay("rent resume", cluster.name()).succeeded().notes())
-        .contains("Its command exited with 0");
+    ContainerMarket.Ran kept = market.assay("rent resume", cluster.name()).succeeded();
+    assertThat(kept.notes() + kept.out()).contains("Its command exited with 0");
+    List<String> logs =
+        cluster.json().findValuesAsString("orderHash").stream()
+            .map(order -> market.assay("job logs", order).out())
+            .toList();
+    for (int rank = 0; rank < HOSTS.size(); rank++) {
+      String own = String.join(" ", Files.readAllLines(EXAMPLES.resolve("data/" + rank + ".csv")));
+      assertThat(logs.get(rank)).contains("inputs: data.csv federated " + own + "\n");
+    }
     // The nodes' slopes are 1, 2 and 3.
-    String order = cluster.json().at("/nodes/0/rental/orderHash").asString();
-    assertThat(market.assay("job logs", order).out()).contains("fitted: y = 2.00 x + 1.00");
+    assertThat(logs.getFirst()).contains("fitted: y = 2.00 x + 1.00");
     assertWalletEquals(before, stopAndAddReceipts(cluster, 3));
   }
 
@@ -280,11 +303,18 @@ class ClusterTest {
   @Order(4)
   void torchrunEndsWithEqualWeightsAlsoThroughTheRelayAlone() throws Exception {
     BigInteger before = market.wealth();
-    Cluster cluster = rent(3, "--image=" + image, "--input=" + EXAMPLES.resolve("train.py"));
+    // On Python 3.11, Debian's torchrun 1.13 fails unless it copies its workers' output itself.
+    Cluster cluster =
+        rent(
+            3,
+            "--image=" + image,
+            "--input=" + EXAMPLES.resolve("train.py"),
+            "--env=PET_REDIRECTS=1",
+            "--env=PET_TEE=1");
     assertTrains(cluster);
 
     network.blockDirectTraffic();
-    // The relay then starts anew too, and every node must find it again.
+    // The relay then restarts too, and every node must find it again.
     market.devnet.stopCoordinator();
     market.devnet.startCoordinator();
     await("all nodes through the relay", 3)
@@ -337,7 +367,7 @@ class ClusterTest {
                     .count()
                 == HOSTS.size());
     String command =
-        "rent --json --exit-when-ready --different-providers --max-price=0.50/h --time=20m --start-timeout=6m --nodes="
+        "rent --json --exit-when-ready --different-providers --max-price=0.50/h --time=20m --nodes="
             + nodes;
     var ran =
         await("an offer", 8)

@@ -33,6 +33,7 @@ final class ClusterSpeed {
   private static final int STARTS = 3;
   private static final int COPIES = 3;
   private static final String COPY = "iperf3 --json --time 5 --omit 1 --client ";
+  private static final long DIRECT_SERVER_BYTES_MAX = 10_000_000;
   private static final int LIGHTHOUSE_PORT = 4_242;
 
   private final Path folder;
@@ -101,6 +102,10 @@ final class ClusterSpeed {
         nebula.add(mbitPerS(alone.copy(COPY)));
       }
     }
+    if (network.serverSentBytes() > DIRECT_SERVER_BYTES_MAX) {
+      throw new DevnetException(
+          "A copy went through a relay, so the two rates cannot be compared.");
+    }
     stop(first);
     List<Long> readyMs = new ArrayList<>();
     long relayed = 0;
@@ -142,7 +147,7 @@ final class ClusterSpeed {
   }
 
   private void stop(JsonNode cluster) throws IOException, InterruptedException {
-    JsonNode _ = rentals.assay("rent", "stop", "--wait-refund", cluster.path("name").asString());
+    JsonNode _ = rentals.assay("rent", "stop", cluster.path("name").asString());
   }
 
   private static String ssh(JsonNode cluster, String script) {

@@ -13,6 +13,8 @@ import network.assay.contracts.protocol.cluster.internal.NodeKeys;
 import network.assay.contracts.protocol.cluster.internal.Pem;
 import network.assay.contracts.protocol.cluster.internal.RelayRoute;
 import network.assay.testchain.devnet.NatNetwork;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Stock Nebula directly on two hosts, with the nodes' settings and a lighthouse of its own. */
 final class NebulaAlone implements AutoCloseable {
@@ -27,7 +29,11 @@ final class NebulaAlone implements AutoCloseable {
     NodeKeys relay = sign("relay", ClusterTerms.RELAY_ADDRESS);
     String authority = read("ca.crt", Pem.CERTIFICATE);
     ClusterTerms terms = new ClusterTerms(0, 2, authority, relay.certificate(), List.of());
-    start(network.server(), "relay", NebulaConfig.ofRelay(terms, relay.key(), Set.of(), port));
+    ObjectNode lighthouse =
+        (ObjectNode)
+            JsonMapper.shared().readTree(NebulaConfig.ofRelay(terms, relay.key(), Set.of(), port));
+    // A tunnel may begin through a relay, which would make this peer look slow.
+    start(network.server(), "relay", lighthouse.without("relay").toString());
     RelayRoute route = new RelayRoute(NatNetwork.SERVER + ":" + port, 0, List.of());
     for (int host = 0; host < 2; host++) {
       String name = ClusterTerms.name(host);

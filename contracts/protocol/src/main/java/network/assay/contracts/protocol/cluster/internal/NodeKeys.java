@@ -14,7 +14,7 @@ public record NodeKeys(String certificate, String key, String sshKey) {
         sshKey.length() <= Pem.BODY_CHARS_MAX, "an SSH key of at most 1,024 characters", "more");
   }
 
-  /** Keeps room in an input for the keys, which are made anew for each order. */
+  /** Keeps room in an input for the keys, which differ for each order. */
   public static NodeKeys placeholder() {
     String longest = "A".repeat(Pem.BODY_CHARS_MAX);
     return new NodeKeys(longest, longest, longest);

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
  * progress.
  */
 public abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owner {
-  @Spec CommandSpec spec = CommandSpec.create();
+  @Spec protected CommandSpec spec = CommandSpec.create();
   @Mixin protected ClientOptions options = new ClientOptions();
   @Mixin protected RpcOptions endpoint = new RpcOptions();
 

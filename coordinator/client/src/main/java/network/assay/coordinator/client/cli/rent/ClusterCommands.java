@@ -76,7 +76,9 @@ final class ClusterCommands implements AutoCloseable {
       } else {
         print(report());
       }
-      return ledger.stage() == Stage.FAILED ? 1 : 0;
+      boolean wasNeverReady =
+          ledger.beganAtS() == 0 && ledger.note().equals(ClusterControl.STOPPED);
+      return ledger.stage() == Stage.FAILED || wasNeverReady ? 1 : 0;
     }
   }
 
@@ -122,6 +124,23 @@ final class ClusterCommands implements AutoCloseable {
     }
     print(report);
     return 0;
+  }
+
+  int stopWorker(String rental) throws IOException {
+    control.stopWorker(rental);
+    say("Its billing has stopped. The command that keeps the cluster replaces it.");
+    print(report());
+    return 0;
+  }
+
+  /** For a command that applies only to a whole cluster. */
+  static void requireNoNode(ClientOptions options, String rental) throws IOException {
+    Optional<ClusterFolder> cluster = ClusterFolder.holding(options.orders(), rental);
+    if (cluster.isPresent()) {
+      throw new ConsumerException(
+          "INVALID_CLUSTER",
+          "%s is a node. Name its cluster, %s.".formatted(rental, cluster.get().name()));
+    }
   }
 
   private static boolean isStopping(ClusterControl.Status status) {

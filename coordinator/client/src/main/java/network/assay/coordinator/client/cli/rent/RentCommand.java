@@ -62,7 +62,6 @@ public final class RentCommand implements Callable<Integer> {
     ClusterFolder folder = ClusterFolder.create(options.orders());
     try {
       new NewCluster(options, machine, cluster, this::say).prepare(folder, target);
-      say("If this command is interrupted, run: assay rent resume " + folder.name());
       try (ClusterCommands commands = new ClusterCommands(spec, options, folder)) {
         return commands.keep(cluster.exitsWhenReady());
       }

@@ -210,6 +210,7 @@ public final class RentalCommands {
           return cluster.keep(exitsWhenReady);
         }
       }
+      ClusterCommands.requireNoNode(options, name);
       try (RentalClient client = open(options)) {
         return start(spec, options, client, client.store().find(name));
       }
@@ -254,6 +255,7 @@ public final class RentalCommands {
           return cluster.extend(moreS, Optional.ofNullable(budget).map(Dollars::toBaseUnits));
         }
       }
+      ClusterCommands.requireNoNode(options, name);
       try (RentalClient client = open(options)) {
         print(
             spec, options, client, client.status(client.extend(client.store().find(name), moreS)));
@@ -289,6 +291,12 @@ public final class RentalCommands {
       if (ClusterFolder.isName(name)) {
         try (ClusterCommands cluster = ClusterCommands.open(spec, options, name)) {
           return cluster.stop(discards, waitsRefund);
+        }
+      }
+      Optional<ClusterFolder> holder = ClusterFolder.holding(options.orders(), name);
+      if (holder.isPresent()) {
+        try (ClusterCommands cluster = new ClusterCommands(spec, options, holder.get())) {
+          return cluster.stopWorker(name);
         }
       }
       PrintWriter err = spec.commandLine().getErr();

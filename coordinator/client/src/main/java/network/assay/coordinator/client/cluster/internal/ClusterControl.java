@@ -14,7 +14,7 @@ import network.assay.coordinator.client.rental.internal.RentalClient;
 
 /** Shows, extends and stops a cluster, also while another command keeps it. */
 public final class ClusterControl {
-  static final String STOPPED = "Its consumer stopped it.";
+  public static final String STOPPED = "Its consumer stopped it.";
 
   private final ClusterFolder folder;
   private final Nodes nodes;
@@ -188,5 +188,15 @@ public final class ClusterControl {
     try (Closeable _ = folder.lockLedger()) {
       new Roster(folder, nodes).end(ClusterLedger.Stage.ENDED, STOPPED);
     }
+  }
+
+  /** Stops one worker, which then counts as lost. */
+  public void stopWorker(String rental) throws IOException {
+    if (folder.ledger().newest(0).filter(first -> first.rental().equals(rental)).isPresent()) {
+      throw new ConsumerException(
+          "INVALID_CLUSTER",
+          "The cluster cannot go on without node0. Run: assay rent stop " + folder.name());
+    }
+    nodes.stop(rental, false);
   }
 }

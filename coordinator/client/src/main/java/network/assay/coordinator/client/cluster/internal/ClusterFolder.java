@@ -51,6 +51,16 @@ public final class ClusterFolder {
                 "There is no cluster %s in %s. See assay rent list.".formatted(name, orders)));
   }
 
+  /** The cluster that has this rental as a node. */
+  public static Optional<ClusterFolder> holding(Path orders, String rental) throws IOException {
+    for (ClusterFolder folder : all(orders)) {
+      if (folder.ledger().members().stream().anyMatch(each -> each.rental().equals(rental))) {
+        return Optional.of(folder);
+      }
+    }
+    return Optional.empty();
+  }
+
   public static List<ClusterFolder> all(Path orders) throws IOException {
     return StateFolder.names(orders.resolve("clusters"), LEDGER).stream()
         .map(name -> new ClusterFolder(orders, name))

@@ -25,7 +25,7 @@ public final class ClusterKeeper {
   /** A silent node is not billed, but the others are. */
   private static final long WORKER_SILENCE_MAX_MS = 60_000;
 
-  /** The first node cannot be replaced, so it gets longer to come back. */
+  /** The first node cannot be replaced, so it gets longer to return. */
   private static final long FIRST_SILENCE_MAX_MS = 300_000;
 
   /** Ray needs a part of this to start. */
@@ -121,8 +121,10 @@ public final class ClusterKeeper {
       ended(roster, member, seen.get(), note);
       return;
     }
-    if (member.phase() == Phase.STARTING && !note.isEmpty()) {
-      news.say(member.node() + ": " + note);
+    if (member.phase() == Phase.STARTING) {
+      Optional.of(progress(seen.get(), note))
+          .filter(text -> !text.isEmpty())
+          .ifPresent(text -> news.say(member.node() + ": " + text));
     }
     if (seen.get().checked()) {
       status.warnings().forEach(warning -> news.say(member.node() + ": Warning: " + warning));
@@ -133,6 +135,13 @@ public final class ClusterKeeper {
     if (failure.isPresent()) {
       lose(roster, member, failure.get());
     }
+  }
+
+  private static String progress(Nodes.Observation seen, String note) {
+    if (seen.checked()) {
+      return "It is running, and billed. Waiting until the nodes reach each other.";
+    }
+    return seen.status().state() == RentalState.RUNNING ? "Logging in to check its size." : note;
   }
 
   private Optional<String> silence(Member member, RentalClient.Status status) {
@@ -184,16 +193,31 @@ public final class ClusterKeeper {
     } else if (!hasExited) {
       lose(roster, member, note + log(seen, note));
     } else if (member.rank() == 0) {
-      List<String> failed = roster.ledger().in(Phase.FAILED).stream().map(Member::node).toList();
-      String others =
-          failed.isEmpty() ? "" : " The command failed on " + String.join(", ", failed) + ".";
-      roster.end(
-          succeeded && failed.isEmpty() ? Stage.ENDED : Stage.FAILED,
-          why + log(seen, note) + others);
+      finish(roster, succeeded, why + log(seen, note));
     } else {
       news.say(why + log(seen, note));
       roster.save(member.in(succeeded ? Phase.FINISHED : Phase.FAILED));
     }
+  }
+
+  /** The first node's command has exited. */
+  private static void finish(Roster roster, boolean succeeded, String why) throws IOException {
+    List<Member> failed = roster.ledger().in(Phase.FAILED);
+    List<Member> cutOff =
+        roster.ledger().active().stream()
+            .filter(each -> roster.seen(each).filter(now -> !now.status().isStopped()).isPresent())
+            .toList();
+    roster.end(
+        succeeded && failed.isEmpty() ? Stage.ENDED : Stage.FAILED,
+        why
+            + naming(" The command was still running on ", cutOff)
+            + naming(" The command failed on ", failed));
+  }
+
+  private static String naming(String start, List<Member> members) {
+    return members.isEmpty()
+        ? ""
+        : members.stream().map(Member::node).collect(Collectors.joining(", ", start, "."));
   }
 
   private static String log(Nodes.Observation seen, String note) {
@@ -276,15 +300,21 @@ public final class ClusterKeeper {
   }
 
   private void order(Roster roster) throws IOException {
+    int lostBefore = roster.ledger().lost().size();
     try {
       orders.start(roster);
+      news.say("If this command is interrupted, run: assay rent resume " + folder.name());
     } catch (ConsumerException e) {
-      if (roster.ledger().members().isEmpty()
+      if (roster.ledger().lost().size() > lostBefore) {
+        // Another consumer may have taken the reserved device first.
+        lose(roster, roster.ledger().lost().getLast(), "Its order was refused. " + e.getMessage());
+      } else if (roster.ledger().members().isEmpty()
           || RentalClient.isTemporary(e)
           || e.reason().equals("INTERRUPTED")) {
         throw e;
+      } else {
+        roster.end(Stage.FAILED, String.valueOf(e.getMessage()));
       }
-      roster.end(Stage.FAILED, String.valueOf(e.getMessage()));
     }
   }
 

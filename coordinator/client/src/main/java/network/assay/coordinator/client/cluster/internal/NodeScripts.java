@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
 
 /** What stock tools need in a node: their variables, Ray's start, and the checks of a start. */
+@SuppressWarnings("InlineFormatString") // The scripts are longer than the methods that use them.
 public final class NodeScripts {
   /** Ray's clients read the token from this variable too. */
   public static final String RAY_TOKEN = "RAY_AUTH_TOKEN";

@@ -136,6 +136,15 @@ class ClusterKeeperTest {
   }
 
   @Test
+  void anOrderThatLosesItsReservedDeviceIsRepeated() throws IOException {
+    market.refusedOrders = 1;
+    order(3, Program.NONE, true, 3 * NODE_HOUR);
+
+    assertThat(run(60)).isEqualTo(Stage.RUNNING);
+    assertThat(market.running()).hasSize(3);
+  }
+
+  @Test
   void aLostWorkerIsRevokedAndReplacedForTheRestOfTheTime() throws IOException {
     startThree(Program.RAY, 4 * NODE_HOUR);
     run(1_200);
@@ -194,7 +203,8 @@ class ClusterKeeperTest {
     node(0).end = RentalTerms.exited(0);
 
     assertThat(run(STEP_S)).isEqualTo(Stage.FAILED);
-    assertThat(folder.ledger().note()).endsWith("The command failed on node1.");
+    assertThat(folder.ledger().note())
+        .endsWith("still running on node2. The command failed on node1.");
   }
 
   @Test

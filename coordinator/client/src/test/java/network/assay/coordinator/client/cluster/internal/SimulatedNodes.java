@@ -26,6 +26,7 @@ final class SimulatedNodes implements Nodes {
 
   long nowS = 1_000_000;
   long timeMaxS = 86_400;
+  int refusedOrders;
   boolean isDown;
   boolean refusesExtensions;
   final List<Address> providers = new ArrayList<>();
@@ -163,6 +164,9 @@ final class SimulatedNodes implements Nodes {
 
       @Override
       public void send() {
+        if (refusedOrders-- > 0) {
+          throw new ConsumerException("NO_OFFER", "The device has no room.");
+        }
         machines.put(rental, new Machine(provider, signedS));
       }
     };
