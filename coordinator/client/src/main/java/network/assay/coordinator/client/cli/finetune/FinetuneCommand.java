@@ -1,19 +1,26 @@
 package network.assay.coordinator.client.cli.finetune;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.cli.programs.ProgramBuyer;
 import network.assay.coordinator.client.finetune.FineTuning;
 import network.assay.coordinator.client.finetune.TunedModels;
+import network.assay.coordinator.client.finetune.internal.TokenPreview;
 import network.assay.coordinator.client.finetune.internal.TrainingData;
 import network.assay.coordinator.client.finetune.internal.plan.TuningPlans;
 import network.assay.coordinator.client.program.ProgramMarket;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.verify.replica.Agreement;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,10 +41,17 @@ public final class FinetuneCommand extends ProgramBuyer {
 
   @Parameters(
       index = "1",
+      arity = "0..1",
       paramLabel = "DATA",
       description =
-          "Chats, ShareGPT, Alpaca, pairs or plain text, in JSON Lines, JSON, CSV or Parquet.")
-  private Path data = Path.of("");
+          "Chats, ShareGPT, Gemini, Alpaca, pairs or plain text, in JSON Lines, JSON, CSV or Parquet.")
+  private Optional<Path> data = Optional.empty();
+
+  @Option(
+      names = "--check",
+      description =
+          "Only show what would be learned. It needs no network of Assay and no wallet, and MODEL may be left out.")
+  private boolean checks;
 
   @Option(
       names = "--validation",
@@ -89,11 +103,56 @@ public final class FinetuneCommand extends ProgramBuyer {
   private @Nullable Boolean publish;
 
   @Override
+  public Integer call() throws IOException {
+    if (checks) {
+      check();
+      return 0;
+    }
+    if (data.isEmpty()) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(), "Missing required parameter: 'DATA'");
+    }
+    return super.call();
+  }
+
+  private void check() {
+    Optional<String> hubModel = data.map(_ -> model);
+    TrainingData train = read(data.orElseGet(() -> Path.of(model)));
+    List<String> notes = new ArrayList<>();
+    Consumer<String> say =
+        sentence -> {
+          notes.add(sentence);
+          PrintWriter out =
+              options.json() ? spec.commandLine().getErr() : spec.commandLine().getOut();
+          out.println(sentence.replaceAll("\\p{Cntrl}", "?"));
+        };
+    TokenPreview preview = TuningPlans.check(hubModel, train, settings(), say);
+    if (validation.isPresent()) {
+      TokenPreview _ = TuningPlans.check(hubModel, read(validation.get()), settings(), say);
+    }
+    int examples = train.lines().size();
+    Output.print(
+        spec,
+        options.json(),
+        Map.of(
+            "examples", examples, "tokens", preview.tokens(), "cut", preview.cut(), "notes", notes),
+        "%d examples have %d tokens. Nothing was sent or paid."
+            .formatted(examples, preview.tokens()));
+  }
+
+  private FineTuning.Settings settings() {
+    return new FineTuning.Settings(epochs, batchSize, learningRate, maxTokens, seed);
+  }
+
+  private static TrainingData read(Path file) {
+    return TrainingData.read(file, file.toString());
+  }
+
+  @Override
   protected Map<String, Object> buy(ProgramMarket market) throws IOException {
-    var settings = new FineTuning.Settings(epochs, batchSize, learningRate, maxTokens, seed);
-    TrainingData train = TrainingData.read(data, data.toString());
-    Optional<TrainingData> heldOut =
-        validation.map(file -> TrainingData.read(file, file.toString()));
+    FineTuning.Settings settings = settings();
+    TrainingData train = read(data.orElseThrow());
+    Optional<TrainingData> heldOut = validation.map(FinetuneCommand::read);
     FineTuning tuning =
         TuningPlans.plan(FineTuning.program(market, model), train, heldOut, settings, this::say);
     say(

@@ -5,7 +5,9 @@ import static network.assay.coordinator.client.text.JsonLines.require;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -37,6 +39,22 @@ final class Conversation {
           Map.entry("function", "tool"),
           Map.entry("observation", "tool"));
 
+  /** The names under which tools say whether a message is learned. */
+  private static final List<String> WEIGHTS =
+      List.of("weight", "loss_weight", "loss", "train", "trainable");
+
+  private static final Set<String> FIELDS =
+      Set.of(
+          "role",
+          "from",
+          "content",
+          "value",
+          "tool_calls",
+          "function_call",
+          "tool_call_id",
+          "name");
+
+  private final Set<String> unusedFields = new TreeSet<>();
   private final ArrayNode turns = JsonNodeFactory.instance.arrayNode();
 
   /** A list, which CSV and many Parquet files hold as a string of JSON. */
@@ -74,6 +92,10 @@ final class Conversation {
   }
 
   private void addMessage(JsonNode message) {
+    require(
+        message.has("role") || message.has("from"),
+        "Each message needs \"role\" and \"content\", but one has the fields %.200s."
+            .formatted(message.propertyNames()));
     String given = either(message, "role", "from").stringValue("").toLowerCase(Locale.ROOT);
     require(
         ROLES.containsKey(given),
@@ -81,15 +103,16 @@ final class Conversation {
             .formatted(given));
     JsonNode content = either(message, "content", "value");
     boolean isCall = given.equals("function_call");
-    List<JsonNode> calls =
-        isCall
-            ? oneOrMany(unquoted(content, given))
-            : list(message.get("tool_calls"), "tool_calls");
+    List<JsonNode> calls = isCall ? oneOrMany(unquoted(content, given)) : calls(message);
     boolean silent = isCall || (!calls.isEmpty() && (content.isNull() || content.isMissingNode()));
-    ObjectNode turn =
-        turns.addObject().put("role", ROLES.get(given)).put("content", silent ? "" : text(content));
+    Content read = silent ? new Content("", "") : Content.of(content, message);
+    ObjectNode turn = turns.addObject().put("role", ROLES.get(given)).put("content", read.text());
+    message
+        .propertyStream()
+        .filter(field -> !field.getValue().isNull() && !isUsed(field.getKey(), field.getValue()))
+        .forEach(field -> unusedFields.add(field.getKey()));
     switch (turn.path("role").asString()) {
-      case "assistant" -> addAnswerFields(message, calls, turn);
+      case "assistant" -> addAnswerFields(message, calls, read.reasoning(), turn);
       case "tool" ->
           Stream.of("tool_call_id", "name")
               .filter(message::hasNonNull)
@@ -98,10 +121,47 @@ final class Conversation {
     }
   }
 
-  private static void addAnswerFields(JsonNode message, List<JsonNode> calls, ObjectNode turn) {
-    turn.put("weight", message.path("weight").asInt(1) == 0 ? 0 : 1);
-    REASONING.stream()
-        .map(name -> message.path(name).stringValue(""))
+  /** OpenAI's older format has one call, in {@code function_call}. */
+  private static List<JsonNode> calls(JsonNode message) {
+    List<JsonNode> calls = list(message.get("tool_calls"), "tool_calls");
+    return calls.isEmpty() && message.hasNonNull("function_call")
+        ? oneOrMany(unquoted(message.path("function_call"), "function_call"))
+        : calls;
+  }
+
+  private static boolean isUsed(String field, JsonNode value) {
+    return FIELDS.contains(field)
+        || REASONING.contains(field)
+        || (WEIGHTS.contains(field) && flag(value).isPresent());
+  }
+
+  /** 0 or 1, or false or true, perhaps as a text. */
+  private static Optional<Boolean> flag(JsonNode value) {
+    String text = value.asString("").strip().toLowerCase(Locale.ROOT);
+    return Optional.of(text.matches("1(\\.0+)?|true"))
+        .filter(isSet -> isSet || text.matches("0(\\.0+)?|false"));
+  }
+
+  /** The fields of messages that had no meaning. */
+  Set<String> unusedFields() {
+    return unusedFields;
+  }
+
+  /** A message is learned in full or not at all. */
+  private static boolean isLearned(JsonNode message) {
+    for (String name : List.of("weight", "loss_weight")) {
+      double value = message.path(name).asDouble(1);
+      require(value >= 0 && value == Math.rint(value), "\"" + name + "\" must be 0 or 1.");
+    }
+    return WEIGHTS.stream().allMatch(name -> flag(message.path(name)).orElse(true));
+  }
+
+  private static void addAnswerFields(
+      JsonNode message, List<JsonNode> calls, String reasoning, ObjectNode turn) {
+    turn.put("weight", isLearned(message) ? 1 : 0);
+    Stream.concat(
+            REASONING.stream().map(name -> message.path(name).stringValue("")),
+            Stream.of(reasoning))
         .filter(text -> !text.isBlank())
         .findFirst()
         .ifPresent(text -> turn.put("reasoning_content", text));
@@ -124,15 +184,6 @@ final class Conversation {
     }
     call.putObject("function").set("name", function.get("name")).set("arguments", arguments);
     return call;
-  }
-
-  private static String text(JsonNode content) {
-    List<JsonNode> parts =
-        content.isArray()
-            ? content.valueStream().map(part -> part.path("text")).toList()
-            : List.of(content);
-    require(parts.stream().allMatch(JsonNode::isString), "Each content must be text.");
-    return parts.stream().map(JsonNode::stringValue).collect(Collectors.joining());
   }
 
   private static JsonNode either(JsonNode message, String name, String otherName) {

@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,6 +36,8 @@ public record DataFile(String format, List<Row> rows) {
   private static final byte[] PARQUET = "PAR1".getBytes(UTF_8);
   private static final Map<Character, String> SEPARATORS =
       Map.of(',', "CSV", ';', "CSV with semicolons", '\t', "CSV with tabs");
+
+  private static final int TITLE_ROWS_MAX = 10;
 
   /** Some exports wrap their list in an object with one of these fields. */
   private static final List<String> LIST_FIELDS = List.of("data", "train", "examples", "rows");
@@ -140,14 +141,43 @@ public record DataFile(String format, List<Row> rows) {
   /** Excel can name the separator in a line of its own. Otherwise the header has most of it. */
   private static DataFile csv(String text, String first) {
     boolean named = first.matches("sep=[,;]");
+    String titled =
+        (named ? text.substring(text.indexOf(first) + first.length()) : text).stripLeading();
+    int titleRows = titleRows(titled.lines().limit(TITLE_ROWS_MAX + 1).toList());
+    String table = titled.split("\n", titleRows + 1)[titleRows];
+    String header = table.lines().findFirst().orElse("");
     char separator =
         named
             ? first.charAt("sep=".length())
             : Stream.of(',', ';', '\t')
-                .max(Comparator.comparingLong(each -> first.chars().filter(c -> c == each).count()))
+                .max(
+                    Comparator.comparingLong(each -> header.chars().filter(c -> c == each).count()))
                 .orElseThrow();
-    String table =
-        (named ? text.substring(text.indexOf(first) + first.length()) : text).stripLeading();
+    String title =
+        titleRows == 0 ? "" : " (the title above line %d was skipped)".formatted(titleRows + 1);
+    return new DataFile(SEPARATORS.get(separator) + title, csvRows(table, header, separator));
+  }
+
+  /**
+   * A row of data may name one column by chance, so such a header must be fuller than its title.
+   */
+  private static int titleRows(List<String> top) {
+    return IntStream.range(0, top.size())
+        .filter(row -> Shape.namesColumns(top.get(row)))
+        .limit(1)
+        .filter(row ->
+            Shape.isHeader(top.get(row))
+                || top.stream().limit(row).allMatch(title -> filled(title) < filled(top.get(row))))
+        .findFirst()
+        .orElse(0);
+  }
+
+  private static long filled(String line) {
+    String unquoted = line.replaceAll("\"[^\"]*+\"", "x");
+    return Stream.of(unquoted.split("[,;\\t]", -1)).filter(cell -> !cell.isBlank()).count();
+  }
+
+  private static List<Row> csvRows(String table, String header, char separator) {
     CsvMapper mapper =
         CsvMapper.builder()
             .enable(CsvReadFeature.SKIP_EMPTY_LINES, CsvReadFeature.ALLOW_TRAILING_COMMA)
@@ -161,14 +191,16 @@ public record DataFile(String format, List<Row> rows) {
       lines.forEachRemaining(rows::add);
     } catch (JacksonException e) {
       throw new IllegalArgumentException(
-          "Row %d is not valid CSV. %s".formatted(rows.size() + 1, e.getOriginalMessage()), e);
+          Shape.namesColumns(header)
+              ? "Row %d is not valid CSV. %s".formatted(rows.size() + 1, e.getOriginalMessage())
+              : "The first row, \"%.80s\", has no known headings, such as prompt and completion."
+                  .formatted(header),
+          e);
     }
     // Spreadsheets write separators for rows that were emptied.
-    List<Row> filled =
-        numbered("", "row", rows).rows.stream()
-            .filter(row -> !row.fields.valueStream().allMatch(cell -> cell.asString("").isBlank()))
-            .toList();
-    return new DataFile(Objects.requireNonNull(SEPARATORS.get(separator)), filled);
+    return numbered("", "row", rows).rows.stream()
+        .filter(row -> !row.fields.valueStream().allMatch(cell -> cell.asString("").isBlank()))
+        .toList();
   }
 
   private static DataFile numbered(String format, String noun, List<JsonNode> rows) {

@@ -28,6 +28,8 @@ public final class ExampleTokenizer {
 
   private static final String JINJA = "jinja2==3.1.6";
 
+  private static final long FILE_BYTES_MAX = 128L << 20;
+
   private ExampleTokenizer() {}
 
   /**
@@ -37,12 +39,44 @@ public final class ExampleTokenizer {
   public static TokenPreview preview(
       ProgramManifest program, TrainingData data, int maxTokens, Consumer<String> progress)
       throws IOException {
+    return preview(folder -> copyTokenizer(program, folder, progress), data, maxTokens, progress);
+  }
+
+  /** The same with the newest tokenizer of a model on the hub. */
+  public static TokenPreview preview(
+      String model, TrainingData data, int maxTokens, Consumer<String> progress)
+      throws IOException {
+    Hub hub = new Hub(System.getenv());
+    Hub.Snapshot snapshot = hub.resolve(model, "main", progress);
+    Tokenizer files =
+        folder -> {
+          for (String path : snapshot.listing()) {
+            if (isTokenizerFile(path) && !path.contains("/")) {
+              Path found = hub.file(model, snapshot.commit(), path, FILE_BYTES_MAX, progress);
+              Files.copy(found, folder.resolve(path));
+            }
+          }
+        };
+    return preview(files, data, maxTokens, progress);
+  }
+
+  private interface Tokenizer {
+    void copyInto(Path folder) throws IOException;
+  }
+
+  private static boolean isTokenizerFile(String path) {
+    return path.matches(".*\\.(json|jinja|model)");
+  }
+
+  private static TokenPreview preview(
+      Tokenizer tokenizer, TrainingData data, int maxTokens, Consumer<String> progress)
+      throws IOException {
     Path python = python(progress);
     Path scratch = Files.createTempDirectory("assay-preview");
     try (InputStream script = ExampleTokenizer.class.getResourceAsStream("examples.py")) {
       Files.copy(Objects.requireNonNull(script), scratch.resolve("examples.py"));
       Files.write(scratch.resolve("data.jsonl"), data.lines());
-      copyTokenizer(program, Files.createDirectory(scratch.resolve("model")), progress);
+      tokenizer.copyInto(Files.createDirectory(scratch.resolve("model")));
       run(
           scratch,
           python.toString(),
@@ -70,7 +104,7 @@ public final class ExampleTokenizer {
     for (var entry : program.model().entrySet()) {
       ModelFile file =
           new ModelFile(entry.getKey(), entry.getValue().sha256(), entry.getValue().bytes());
-      if (file.path().matches(".*\\.(json|jinja|model)")) {
+      if (isTokenizerFile(file.path())) {
         Path found =
             hub.file(
                 program.about().getOrDefault("model", ""),

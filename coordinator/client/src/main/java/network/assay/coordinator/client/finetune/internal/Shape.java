@@ -6,6 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,12 +16,15 @@ enum Shape {
   MESSAGES("chat messages", "messages", ""),
   SHAREGPT("ShareGPT", "conversations", ""),
   CONVERSATION("chat messages", "conversation", ""),
+  GEMINI("Gemini", "contents", ""),
   ALPACA("Alpaca", "instruction", "output"),
   DOLLY("instruction and response", "instruction", "response"),
   COMPLETION("prompt and completion", "prompt", "completion"),
   RESPONSE("prompt and response", "prompt", "response"),
   QUESTION("question and answer", "question", "answer"),
   INPUT("input and output", "input", "output"),
+  TEXT_INPUT("input and output", "text_input", "output"),
+  INPUT_TEXT("input and output", "input_text", "output_text"),
   TEXT("plain text", "text", "");
 
   private static final List<String> CONTEXT = List.of("input", "context");
@@ -40,24 +45,44 @@ enum Shape {
         !row.has("chosen") && !row.has("rejected"),
         "These are preference pairs, for DPO, and only supervised fine-tuning is supported. To learn the chosen answers, rename \"chosen\" to \"completion\" and remove \"rejected\".");
     return Arrays.stream(values())
-        .filter(shape -> row.has(shape.first) && (shape.second.isEmpty() || row.has(shape.second)))
+        .filter(shape -> shape.fits(row::has))
+        .filter(shape -> shape != GEMINI || isList(row.path(shape.first)))
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
-                "It has the fields %.200s. It needs \"messages\", \"conversations\", \"instruction\" and \"output\", \"prompt\" and \"completion\", or \"text\"."
+                "It has the fields %.200s. It needs \"messages\", \"conversations\", \"contents\", \"instruction\" and \"output\", \"prompt\" and \"completion\", or \"text\"."
                     .formatted(row.propertyNames())));
   }
 
-  /** Whether a line consists only of a shape's column names, such as {@code prompt,completion}. */
+  private boolean fits(Predicate<String> hasField) {
+    return hasField.test(first) && (second.isEmpty() || hasField.test(second));
+  }
+
+  /** Other data sets have a plain text under "contents" or "functions". */
+  private static boolean isList(JsonNode value) {
+    return value.isArray() || value.stringValue("").startsWith("[{");
+  }
+
+  /** Whether a line has the names of a pair's two columns, such as {@code prompt,completion}. */
   static boolean isHeader(String line) {
-    List<String> names =
-        List.of(line.toLowerCase(Locale.ROOT).replace("\"", "").split("[,;\\t]", -1));
     return Arrays.stream(values())
-        .anyMatch(shape -> names.contains(shape.first) && names.contains(shape.second));
+        .anyMatch(shape -> !shape.second.isEmpty() && shape.fits(columns(line)::contains));
+  }
+
+  /** Whether a line has the names of any shape's columns. */
+  static boolean namesColumns(String line) {
+    return Arrays.stream(values()).anyMatch(shape -> shape.fits(columns(line)::contains));
+  }
+
+  private static List<String> columns(String line) {
+    return Stream.of(line.toLowerCase(Locale.ROOT).replace("\"", "").split("[,;\\t]", -1))
+        .map(String::strip)
+        .toList();
   }
 
   /**
    * Returns the example in the program's form, and removes the fields that it used from the row.
+   * The unused fields of its messages are added there.
    */
   ObjectNode take(ObjectNode row) {
     if (this == TEXT) {
@@ -69,12 +94,33 @@ enum Shape {
     }
     Conversation conversation = new Conversation();
     takeText(row, SYSTEM).ifPresent(system -> conversation.add("system", system));
-    if (second.isEmpty()) {
+    if (this == GEMINI) {
+      takeGemini(row, conversation);
+    } else if (second.isEmpty()) {
       conversation.addAll(Conversation.list(row.remove(first), first));
     } else {
       takePair(row, conversation);
     }
-    return conversation.toExample(Conversation.list(row.remove("tools"), "tools"));
+    conversation.unusedFields().forEach(field -> row.put(field + " (in a message)", true));
+    List<JsonNode> tools =
+        Stream.of("tools", "functions")
+            .filter(name -> name.equals("tools") || isList(row.path(name)))
+            .flatMap(name -> Conversation.list(row.remove(name), name).stream())
+            .flatMap(Gemini::functions)
+            .toList();
+    return conversation.toExample(tools);
+  }
+
+  private void takeGemini(ObjectNode row, Conversation conversation) {
+    for (String name : List.of("systeminstruction", "system_instruction")) {
+      if (row.has(name)) {
+        JsonNode content = Gemini.system(row.remove(name));
+        conversation.addAll(
+            List.of(row.objectNode().put("role", "system").set("content", content)));
+      }
+    }
+    Conversation.list(row.remove(first), first)
+        .forEach(turn -> conversation.addAll(Gemini.messages(turn)));
   }
 
   private void takePair(ObjectNode row, Conversation conversation) {

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public record TokenPreview(long tokens, long cut, long split, List<Piece> sample) {
   private static final int PIECE_CHARS_MAX = 300;
-  private static final int PIECES_MAX = 8;
+  private static final int PIECES_MAX = 24;
 
   /** A run of tokens that are all learned, or all only read. */
   public record Piece(String text, boolean learned) {}
@@ -47,9 +47,17 @@ public record TokenPreview(long tokens, long cut, long split, List<Piece> sample
             .flatMap(message ->
                 Stream.of(
                     new Piece("\n" + message.path("role").asString() + ": ", false),
-                    new Piece(
-                        message.path("content").asString(), message.path("weight").asInt(0) == 1)))
+                    new Piece(textWithCalls(message), message.path("weight").asInt(0) == 1)))
             .toList();
+  }
+
+  private static String textWithCalls(JsonNode message) {
+    return message.path("content").asString()
+        + message
+            .path("tool_calls")
+            .valueStream()
+            .map(call -> call.path("function").toString())
+            .collect(Collectors.joining());
   }
 
   public List<String> notices(int maxTokens) {

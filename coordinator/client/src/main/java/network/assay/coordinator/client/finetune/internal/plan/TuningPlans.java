@@ -58,8 +58,47 @@ public final class TuningPlans {
           TrainingData.Feature.TOOLS,
           "It has tools, but the model's chat template has no format for them.");
     }
+    return exactOrEstimated(
+        () -> ExampleTokenizer.preview(program, data, settings.maxTokens(), say),
+        data,
+        settings,
+        say);
+  }
+
+  /**
+   * Tells the consumer what would be learned from a file, without a network of Assay.
+   *
+   * @param model on the hub; without one, the tokens are estimated
+   */
+  public static TokenPreview check(
+      Optional<String> model, TrainingData data, Settings settings, Consumer<String> say) {
+    data.notices().forEach(say);
+    if (model.isEmpty()) {
+      say.accept(
+          "The token counts are estimates. For exact ones and the model's template, name a MODEL.");
+    }
+    int maxTokens = settings.maxTokens();
+    TokenPreview preview =
+        model
+            .map(name ->
+                exactOrEstimated(
+                    () -> ExampleTokenizer.preview(name, data, maxTokens, say),
+                    data,
+                    settings,
+                    say))
+            .orElseGet(() -> TokenPreview.estimate(data.lines(), maxTokens));
+    preview.notices(maxTokens).forEach(say);
+    return preview;
+  }
+
+  private interface ExactPreview {
+    TokenPreview get() throws IOException;
+  }
+
+  private static TokenPreview exactOrEstimated(
+      ExactPreview exact, TrainingData data, Settings settings, Consumer<String> say) {
     try {
-      return ExampleTokenizer.preview(program, data, settings.maxTokens(), say);
+      return exact.get();
     } catch (IOException | ModelException e) {
       say.accept(
           "The token counts are estimates, and the template is not checked. That needs Python 3 with venv, and the model hub: "
