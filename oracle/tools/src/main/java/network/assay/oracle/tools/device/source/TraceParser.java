@@ -37,7 +37,9 @@ public final class TraceParser {
       throw new IllegalArgumentException(
           "Nothing is signed while the input is in doubt. " + String.join(" ", trace.doubts()));
     }
-    trace.doubts().stream().filter(told::add).forEach(doubt -> notes.accept("In doubt: " + doubt));
+    trace.allDoubts().stream()
+        .filter(told::add)
+        .forEach(doubt -> notes.accept("In doubt: " + doubt));
     if (!explained) {
       explained = true;
       trace

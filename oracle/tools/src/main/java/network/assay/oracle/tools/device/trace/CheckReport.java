@@ -76,7 +76,7 @@ record CheckReport(
         BigDecimal.valueOf(100 * flagged).divide(BigDecimal.valueOf(readings), 2, RoundingMode.UP),
         trace.columns(),
         notes,
-        trace.doubts(),
+        trace.allDoubts(),
         devices);
   }
 

@@ -25,7 +25,7 @@ record DateText(
     List<Integer> numbers, int month, long clockMs, Optional<ZoneOffset> offset, boolean dotted) {
   private static final Pattern CLOCK =
       Pattern.compile(
-          "(?i)T?(?<!\\d)(\\d{1,2}):(\\d\\d)(?::(\\d\\d)(?:[.,:](\\d{1,9}))?)?(?!\\d) ?(?:([ap])(?:\\.?m\\.?|\\b))?"
+          "(?i)T?(?<!\\d)(\\d{1,2}):(\\d\\d?)(?::(\\d\\d?)(?:[.,:](\\d{1,9}))?)?(?!\\d) ?(?:([ap])(?:\\.?m\\.?|\\b))?"
               + " ?(Z|UTC|GMT)? ?([-+]\\d\\d(?::?\\d\\d)?)?(?:\\[.*])?");
   private static final Pattern COMPACT =
       Pattern.compile("((?:19|20)\\d\\d)(\\d\\d)(\\d\\d)(?:[T_ ]?(\\d\\d)(\\d\\d)?(\\d\\d)?(Z)?)?");

@@ -30,11 +30,21 @@ record FieldColumn(int index, Field field, Heading heading, Optional<Unit> unit)
   static List<FieldColumn> find(Sheet sheet, DeviceClass type, List<Heading> taken, Notes notes) {
     List<Heading> free = new ArrayList<>(sheet.headings());
     free.removeAll(taken);
+    free.removeIf(heading -> type.compute() && PcSensors.namesCpuCore(heading));
     List<FieldColumn> found = new ArrayList<>();
+    boolean isWholePc = type.compute() && PcSensors.areIn(sheet);
+    if (isWholePc) {
+      PcSensors.noteSeveralGpus(sheet, notes);
+    }
     for (int index = 0; index < type.fields().size(); index++) {
       Field field = type.fields().get(index);
+      List<Heading> candidates =
+          isWholePc
+              ? PcSensors.ofOneGpu(
+                  free, field, found.stream().map(FieldColumn::heading).findFirst())
+              : free;
       Optional<Heading> heading =
-          byName(sheet, field, free, notes).or(() -> byUnit(sheet, type, field, free, notes));
+          byName(sheet, field, candidates, notes).or(() -> byUnit(sheet, type, field, free, notes));
       if (heading.isPresent()) {
         free.remove(heading.get());
         requireHemisphere(sheet, field, heading.get());

@@ -109,6 +109,10 @@ record Heading(
         .findFirst();
   }
 
+  boolean isVendorName(Field field) {
+    return vendorName(field).isPresent();
+  }
+
   /** Whether this column is known to suit the field better than the other, which also fits it. */
   boolean isPreferredTo(Heading other, Field field) {
     return rank(field) < Math.min(CLASS_MATCH, other.rank(field));
@@ -129,6 +133,13 @@ record Heading(
 
   private String lastWords(int count) {
     return String.join("", words.subList(words.size() - count, words.size()));
+  }
+
+  /** Whether it names a field that has another unit, but gives it in percent. */
+  boolean isShareOf(Field field) {
+    return unit.equals("%")
+        && rank(field) == NO_MATCH
+        && new Heading(column, text, words, "", qualifier, mapped).rank(field) != NO_MATCH;
   }
 
   /** How well the heading names the field: lower is better. */

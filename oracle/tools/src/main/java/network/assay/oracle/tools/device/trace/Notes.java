@@ -12,11 +12,21 @@ final class Notes {
 
   private final List<String> assumptions = new ArrayList<>();
   private final List<String> doubts = new ArrayList<>();
+  private final List<String> lesserDoubts = new ArrayList<>();
   private final Map<String, String> examples = new LinkedHashMap<>();
   private final Map<String, Integer> counts = new HashMap<>();
 
   void doubt(String sentence) {
     doubts.add(sentence);
+  }
+
+  /** A doubt that does not stop a device, because earlier releases sent such an input. */
+  void lesserDoubt(String sentence) {
+    lesserDoubts.add(sentence);
+  }
+
+  List<String> lesserDoubts() {
+    return List.copyOf(lesserDoubts);
   }
 
   List<String> doubts() {

@@ -30,7 +30,7 @@ final class Records {
   private static final String XML_ROOT = "<nvidia_smi_log>";
   private static final int COLUMNS_MAX = 1000;
   private static final int DEPTH_MAX = 3;
-  private static final long CELLS_MAX = 20_000_000;
+  static final long CELLS_MAX = 20_000_000;
   private static final Pattern METRIC = Pattern.compile("(\\w++)\\{(.*)} (\\S++)(?: (\\d++))?");
   private static final Pattern LABEL = Pattern.compile("\\b(?:gpu|Hostname)=\"([^\"]*)\"");
 

@@ -1,6 +1,10 @@
 package network.assay.oracle.tools.device.trace;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +34,10 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     Table.Row names = header < 0 ? none : withSecondRow(all, header, deviceClass);
     Table.Row units =
         header >= 0 && !below.isEmpty() && !isData(below.getFirst()) ? below.getFirst() : none;
-    List<Table.Row> data = below.stream().filter(Sheet::isData).toList();
+    List<Table.Row> data =
+        header < 0
+            ? below.stream().filter(Sheet::isData).toList()
+            : dataBelow(all.get(header), below, notes);
     if (data.isEmpty()) {
       throw new IllegalArgumentException("no row holds a number");
     }
@@ -38,6 +45,44 @@ record Sheet(List<Heading> headings, List<Table.Row> rows, Numbers numbers, bool
     List<Heading> headings = headings(names, units, width, renames);
     return new Sheet(
         headings, aligned(data, width, table.delimiter(), notes), Numbers.of(table), header >= 0);
+  }
+
+  /** A logger that appends to its file repeats the header, and may then have other columns. */
+  private static List<Table.Row> dataBelow(Table.Row header, List<Table.Row> below, Notes notes) {
+    List<Table.Row> data = new ArrayList<>();
+    Optional<List<Integer>> moved = Optional.empty();
+    for (Table.Row row : below) {
+      if (isData(row)) {
+        data.add(moved.map(columns -> row.withCells(columns)).orElse(row));
+      } else if (repeats(header, row)) {
+        moved =
+            Optional.of(row)
+                .filter(each -> !each.cells().equals(header.cells()))
+                .map(each -> positions(header, each));
+        moved.ifPresent(_ ->
+            notes.skipped(
+                "later headers with other columns, whose rows were matched by name", row, ""));
+      }
+    }
+    return data;
+  }
+
+  private static boolean repeats(Table.Row header, Table.Row row) {
+    Set<String> shared = new HashSet<>(row.cells());
+    shared.retainAll(Set.copyOf(header.cells()));
+    shared.remove("");
+    return shared.size() > 1 && row.cell(0).equals(header.cell(0));
+  }
+
+  /** Where each column of the header is in another, or -1. Repeated names keep their order. */
+  private static List<Integer> positions(Table.Row header, Table.Row other) {
+    Map<String, Deque<Integer>> byName = new HashMap<>();
+    for (int column = 0; column < other.cells().size(); column++) {
+      byName.computeIfAbsent(other.cell(column), _ -> new ArrayDeque<>()).add(column);
+    }
+    return header.cells().stream()
+        .map(name -> Optional.ofNullable(byName.get(name)).map(Deque::poll).orElse(-1))
+        .toList();
   }
 
   /**

@@ -27,6 +27,11 @@ record Table(char delimiter, List<Row> rows) {
     String cell(int column) {
       return column < cells.size() ? cells.get(column) : "";
     }
+
+    /** The same with the cells of these columns. -1 stands for an empty cell. */
+    Row withCells(List<Integer> columns) {
+      return new Row(line, columns.stream().map(column -> column < 0 ? "" : cell(column)).toList());
+    }
   }
 
   static Table parse(String text) {

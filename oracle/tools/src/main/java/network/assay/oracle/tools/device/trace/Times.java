@@ -107,7 +107,9 @@ record Times(List<Heading> columns, List<OptionalLong> ms) {
         .sorted(Comparator.comparing(heading -> !isNamed(heading)))
         .filter(h ->
             sheet.mostly(
-                h, cell -> (isNamed(h) || !cell.matches("[\\d.]{1,7}|\\d+")) && is(cell, kind)))
+                h,
+                cell ->
+                    (isNamed(h) || !cell.matches("[\\d.]{1,7}|\\d+|\\d+:\\d")) && is(cell, kind)))
         .findFirst();
   }
 
@@ -121,8 +123,7 @@ record Times(List<Heading> columns, List<OptionalLong> ms) {
   }
 
   private static Times written(Sheet sheet, List<Heading> columns, ZoneId given, Notes notes) {
-    boolean utc = columns.stream().anyMatch(h -> h.text().matches("(?i).*(utc|gmt).*"));
-    ZoneId zone = utc ? ZoneOffset.UTC : given;
+    ZoneId zone = HeadingZone.of(columns, given, notes);
     List<Optional<DateText>> texts =
         sheet.rows().stream().map(row -> DateText.of(joined(row, columns))).toList();
     List<DateText> known = texts.stream().flatMap(Optional::stream).toList();
@@ -142,6 +143,10 @@ record Times(List<Heading> columns, List<OptionalLong> ms) {
     boolean day = order < 0 || (order == 0 && known.getFirst().dotted());
     if (unreadable(dayFirst) == unreadable(monthFirst)) {
       notes.add("The dates are ambiguous and were read " + (day ? "day" : "month") + " first.");
+    }
+    if (order == 0 && !day && !dayFirst.equals(monthFirst)) {
+      notes.lesserDoubt(
+          "Nothing shows which number is the day. If it is the first, write dates like 2026-01-31.");
     }
     return new Times(columns, day ? dayFirst : monthFirst);
   }
@@ -219,7 +224,8 @@ record Times(List<Heading> columns, List<OptionalLong> ms) {
         && first < 73_050
         && sorted.getLast().doubleValue() - first < sorted.size() / 20.0) {
       notes.add(heading.label() + " was read as a spreadsheet's day numbers.");
-      return count -> serialMs(count, zone);
+      ZoneId named = HeadingZone.of(List.of(heading), zone, notes);
+      return count -> serialMs(count, named);
     }
     String unit = heading.name() + " " + heading.unit();
     boolean inMs = unit.matches(".*\\b(ms|milli\\w*)\\b.*");

@@ -2,6 +2,7 @@ package network.assay.oracle.tools.device.trace;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import network.assay.contracts.protocol.telemetry.Series;
 
 /**
@@ -12,13 +13,19 @@ import network.assay.contracts.protocol.telemetry.Series;
  * @param columns for each field that was found, its column and unit
  * @param notes what was assumed or skipped
  * @param doubts guesses that may be wrong, each with the option that settles it
+ * @param lesserDoubts the same, but they do not stop a device from sending
  */
 public record Trace(
     Map<String, Series> devices,
     Map<String, Map<Long, Integer>> lines,
     Map<String, String> columns,
     List<String> notes,
-    List<String> doubts) {
+    List<String> doubts,
+    List<String> lesserDoubts) {
   /** The name of the only device. */
   public static final String UNNAMED = "device";
+
+  public List<String> allDoubts() {
+    return Stream.concat(doubts.stream(), lesserDoubts.stream()).toList();
+  }
 }

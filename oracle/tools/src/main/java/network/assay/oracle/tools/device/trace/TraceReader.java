@@ -1,6 +1,5 @@
 package network.assay.oracle.tools.device.trace;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -13,13 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.contracts.protocol.telemetry.Field;
 import network.assay.contracts.protocol.telemetry.Series;
-import network.assay.contracts.protocol.text.SavedText;
 
 /**
  * Reads a table or a GPU tool's output as readings of a class. An unusable file is refused with an
@@ -30,7 +27,6 @@ public final class TraceReader {
 
   private static final long UNDATED_BEFORE_MS = 365L * 86_400_000;
   private static final int UNUSED_SHOWN_MAX = 12;
-  private static final Pattern NUL_PADDING = Pattern.compile("\\x00{2,}+|\\x00(?=[\\r\\n])");
 
   private final DeviceClass deviceClass;
   private final ZoneId zone;
@@ -77,28 +73,16 @@ public final class TraceReader {
       ZoneId zone,
       Map<String, String> renames,
       List<Long> arrivalsMs) {
-    String text = decode(bytes, name);
+    String text = NulBytes.decode(bytes, name);
     try {
       return new TraceReader(deviceClass, zone, renames)
-          .read(Records.parse(text).orElseGet(() -> Table.parse(text)), arrivalsMs);
+          .read(
+              Afterburner.parse(text)
+                  .or(() -> Records.parse(text))
+                  .orElseGet(() -> Table.parse(text)),
+              arrivalsMs);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("Cannot read " + name + ": " + e.getMessage() + ".", e);
-    }
-  }
-
-  /**
-   * Loggers pad their headings with NUL bytes, and a power cut leaves a block of them in a file.
-   */
-  private static String decode(byte[] bytes, String name) {
-    try {
-      return SavedText.decode(bytes, name).text();
-    } catch (SavedText.NotTextException refused) {
-      String unpadded =
-          NUL_PADDING.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).replaceAll("");
-      if (unpadded.length() == bytes.length || unpadded.isEmpty()) {
-        throw refused;
-      }
-      return SavedText.decode(unpadded.getBytes(StandardCharsets.ISO_8859_1), name).text();
     }
   }
 
@@ -116,6 +100,7 @@ public final class TraceReader {
             fields.addFirst(power);
           });
     }
+    requireNoShare(sheet, fields);
     if (fields.isEmpty()) {
       throw noFields(sheet);
     }
@@ -123,7 +108,7 @@ public final class TraceReader {
     free.removeAll(timeColumns);
     free.removeAll(fields.stream().map(FieldColumn::heading).toList());
     List<OptionalLong> ms = times.map(Times::ms).orElseGet(() -> evenlySpaced(sheet));
-    DeviceNames devices = DeviceNames.of(sheet, free, ms, deviceClass.compute(), notes);
+    DeviceNames devices = DeviceNames.of(sheet, free, ms, notes);
     devices = deviceClass.compute() ? devices.orByBursts(ms, notes) : devices;
     free.removeAll(devices.columns());
     if (!arrivalsMs.isEmpty() && ms.stream().allMatch(time -> time.orElse(0) < UNDATED_BEFORE_MS)) {
@@ -143,6 +128,21 @@ public final class TraceReader {
     }
     noteGaps(fields, free);
     return finish(fields);
+  }
+
+  /** Older cards report their power only as a share of a limit that the log does not state. */
+  private void requireNoShare(Sheet sheet, List<FieldColumn> found) {
+    for (Field field : deviceClass.fields()) {
+      boolean isMissing =
+          field.required() && found.stream().noneMatch(each -> each.field().equals(field));
+      for (Heading heading : isMissing ? sheet.headings() : List.<Heading>of()) {
+        if (heading.isShareOf(field)) {
+          throw new IllegalArgumentException(
+              "%s is in %%, but %s needs %s. Log it in that unit"
+                  .formatted(heading.label(), field.name(), field.unit()));
+        }
+      }
+    }
   }
 
   private static List<OptionalLong> evenlySpaced(Sheet sheet) {
@@ -230,7 +230,8 @@ public final class TraceReader {
       String unit = column.unitName().isEmpty() ? "" : " in " + column.unitName();
       columns.put(column.field().name(), column.heading().label() + unit);
     }
-    return new Trace(devices, lines, columns, notes.sentences(), notes.doubts());
+    return new Trace(
+        devices, lines, columns, notes.sentences(), notes.doubts(), notes.lesserDoubts());
   }
 
   private IllegalArgumentException noFields(Sheet sheet) {
