@@ -589,7 +589,7 @@ class OracleAnvilTest {
       String first =
           lines.filter(line -> line.contains("only one RPC endpoint")).findFirst().orElseThrow();
       JsonNode line = Json.mapper().readTree(first);
-      assertThat(line.get("level").asString()).isEqualTo("WARN");
+      assertThat(line.get("level").asString()).isEqualTo("INFO");
       assertThat(line.get("@timestamp").asString()).startsWith("20");
     } finally {
       process.destroyForcibly();

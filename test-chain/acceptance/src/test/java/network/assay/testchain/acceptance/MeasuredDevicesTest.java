@@ -3,6 +3,10 @@ package network.assay.testchain.acceptance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -18,6 +22,8 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.protocol.Address;
@@ -32,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -44,10 +51,17 @@ class MeasuredDevicesTest {
 
   private final ExecutorService running = Executors.newCachedThreadPool();
   @TempDir Path folder;
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private Devnet devnet;
+
+  private static Logger root() {
+    return (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+  }
 
   @BeforeEach
   void start() {
+    log.start();
+    root().addAppender(log);
     List<ProviderSetup> providers =
         List.of(
             ProviderSetup.honest("measured", "cpu", BigInteger.valueOf(500_000), 1)
@@ -70,6 +84,7 @@ class MeasuredDevicesTest {
 
   @AfterEach
   void stop() {
+    root().detachAppender(log);
     running.shutdownNow();
     running.close();
     devnet.close();
@@ -77,9 +92,9 @@ class MeasuredDevicesTest {
 
   @Test
   void measurementsDecideRewardsFeedsAndMatching() throws Exception {
-    join("link", "measured-bandwidth");
-    join("disk", "measured-storage");
-    join("careless", "measured-storage");
+    Future<?> link = join("link", "measured-bandwidth");
+    var _ = join("disk", "measured-storage");
+    var _ = join("careless", "measured-storage");
     as("sponsor", "rewards", "sponsor", "measured-bandwidth", "10", "--open", "--weeks=20");
     aFileIsKeptAndFetchedAlthoughOneHolderLosesIt();
     for (String owner : List.of("link", "disk")) {
@@ -97,12 +112,31 @@ class MeasuredDevicesTest {
                 .get("measured-bandwidth/upload"))
         .isPositive();
     consumersChooseByMeasurements();
+    aStoppedDeviceIsExplainedAndRestartsWithItsFolder(link);
 
     JsonNode recomputed = assay("stats", "recompute");
     assertThat(recomputed.path("findings")).isEmpty();
     assertThat(recomputed.at("/recomputed/reportsEqual").asLong())
         .isPositive()
         .isEqualTo(recomputed.at("/recomputed/reports").asLong());
+    root().detachAppender(log);
+    assertThat(List.copyOf(log.list))
+        .as("the warnings of a healthy network")
+        .filteredOn(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+        .isEmpty();
+  }
+
+  private void aStoppedDeviceIsExplainedAndRestartsWithItsFolder(Future<?> link) {
+    Supplier<String> advice =
+        () -> assay("device", "explain", dir("link")).path("advice").asString("");
+    link.cancel(true);
+    until("the advice", () -> !advice.get().isEmpty());
+    assertThat(advice.get())
+        .contains("last reached it in hour", "assay device join --dir " + folder.resolve("link"));
+
+    PrintWriter out = new PrintWriter(System.out, true, UTF_8);
+    running.execute(() -> OracleToolsCommand.execute(out, out, "device", "join", dir("link")));
+    until("the device's return", () -> advice.get().isEmpty());
   }
 
   private void aFileIsKeptAndFetchedAlthoughOneHolderLosesIt() throws IOException {
@@ -113,6 +147,10 @@ class MeasuredDevicesTest {
     String id = as("sponsor", add).path("id").asString();
     assertThat(as("sponsor", add).path("id").asString()).as("a repeated command").isEqualTo(id);
     until("two holders that pass", () -> passing().size() == 2);
+    JsonNode listing = as("sponsor", "storage", "ls");
+    assertThat(listing.findValues("hoursReported"))
+        .hasSize(2)
+        .isEqualTo(listing.findValues("hoursPassed"));
 
     Files.write(
         folder.resolve("careless/files/" + id + ".chunks"),
@@ -181,10 +219,10 @@ class MeasuredDevicesTest {
     return "--dir=" + folder.resolve(owner);
   }
 
-  private void join(String owner, String className) {
-    PrintWriter log = new PrintWriter(System.out, true, UTF_8);
-    running.execute(() ->
-        execute(log, log, withWallet(owner, "device", "join", "--class=" + className, dir(owner))));
+  private Future<?> join(String owner, String className) {
+    PrintWriter out = new PrintWriter(System.out, true, UTF_8);
+    return running.submit(() ->
+        execute(out, out, withWallet(owner, "device", "join", "--class=" + className, dir(owner))));
   }
 
   private String[] withWallet(String owner, String... words) {

@@ -14,6 +14,7 @@ import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.protocol.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * All configured endpoints of one chain.
@@ -92,9 +93,14 @@ public final class RpcEndpoints implements AutoCloseable {
           "no RPC endpoint answers: " + String.join("; ", errors), null);
     }
     if (endpoints.size() == 1) {
-      LOG.warn(
-          "only one RPC endpoint is configured ({}): payment data is not cross-checked",
-          endpoints.getFirst().node().name());
+      // A node on this machine is the operator's own, and needs no second opinion.
+      boolean isOwn =
+          String.valueOf(config.urls().getFirst().getHost())
+              .matches("localhost|127(\\.\\d+){3}|\\[::1]");
+      LOG.atLevel(isOwn ? Level.INFO : Level.WARN)
+          .log(
+              "only one RPC endpoint is configured ({}): payment data is not cross-checked",
+              endpoints.getFirst().node().name());
     }
   }
 

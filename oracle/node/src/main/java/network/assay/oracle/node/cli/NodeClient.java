@@ -3,12 +3,14 @@ package network.assay.oracle.node.cli;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
+import java.nio.file.Path;
 import java.time.Duration;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.Json;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.node.operate.OperatorFile;
+import network.assay.oracle.node.operate.StartMarker;
 import tools.jackson.databind.JsonNode;
 
 /** The operator's own running node, found by its data folder. */
@@ -16,16 +18,23 @@ public final class NodeClient implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 8 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+  private final Path dataFolder;
   private final OperatorFile file;
   private final BoundedHttp http = new BoundedHttp(TIMEOUT, ANSWER_BYTES_MAX);
 
-  private NodeClient(OperatorFile file) {
+  private NodeClient(Path dataFolder, OperatorFile file) {
+    this.dataFolder = dataFolder;
     this.file = file;
   }
 
   /** Throws {@link OracleProblem} where none was ever started. */
   public static NodeClient of(OracleConfig config) {
-    return new NodeClient(OperatorFile.read(config.dataFolder()));
+    try {
+      return new NodeClient(config.dataFolder(), OperatorFile.read(config.dataFolder()));
+    } catch (OracleProblem e) {
+      StartMarker.requireNoStart(config.dataFolder());
+      throw e;
+    }
   }
 
   public <T> T get(String path, Class<T> type) {
@@ -78,6 +87,7 @@ public final class NodeClient implements AutoCloseable {
       }
       return answer;
     } catch (IOException e) {
+      StartMarker.requireNoStart(dataFolder);
       throw new OracleProblem(
           "The node does not respond at " + file.url() + ". Start it with assay oracle up.", e);
     }

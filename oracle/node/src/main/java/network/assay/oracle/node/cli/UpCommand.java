@@ -10,6 +10,7 @@ import network.assay.contracts.service.preflight.Finding;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.error.OracleProblem;
+import network.assay.oracle.node.operate.StartMarker;
 import network.assay.oracle.node.preflight.Preflight;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingInitializationContext;
@@ -57,14 +58,9 @@ public final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     OracleConfig settings = OracleConfig.read(config, System.getenv());
-    LoggingSystem logging = startLogging(settings.logFormat());
-    // It asks each endpoint alone, which is worth a warning only in the node itself.
-    logging.setLogLevel(RPC, LogLevel.ERROR);
-    check(settings);
-    logging.setLogLevel(RPC, LogLevel.INFO);
     CountDownLatch told = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);
-    try (OracleNode node = OracleNode.start(settings)) {
+    try (OracleNode node = start(settings)) {
       Runtime.getRuntime()
           .addShutdownHook(
               Thread.ofPlatform()
@@ -95,6 +91,17 @@ public final class UpCommand implements Callable<Integer> {
       closed.countDown();
     }
     return 0;
+  }
+
+  private OracleNode start(OracleConfig settings) {
+    try (StartMarker _ = StartMarker.write(settings.dataFolder())) {
+      LoggingSystem logging = startLogging(settings.logFormat());
+      // It asks each endpoint alone, which is worth a warning only in the node itself.
+      logging.setLogLevel(RPC, LogLevel.ERROR);
+      check(settings);
+      logging.setLogLevel(RPC, LogLevel.INFO);
+      return OracleNode.start(settings);
+    }
   }
 
   /** Refuses where a start could only lose; what is merely missing is said. */

@@ -22,12 +22,20 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConnectedDevices implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectedDevices.class);
-  private static final int PER_SUBNET_MAX = 256;
+  private static final int PER_SITE_MAX = 256;
   private static final int IPV4_SUBNET_BYTES = 3;
-  private static final int IPV6_SUBNET_BYTES = 6;
+
+  /** A /29 is the largest allocation that a registry gives without asking for a reason. */
+  private static final int IPV6_SUBNET_BYTES = 4;
+
+  private static final byte IPV6_LAST_BYTE_MASK = (byte) 0xf8;
+
+  /** Connections are limited for each /48, or one customer could shut out its provider's others. */
+  private static final int IPV6_SITE_BYTES = 6;
 
   /** An admitted device and its connection. */
-  record Link(MeasuredChain.Admitted admitted, long subnet, DeviceSocket socket) {
+  record Link(
+      MeasuredChain.Admitted admitted, InetAddress address, long subnet, DeviceSocket socket) {
     Address device() {
       return admitted.device();
     }
@@ -52,7 +60,9 @@ public final class ConnectedDevices implements AutoCloseable {
   /** The endpoint for a device that connects from this address. */
   DeviceSocket forDevice(InetAddress address) {
     return new DeviceSocket(socket ->
-        greet(socket, signer -> add(new Link(chain.admit(signer), subnetOf(address), socket))));
+        greet(
+            socket,
+            signer -> add(new Link(chain.admit(signer), address, subnetOf(address), socket))));
   }
 
   /** The endpoint for a sponsor that offers its file. */
@@ -72,13 +82,22 @@ public final class ConnectedDevices implements AutoCloseable {
             }));
   }
 
-  /** Names an address's /24, or its /48 in IPv6, in the same way at every oracle. It is never 0. */
-  private static long subnetOf(InetAddress address) {
+  /** Names an address's /24, or its /29 in IPv6, in the same way at every oracle. It is never 0. */
+  static long subnetOf(InetAddress address) {
     byte[] prefix =
         Arrays.copyOf(
             address.getAddress(),
             address instanceof Inet4Address ? IPV4_SUBNET_BYTES : IPV6_SUBNET_BYTES);
+    if (!(address instanceof Inet4Address)) {
+      prefix[IPV6_SUBNET_BYTES - 1] &= IPV6_LAST_BYTE_MASK;
+    }
     return Math.max(1, new ByteReader(Keccak.hash(prefix).toArray()).u32());
+  }
+
+  static boolean isSameSite(InetAddress one, InetAddress other) {
+    int bytes = one instanceof Inet4Address ? IPV4_SUBNET_BYTES : IPV6_SITE_BYTES;
+    return one.getAddress().length == other.getAddress().length
+        && Arrays.equals(one.getAddress(), 0, bytes, other.getAddress(), 0, bytes);
   }
 
   private void greet(DeviceSocket socket, Consumer<Address> admit) {
@@ -111,10 +130,12 @@ public final class ConnectedDevices implements AutoCloseable {
       earlier.socket().refuse("Another process has connected with this device's key.");
     }
     requireRoom();
-    if (devices.values().stream().filter(other -> other.subnet() == link.subnet()).count()
-        >= PER_SUBNET_MAX) {
+    if (devices.values().stream()
+            .filter(other -> isSameSite(other.address(), link.address()))
+            .count()
+        >= PER_SITE_MAX) {
       throw new ReadProblem(
-          503, "BUSY", "It measures at most " + PER_SUBNET_MAX + " devices of one subnet.");
+          503, "BUSY", "It measures at most " + PER_SITE_MAX + " devices of one /24 or /48.");
     }
     devices.put(link.device(), link);
   }
@@ -141,7 +162,8 @@ public final class ConnectedDevices implements AutoCloseable {
   /** Follows a change of the device's stake or class. */
   void readmit(Link link) {
     try {
-      Link renewed = new Link(chain.admit(link.device()), link.subnet(), link.socket());
+      Link renewed =
+          new Link(chain.admit(link.device()), link.address(), link.subnet(), link.socket());
       synchronized (this) {
         devices.replace(link.device(), link, renewed);
       }

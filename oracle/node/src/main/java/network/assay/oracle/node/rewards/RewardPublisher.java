@@ -91,7 +91,14 @@ final class RewardPublisher {
     Optional<QuorumSignatures> quorum = parts.quorum().apply(committee, digest);
     long turn = nowS / parts.turnS() % committee.n();
     if (quorum.isPresent() && turn == committee.indexOf(parts.self())) {
-      publish(draft.get(), digest, committee.epoch(), quorum.get());
+      try {
+        publish(draft.get(), digest, committee.epoch(), quorum.get());
+      } catch (RuntimeException e) {
+        // The turns overlap when a transaction is slow, and another oracle may have been first.
+        if (distributor.weeks().latest() < week) {
+          throw e;
+        }
+      }
     }
     return false;
   }

@@ -2,10 +2,12 @@ package network.assay.oracle.tools.device;
 
 import java.io.IOException;
 import java.net.URI;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.LongStream;
 import network.assay.contracts.client.assay.AssayContracts;
 import network.assay.contracts.client.assay.DeviceCalls;
 import network.assay.contracts.client.governance.Units;
@@ -14,7 +16,6 @@ import network.assay.contracts.client.reports.ReportCalls;
 import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.Address;
-import network.assay.contracts.protocol.telemetry.score.HourScores;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.network.NetworkDescription;
@@ -37,6 +38,8 @@ import picocli.CommandLine.Spec;
     })
 final class ExplainCommand implements Callable<Integer> {
   private static final int HOURS_MAX = 35 * 24;
+
+  private static final int SEARCHED_HOURS_MAX = 48;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -99,26 +102,62 @@ final class ExplainCommand implements Callable<Integer> {
       throw new ConfigProblem(device + " is not a registered device on this network.");
     }
     List<Explanation.Hour> hours = new ArrayList<>();
-    for (PostedReport posted : chosen(reports)) {
-      HourScores scores =
-          PublishedScores.fetch(oracles, posted.report().scoresRoot())
+    List<PostedReport> shown = chosen(reports);
+    for (PostedReport posted : shown) {
+      hours.add(
+          hourOf(device, posted, reports, oracles)
               .orElseThrow(() ->
                   new IOException(
                       "No oracle serves the scores of hour %d. Oracles keep them for 35 days."
-                          .formatted(posted.hour())));
-      long fromS = reports.schedule().hourStartS(posted.hour());
-      hours.add(
-          new Explanation.Hour(
-              posted.hour(),
-              fromS,
-              posted.report().scoresRoot(),
-              scores.device(device).map(Explanation.Score::of),
-              scores.measured().stream()
-                  .filter(score -> score.median().device().equals(device))
-                  .findFirst()
-                  .map(Explanation.Measured::of)));
+                          .formatted(posted.hour()))));
     }
-    return new Explanation(device, registered.provider(), hours);
+    boolean isMeasured =
+        reports.classes(Long.MAX_VALUE).stream()
+            .anyMatch(each -> each.id().equals(registered.deviceClass()) && each.isMeasured());
+    Optional<String> advice = Optional.empty();
+    if (isMeasured && !hours.isEmpty() && !hours.getFirst().wasReached()) {
+      advice = Optional.of(advice(lastReached(device, shown.getFirst(), reports, oracles)));
+    }
+    return new Explanation(device, registered.provider(), hours, isMeasured, advice);
+  }
+
+  /** Empty if no oracle has the hour's scores. */
+  private static Optional<Explanation.Hour> hourOf(
+      Address device, PostedReport posted, ReportCalls reports, TelemetryClient oracles) {
+    return PublishedScores.fetch(oracles, posted.report().scoresRoot())
+        .map(scores ->
+            new Explanation.Hour(
+                posted.hour(),
+                reports.schedule().hourStartS(posted.hour()),
+                posted.report().scoresRoot(),
+                scores.device(device).map(Explanation.Score::of),
+                scores.measured().stream()
+                    .filter(score -> score.median().device().equals(device))
+                    .findFirst()
+                    .map(Explanation.Measured::of)));
+  }
+
+  private static Optional<Explanation.Hour> lastReached(
+      Address device, PostedReport before, ReportCalls reports, TelemetryClient oracles) {
+    return LongStream.iterate(before.round() - 1, round -> round > 0, round -> round - 1)
+        .limit(SEARCHED_HOURS_MAX)
+        .mapToObj(round -> hourOf(device, reports.round(round), reports, oracles))
+        .flatMap(Optional::stream)
+        .filter(Explanation.Hour::wasReached)
+        .findFirst();
+  }
+
+  private String advice(Optional<Explanation.Hour> last) {
+    String when =
+        last.map(each ->
+                "The oracles last reached it in hour %d, from %s."
+                    .formatted(each.hour(), Instant.ofEpochSecond(each.fromS())))
+            .orElse(
+                "They did not reach it in the "
+                    + SEARCHED_HOURS_MAX
+                    + " reported hours before either.");
+    return "%s To start it, run: assay device join --dir %s%nIf that is running, its output names the oracles that it cannot reach. A new device appears after its first hour."
+        .formatted(when, address == null ? options.folder().path() : "FOLDER");
   }
 
   /** Newest first. */

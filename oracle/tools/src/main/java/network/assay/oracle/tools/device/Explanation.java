@@ -15,15 +15,29 @@ import network.assay.contracts.protocol.telemetry.score.Deduction;
 import network.assay.contracts.protocol.telemetry.score.DeviceScore;
 import network.assay.contracts.protocol.telemetry.score.MeasuredScore;
 
-/** The output of {@code assay device explain}. */
-record Explanation(Address device, Address provider, List<Hour> hours) {
+/**
+ * The output of {@code assay device explain}.
+ *
+ * @param measuredByOracles whether its class sends no batches, but answers the oracles' tests
+ * @param advice what to do if no oracle reached it in the newest hour that is shown
+ */
+record Explanation(
+    Address device,
+    Address provider,
+    List<Hour> hours,
+    boolean measuredByOracles,
+    Optional<String> advice) {
   /** A reported hour. It has no score if none of the device's batches counted. */
   record Hour(
       long hour,
       long fromS,
       Bytes32 scoresRoot,
       Optional<Score> score,
-      Optional<Measured> measured) {}
+      Optional<Measured> measured) {
+    boolean wasReached() {
+      return measured.filter(each -> each.uptimePercent().signum() > 0).isPresent();
+    }
+  }
 
   /** What the oracles measured. A rate of 0 was not tested yet, or was refused. */
   record Measured(
@@ -133,13 +147,21 @@ record Explanation(Address device, Address provider, List<Hour> hours) {
       lines.add("%nHour %d, from %s".formatted(hour.hour(), Instant.ofEpochSecond(hour.fromS())));
       hour.score()
           .map(Score::lines)
-          .orElse(List.of("No batch of this device counted."))
+          .orElse(
+              List.of(measuredByOracles ? withoutScore(hour) : "No batch of this device counted."))
           .forEach(line -> lines.add("  " + line));
       hour.measured().ifPresent(measured -> lines.add("  " + measured.line()));
     }
     if (hours.isEmpty()) {
       lines.add("No hour has been reported yet. A report comes a few minutes after its hour ends.");
     }
+    advice.ifPresent(text -> lines.add(System.lineSeparator() + text));
     return String.join(System.lineSeparator(), lines);
+  }
+
+  private static String withoutScore(Hour hour) {
+    return hour.wasReached()
+        ? "The oracles reached this device, but it has no score. Check its stake."
+        : "No oracle could reach this device, or too few for a result.";
   }
 }

@@ -25,9 +25,12 @@ import network.assay.contracts.service.wallet.Operation;
 import network.assay.contracts.service.wallet.Vault;
 import network.assay.contracts.service.wallet.WalletOptions;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code assay device init}. */
 @Command(
@@ -46,10 +49,11 @@ final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--class",
       paramLabel = "NAME",
-      required = true,
       description =
-          "A class that the network has published, such as weather or measured-bandwidth.")
-  private String className = "";
+          "A class that the network has published, such as weather or measured-bandwidth. Default: that of the device in --dir.")
+  private @Nullable String givenClass;
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--stake",
@@ -68,8 +72,7 @@ final class InitCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     register(deviceClass ->
         deviceClass.isMeasured()
-            ? "Let the oracles measure it with: assay device join --class %s --dir %s"
-                .formatted(className, folder.path())
+            ? "Let the oracles measure it with: assay device join --dir " + folder.path()
             : "Send its readings with: assay device send --dir %s --follow FILE"
                 .formatted(folder.path()));
     return 0;
@@ -83,9 +86,23 @@ final class InitCommand implements Callable<Integer> {
     return wallet;
   }
 
+  private String className() throws IOException {
+    if (givenClass == null && !folder.exists()) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(),
+          "Missing required option: '--class=NAME'. There is no device in %s yet."
+              .formatted(folder.path()));
+    }
+    return givenClass == null ? folder.deviceClass().name() : givenClass;
+  }
+
   /** The named class, from the device's folder if that exists. */
   DeviceClass deviceClass() throws IOException {
-    DeviceClass found = folder.exists() ? folder.deviceClass() : wallet.read(this::publishedClass);
+    String className = className();
+    DeviceClass found =
+        folder.exists()
+            ? folder.deviceClass()
+            : wallet.read(chain -> publishedClass(chain, className));
     if (!found.name().equals(className)) {
       throw new ConfigProblem(
           "The device in %s has the class %s. Name a new folder with --dir."
@@ -96,9 +113,10 @@ final class InitCommand implements Callable<Integer> {
 
   /** Registers the device, and ends its output with the user's next step. */
   void register(Function<DeviceClass, String> nextStep) throws IOException {
+    String className = className();
     NetworkDescription network = wallet.requireDescription();
     Optional<BigInteger> amount = Optional.ofNullable(stake).map(Amounts::parseDollars);
-    DeviceClass deviceClass = wallet.read(this::publishedClass);
+    DeviceClass deviceClass = wallet.read(chain -> publishedClass(chain, className));
     wallet.progress(deviceClass.isMeasured() ? JoinCommand.PUBLIC : PUBLIC);
     Files.createDirectories(folder.path());
     Secp256k1.PrivateKey key = KeyFiles.loadOrGenerate(folder.keyFile(), Optional.empty());
@@ -115,7 +133,7 @@ final class InitCommand implements Callable<Integer> {
         });
   }
 
-  private DeviceClass publishedClass(Chain chain) {
+  private static DeviceClass publishedClass(Chain chain, String className) {
     ReportCalls reports = DeviceFolder.reports(chain.contracts());
     List<DeviceClass> published = reports.classes(reports.schedule().hourAt(chain.nowS()));
     return published.stream()

@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
     name = "join",
     description = {
       "Let the oracles measure this machine, for the class measured-bandwidth or measured-storage.",
-      "The first run registers it as assay device init does. Later runs need no wallet. It needs no open port, and runs until you stop it.",
+      "The first run registers it as assay device init does. Later runs need only --dir, and no wallet. It needs no open port, and runs until you stop it.",
       JoinCommand.PUBLIC
     })
 final class JoinCommand implements Callable<Integer> {
@@ -47,7 +47,7 @@ final class JoinCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    KeeperOptions.Terms terms = keeping.terms();
+    KeeperOptions.Terms _ = keeping.terms(); // A bad option is refused before anything is staked.
     DeviceClass deviceClass = init.deviceClass();
     if (!deviceClass.isMeasured()) {
       throw new ConfigProblem(
@@ -61,7 +61,8 @@ final class JoinCommand implements Callable<Integer> {
     }
     DeviceFolder.Settings settings = init.folder().settings();
     if (deviceClass.measures(MeasuredField.Quantity.FILES)) {
-      keepFiles(settings, deviceClass, terms);
+      keepFiles(
+          settings, deviceClass, keeping.remembered(init.folder().path().resolve("storage.json")));
     } else {
       answerTests(settings);
     }

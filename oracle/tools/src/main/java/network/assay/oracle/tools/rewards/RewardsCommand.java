@@ -6,7 +6,9 @@ import java.math.BigInteger;
 import network.assay.contracts.client.governance.Units;
 import network.assay.contracts.client.reports.Distributor;
 import network.assay.contracts.client.reports.RewardCalls;
+import network.assay.contracts.client.send.TxOutcome;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.rewards.AccountRewards;
 import network.assay.contracts.service.wallet.Chain;
@@ -26,6 +28,8 @@ import picocli.CommandLine.Parameters;
     subcommands = SponsorCommand.class,
     footer = "%nAfter an interruption, run the same command again. Nothing is sent twice.")
 public final class RewardsCommand {
+  private static final long NEXT_BLOCK_MAX_S = 30;
+
   private record Claimed(Address account, BigInteger claimed, BigInteger credit) {}
 
   private record Funded(Address distributor, BigInteger amount) {}
@@ -77,17 +81,49 @@ public final class RewardsCommand {
     RewardCalls calls = calls(operation.chain());
     BigInteger sum = BigInteger.ZERO;
     for (Distributor distributor : calls.distributors()) {
-      AccountRewards rewards = AccountRewards.read(calls, distributor, account);
-      if (rewards.claimable().signum() > 0) {
-        String source = Statement.nameOf(distributor);
-        operation.send(
-            "claim-" + source,
-            "Claiming %s from %s.".formatted(dollars(rewards.claimable()), source),
-            id -> distributor.claim(id, account, rewards.ledger()));
-        sum = sum.add(rewards.claimable());
-      }
+      sum = sum.add(claimFrom(operation, calls, distributor, account));
     }
     return sum;
+  }
+
+  /** A proof holds for one root, and a new root may take effect before the claim is mined. */
+  private static BigInteger claimFrom(
+      Operation operation, RewardCalls calls, Distributor distributor, Address account) {
+    Bytes32 root = distributor.claimableRoot();
+    try {
+      return claimOnce(operation, calls, distributor, account);
+    } catch (TxOutcome.TxFailed e) {
+      if (isRootDue(distributor, root, operation.chain().nowS())) {
+        operation.await(() -> !distributor.claimableRoot().equals(root));
+      }
+      if (distributor.claimableRoot().equals(root)) {
+        throw e;
+      }
+      operation.progress("A new reward root has taken effect, so the claim is made again.");
+      return claimOnce(operation, calls, distributor, account);
+    }
+  }
+
+  /** A node may try a transaction at the next block's time, before any block shows the new root. */
+  private static boolean isRootDue(Distributor distributor, Bytes32 current, long nowS) {
+    return distributor
+        .published(distributor.weeks().standing())
+        .filter(next -> !next.root().root().equals(current))
+        .filter(next -> next.claimableFromS() <= nowS + NEXT_BLOCK_MAX_S)
+        .isPresent();
+  }
+
+  private static BigInteger claimOnce(
+      Operation operation, RewardCalls calls, Distributor distributor, Address account) {
+    AccountRewards rewards = AccountRewards.read(calls, distributor, account);
+    if (rewards.claimable().signum() > 0) {
+      String source = Statement.nameOf(distributor);
+      operation.send(
+          "claim-" + source,
+          "Claiming %s from %s.".formatted(dollars(rewards.claimable()), source),
+          id -> distributor.claim(id, account, rewards.ledger()));
+    }
+    return rewards.claimable();
   }
 
   @Command(name = "fund", description = "Give dollars for fee rewards. They cannot be taken back.")

@@ -61,6 +61,10 @@ final class SponsorCommand implements Runnable {
       throw new ConfigProblem(
           "Devices of " + className + " earn only for files. Sponsor one with assay storage add.");
     }
+    if (deviceClass.isMeasured() && named.isEmpty()) {
+      operation.progress(
+          "Warning: a host with addresses in many subnets can take many shares of an open sponsorship.");
+    }
     Sponsorship made = SponsorTerms.pay(operation, className, amount, weeks, named);
     return new Result(
         made,

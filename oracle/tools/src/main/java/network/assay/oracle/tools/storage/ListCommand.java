@@ -3,10 +3,9 @@ package network.assay.oracle.tools.storage;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import network.assay.contracts.client.reports.PostedReport;
 import network.assay.contracts.client.reports.ReportCalls;
@@ -56,9 +55,10 @@ final class ListCommand implements Runnable {
       List<Holder> holders) {}
 
   /**
+   * @param hoursReported since the first one in which it passed, because it lacked the file before
    * @param passes whether it passed in the newest report
    */
-  record Holder(Address device, int hoursPassed, boolean passes) {}
+  record Holder(Address device, int hoursPassed, int hoursReported, boolean passes) {}
 
   @Override
   public void run() {
@@ -99,14 +99,7 @@ final class ListCommand implements Runnable {
   }
 
   private static Entry entry(SponsoredFile file, long nowS, List<List<Measurement>> hours) {
-    SortedMap<Address, Integer> passed = new TreeMap<>();
-    hours.forEach(
-        hour -> passing(file, hour).forEach(device -> passed.merge(device, 1, Integer::sum)));
-    Set<Address> newest = hours.isEmpty() ? Set.of() : passing(file, hours.getLast());
-    List<Holder> holders =
-        passed.entrySet().stream()
-            .map(each -> new Holder(each.getKey(), each.getValue(), newest.contains(each.getKey())))
-            .toList();
+    List<Holder> holders = holders(hours.stream().map(hour -> passing(file, hour)).toList());
     return new Entry(
         file.id(),
         file.content().root(),
@@ -115,6 +108,23 @@ final class ListCommand implements Runnable {
         file.untilS(),
         file.isKeptAt(nowS),
         holders);
+  }
+
+  /** From the devices that passed in each reported hour, oldest first. */
+  static List<Holder> holders(List<Set<Address>> hours) {
+    return hours.stream()
+        .flatMap(Set::stream)
+        .distinct()
+        .sorted()
+        .map(device -> holder(device, hours))
+        .toList();
+  }
+
+  private static Holder holder(Address device, List<Set<Address>> hours) {
+    List<Boolean> results =
+        hours.stream().map(hour -> hour.contains(device)).dropWhile(passed -> !passed).toList();
+    return new Holder(
+        device, Collections.frequency(results, true), results.size(), results.getLast());
   }
 
   private static Set<Address> passing(SponsoredFile file, List<Measurement> hour) {
@@ -137,11 +147,11 @@ final class ListCommand implements Runnable {
                   Instant.ofEpochSecond(file.untilS())));
       for (Holder holder : file.holders()) {
         lines.add(
-            "  %s  passed %d of %d reported hours, %s"
+            "  %s  passed %d of %d reported hours since its first pass in the last day, %s"
                 .formatted(
                     holder.device(),
                     holder.hoursPassed(),
-                    listing.reports(),
+                    holder.hoursReported(),
                     holder.passes() ? "including the newest" : "but FAILED the newest"));
       }
       if (file.running() && file.holders().isEmpty()) {

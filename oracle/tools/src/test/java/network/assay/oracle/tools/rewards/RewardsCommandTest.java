@@ -113,7 +113,7 @@ class RewardsCommandTest {
         .contains("pays $108.00 to weather devices", "fee of $12.00")
         .endsWith("exit 0");
     assertThat(run("ls")).contains("$108.00 left for weather devices", "open to all");
-    publishSponsoredWeek();
+    RewardLedger first = publishSponsoredWeek(RewardLedger.EMPTY, 0);
 
     assertThat(run("ls")).contains("Pending rewards from sponsors can be claimed from 20");
     assertThat(run("claim")).contains("has nothing to claim").endsWith("exit 0");
@@ -124,6 +124,25 @@ class RewardsCommandTest {
     assertThat(json("ls").at("/rewards/1/claimed").asString()).isEqualTo("90000");
     assertThat(run("claim " + provider(7))).contains("Claimed $0.09").endsWith("exit 0");
     assertThat(contracts.money().credit(provider(7))).isEqualTo(90_000);
+    aClaimIsRepeatedWhenANewRootTakesEffect(first);
+  }
+
+  private static void aClaimIsRepeatedWhenANewRootTakesEffect(RewardLedger first) {
+    assertThat(run("sponsor weather 60 --weeks 1 --open")).endsWith("exit 0");
+    RewardLedger _ = publishSponsoredWeek(first, calls.sponsorships().getFirst().firstWeek());
+    StringWriter out =
+        new StringWriter() {
+          @Override
+          public void write(String text, int from, int length) {
+            super.write(text, from, length);
+            if (text.contains("Claiming $0.09 ")) {
+              anvil.pass(2 * 86_400);
+            }
+          }
+        };
+
+    assertThat(execute("claim " + provider(8), out, out)).as("%s", out).isZero();
+    assertThat(out.toString()).contains("A new reward root has taken effect", "Claimed $0.135");
   }
 
   @Test
@@ -151,17 +170,22 @@ class RewardsCommandTest {
     return index == 0 ? WALLET : Address.of(Keccak.hashUtf8("provider " + index).toArray(), 12);
   }
 
-  private static void publishSponsoredWeek() {
-    Sponsorship sponsorship = calls.sponsorships().getFirst();
+  private static RewardLedger publishSponsoredWeek(RewardLedger previous, long previousWeek) {
+    Sponsorship sponsorship = calls.sponsorships().getLast();
+    BigInteger funded =
+        calls.sponsorships().stream()
+            .map(Sponsorship::budget)
+            .reduce(BigInteger.ZERO, BigInteger::add);
+    BigInteger paidIn = funded.multiply(BigInteger.TEN).divide(BigInteger.valueOf(9));
     long week = sponsorship.firstWeek();
     WeekQuality quality = new WeekQuality(1);
     IntStream.range(0, PROVIDERS)
         .forEach(i -> quality.add(provider(i), provider(i), "weather", 900));
-    Earnings earnings = new Earnings(RewardLedger.EMPTY, 9_000);
+    Earnings earnings = new Earnings(previous, 9_000);
     earnings.addSponsored(sponsorship, week, quality);
-    RewardLedger ledger =
-        earnings.settle(week, BigInteger.valueOf(120_000_000), sponsorship.budget());
-    RewardRoot root = RewardRoot.of(calls.distributors().getLast().address(), week, 0, ledger);
+    RewardLedger ledger = earnings.settle(week, paidIn, funded);
+    RewardRoot root =
+        RewardRoot.of(calls.distributors().getLast().address(), week, previousWeek, ledger);
     assertThat(root.pages()).hasSize(2);
     Bytes32 digest = root.digest(ReportCalls.of(contracts).orElseThrow().domain());
     Map<Integer, Signature> signed = new HashMap<>();
@@ -171,6 +195,7 @@ class RewardsCommandTest {
     send(
         calls.publish(
             "-", root, 1, QuorumSignatures.pack(contracts.committee().committee(1), signed)));
+    return ledger;
   }
 
   private static void send(TxIntent intent) {
