@@ -38,6 +38,7 @@ import network.assay.coordinator.app.api.StreamController;
 import network.assay.coordinator.app.api.VoucherController;
 import network.assay.coordinator.app.builtin.ChatController;
 import network.assay.coordinator.app.builtin.EmbeddingsController;
+import network.assay.coordinator.app.clusters.ClusterController;
 import network.assay.coordinator.app.inference.http.InferenceController;
 import network.assay.coordinator.app.json.JsonBody;
 import network.assay.coordinator.app.problem.ProblemJson;
@@ -86,6 +87,7 @@ public final class OpenApiDocument {
           VolumeController.class,
           VolumeOwnerController.class,
           ServiceController.class,
+          ClusterController.class,
           FaucetController.class,
           ModelsController.class,
           EmbeddingsController.class,
