@@ -286,6 +286,13 @@ public record JobRequest(
           "CANNOT_REPLICATE",
           "Replication requires a fixed-price container whose input is not sealed.");
     }
+    if (!large.isEmpty()) {
+      // An upload belongs to one order, so the second replica would fail after the first is paid.
+      throw new ConsumerException(
+          "CANNOT_REPLICATE",
+          "The input files of a replicated job may have at most %d KiB together. Put larger data into the image."
+              .formatted(EvidenceBundle.INPUT_BYTES_MAX / 1_024));
+    }
     return with(parts -> {
       parts.grade = Grade.REPLICATED;
       parts.priceMax = priceMax.divide(BigInteger.valueOf(wish.count()));

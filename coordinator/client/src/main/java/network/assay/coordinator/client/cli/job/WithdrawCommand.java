@@ -74,6 +74,7 @@ final class WithdrawCommand implements Callable<Integer> {
             .orElse("no credit in the vault");
     return done.waits().signum() == 0
         ? line
-        : line + "\n" + done.waits() + " more are credited after their challenge windows";
+        : "%s\n%s more is credited after its challenge window"
+            .formatted(line, Output.amount(done.waits()));
   }
 }
