@@ -235,13 +235,14 @@ class ClusterTest {
     Process keeper = market.spawn(log, "rent resume", cluster.name());
     OPENED.push(keeper::destroyForcibly);
     Path output = folder.resolve("batch.log");
+    // Python would hold back the output until the batch has ended, and the kill would be too late.
     Process batch =
         new ProcessBuilder(
                 "ssh",
                 "-F",
                 cluster.json().path("sshConfig").asString(),
                 "node0",
-                "ray job submit --address http://localhost:8265 --working-dir /assay/in -- python3 batch.py 8")
+                "PYTHONUNBUFFERED=1 ray job submit --address http://localhost:8265 --working-dir /assay/in -- python3 batch.py 8")
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();
@@ -255,7 +256,8 @@ class ClusterTest {
     assertThat(output).content().doesNotContain("primes:");
     market.removeContainers(KILLED);
     network.setConnected(KILLED, true);
-    assertThat(batch.waitFor()).as(Files.readString(output)).isZero();
+    await("the repeated tasks", 5).until(() -> !batch.isAlive());
+    assertThat(batch.exitValue()).as(Files.readString(output)).isZero();
     // The number of primes below 2,400,000.
     assertThat(output).content().contains("primes: 176302");
 

@@ -99,6 +99,10 @@ public final class NodeScripts {
     env.put("GLOO_SOCKET_IFNAME", ClusterTerms.INTERFACE);
     if (program == ClusterPlan.Program.RAY) {
       env.put("RAY_AUTH_MODE", "token");
+      // Ray repeats a silent node's tasks only once their connections time out. Its defaults take
+      // seven minutes, for which the other nodes are billed.
+      env.put("RAY_grpc_client_keepalive_time_ms", "30000");
+      env.put("RAY_grpc_client_keepalive_timeout_ms", "60000");
     }
     return env;
   }
