@@ -72,9 +72,13 @@ final class WithdrawCommand implements Callable<Integer> {
             .map(hash ->
                 "%s went to %s\n  %s".formatted(Output.amount(done.amount()), receiver, hash))
             .orElse("no credit in the vault");
-    return done.waits().signum() == 0
-        ? line
-        : "%s\n%s more is credited after its challenge window"
-            .formatted(line, Output.amount(done.waits()));
+    return done.waits().signum() == 0 ? line : line + "\n" + pending(done.waits());
+  }
+
+  /** Scripts may read the line that a pipe gets, so its words stay. */
+  private static String pending(BigInteger units) {
+    return Output.isTerminal()
+        ? Output.amount(units) + " more is credited after its challenge window"
+        : units + " more are credited after their challenge windows";
   }
 }
