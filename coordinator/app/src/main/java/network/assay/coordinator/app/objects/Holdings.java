@@ -34,9 +34,22 @@ final class Holdings {
         .optional();
   }
 
+  /** What this consumer's quota already counts for a whole object. */
+  static long counted(Transaction tx, Address consumer, Bytes32 root) {
+    return sum(
+        tx,
+        "SELECT max(bytes) FROM holdings JOIN objects USING (root)"
+            + " WHERE consumer=? AND root=? AND whole AND holder NOT LIKE 'volume/%'",
+        consumer,
+        root);
+  }
+
   /** What all holders of one consumer hold. */
   static long ofConsumer(Transaction tx, Address consumer) {
-    return sum(tx, "SELECT sum(bytes)::bigint FROM holdings WHERE consumer=?", consumer);
+    return sum(
+        tx,
+        "SELECT sum(bytes)::bigint FROM " + StoredObjects.COUNTED + " WHERE consumer=?",
+        consumer);
   }
 
   /** What was sent and not ordered with yet. */

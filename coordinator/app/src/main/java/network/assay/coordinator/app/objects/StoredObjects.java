@@ -30,6 +30,18 @@ public final class StoredObjects implements AutoCloseable {
   /** Of one request; a whole object comes in as many as it needs. */
   public static final long PART_BYTES_MAX = 64L << 20;
 
+  /**
+   * SQL for the holdings that count against quotas. A whole object counts once for a consumer,
+   * however many of its orders hold it. Unfinished uploads each take their own space.
+   */
+  public static final String COUNTED =
+      """
+      (SELECT consumer, holder, bytes FROM holdings WHERE holder LIKE 'volume/%'
+       UNION ALL
+       SELECT consumer, min(holder), max(bytes) FROM holdings JOIN objects USING (root)
+       WHERE holder NOT LIKE 'volume/%' GROUP BY consumer, root, CASE WHEN NOT whole THEN holder END) AS counted
+      """;
+
   private static final int DROPPED_AT_ONCE = 20;
 
   private final Database database;
@@ -99,6 +111,10 @@ public final class StoredObjects implements AutoCloseable {
   }
 
   private void requireRoom(Transaction tx, Claim claim, boolean waits) {
+    if (claim.bytes() > 0
+        && Holdings.counted(tx, claim.consumer(), claim.root()) == claim.bytes()) {
+      return; // One more order of the same file needs no space.
+    }
     long own = Holdings.ofConsumer(tx, claim.consumer());
     if (own + claim.bytes() > limits.consumerBytesMax()) {
       throw RefusedException.conflict(

@@ -71,9 +71,12 @@ public final class VolumeSpace {
             SELECT sum(bytes), sum(bytes) FILTER (WHERE holder LIKE 'volume/%'),
               sum(bytes) FILTER (WHERE consumer=?), sum(bytes) FILTER (WHERE consumer=? AND holder LIKE 'volume/%'),
               sum(bytes) FILTER (WHERE holder LIKE ?)
-            FROM holdings
-            """,
-            consumer, consumer, "volume/" + volume.hex() + "/%")
+            FROM
+            """
+                + StoredObjects.COUNTED,
+            consumer,
+            consumer,
+            "volume/" + volume.hex() + "/%")
         .query((row, _) ->
             new VolumeRoom(
                 limits,

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import network.assay.contracts.client.testing.Await;
@@ -171,6 +172,23 @@ class UploadApiTest {
     String rest = signed(TestParties.CONSUMER, huge, TestApi.OBJECT_BYTES_MAX - length + 1);
     assertThat(reason(call(post(path(huge, TestApi.OBJECT_BYTES_MAX - length + 1), rest), 409)))
         .isEqualTo("QUOTA_EXCEEDED");
+  }
+
+  @Test
+  void aFileThatManyOrdersShareCountsOnceAgainstTheQuota() throws Exception {
+    put(0, content, 200);
+    for (int order = 0; order <= TestApi.OBJECT_BYTES_MAX / content.length; order++) {
+      objects.keepFor(
+          TestParties.CONSUMER.address(), Keccak.hashUtf8("order " + order), List.of(root));
+      assertThat(ask().path("whole").asBoolean()).isTrue();
+    }
+
+    Bytes32 other = Keccak.hashUtf8("other");
+    long rest = TestApi.OBJECT_BYTES_MAX - content.length;
+    call(post(path(other, rest + 1), signed(TestParties.CONSUMER, other, rest + 1)), 409);
+    call(post(path(other, rest), signed(TestParties.CONSUMER, other, rest)), 200);
+    objects.keepFor(TestParties.CONSUMER.address(), other, List.of(root));
+    assertThat(ask().path("whole").asBoolean()).as("with a full quota").isTrue();
   }
 
   /** A part is bounded before a byte of it is read, and a false length changes nothing. */
