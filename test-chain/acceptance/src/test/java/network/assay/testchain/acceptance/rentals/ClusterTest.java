@@ -149,7 +149,10 @@ class ClusterTest {
   @Order(1)
   void aNodeReachesItsOwnClusterAndNothingElse() throws Exception {
     BigInteger before = market.wealth();
-    Cluster one = rent(3, "--image=" + smallImage);
+    // An input of this size is uploaded beside the orders, which all need it.
+    Path large = Files.write(folder.resolve("large"), new byte[3_000_000]);
+    Cluster one = rent(3, "--image=" + smallImage, "--input=" + large);
+    assertThat(one.ssh("node2", "wc -c </assay/in/large")).isEqualTo("3000000\n");
     one.ssh(
         "node0",
         "echo ours >/workspace/f; httpd -p 8000 -h /workspace; scp /workspace/f node2:/workspace/");

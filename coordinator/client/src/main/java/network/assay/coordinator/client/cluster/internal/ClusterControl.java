@@ -124,6 +124,9 @@ public final class ClusterControl {
         requireOffered(roster, member, moreS);
         price = price.add(Member.price(member.perSecond(), moreS));
       }
+      for (Member member : ledger.unreplaced(folder.plan().nodes())) {
+        price = price.add(Member.price(member.perSecond(), moreS));
+      }
       BigInteger signed = ledger.budget().subtract(ledger.available()).add(price);
       if (budget.filter(given -> given.compareTo(signed) < 0).isPresent()) {
         throw new ConsumerException(

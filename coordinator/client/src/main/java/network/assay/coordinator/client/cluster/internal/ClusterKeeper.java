@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -28,9 +27,6 @@ public final class ClusterKeeper {
   /** The first node cannot be replaced, so it gets longer to return. */
   private static final long FIRST_SILENCE_MAX_MS = 300_000;
 
-  /** Ray needs a part of this to start. */
-  private static final long JOIN_MAX_MS = 180_000;
-
   private static final long RETRY_MS = 10_000;
 
   /** One failed start of a node may be its provider's fault. */
@@ -42,10 +38,10 @@ public final class ClusterKeeper {
   private final ClusterPlan plan;
   private final Nodes nodes;
   private final NodeOrders orders;
+  private final Arrivals arrivals;
   private final LongSupplier clockMs;
   private final Warnings news;
   private final Map<String, Long> silentSinceMs = new HashMap<>();
-  private final Map<String, Long> soughtSinceMs = new HashMap<>();
   private long nextOrderAtMs;
 
   ClusterKeeper(ClusterFolder folder, Nodes nodes, LongSupplier clockMs, Consumer<String> say)
@@ -56,6 +52,7 @@ public final class ClusterKeeper {
     this.orders = new NodeOrders(plan, nodes, say);
     this.clockMs = clockMs;
     this.news = new Warnings(say);
+    this.arrivals = new Arrivals(plan, nodes, clockMs, news::say);
   }
 
   /** The caller must hold {@link ClusterFolder#tryKeep}. */
@@ -82,7 +79,7 @@ public final class ClusterKeeper {
         }
         // Nodes that cannot report to the coordinator either are not at fault.
         silentSinceMs.clear();
-        soughtSinceMs.clear();
+        arrivals.restartTimers();
         news.say(e.getMessage() + " Trying again.");
         return Optional.empty();
       }
@@ -100,8 +97,13 @@ public final class ClusterKeeper {
         tend(roster, member);
       }
     }
+    arrivals.note(roster);
+    for (Arrivals.Late late : arrivals.late(roster)) {
+      if (!roster.ledger().stage().isOver()) {
+        lose(roster, late.member(), late.reason());
+      }
+    }
     roster.stopUnwanted(false);
-    noteArrivals(roster);
     switch (roster.ledger().stage()) {
       case STARTING -> start(roster);
       case RUNNING -> repair(roster);
@@ -131,7 +133,7 @@ public final class ClusterKeeper {
     }
     Optional<String> failure =
         seen.get().checked() ? Optional.empty() : nodes.advance(member.rental());
-    failure = failure.or(() -> silence(member, status)).or(() -> lateness(roster, member));
+    failure = failure.or(() -> silence(member, status));
     if (failure.isPresent()) {
       lose(roster, member, failure.get());
     }
@@ -155,33 +157,6 @@ public final class ClusterKeeper {
         .filter(_ -> nowMs - silentSinceMs.computeIfAbsent(member.rental(), _ -> nowMs) >= maxMs);
   }
 
-  /**
-   * The first start has one timeout for all nodes. Before that, a node is at fault only if the
-   * first node has reached another worker, and not this one.
-   */
-  private Optional<String> lateness(Roster roster, Member member) {
-    if (member.phase() != Phase.STARTING) {
-      return Optional.empty();
-    }
-    if (roster.ledger().stage() == Stage.RUNNING && isOverdue(member)) {
-      return Optional.of("It did not join within %d s.".formatted(plan.startTimeoutS()));
-    }
-    boolean othersJoin =
-        roster.ledger().in(Phase.JOINED).stream().anyMatch(each -> each.rank() > 0);
-    if (!othersJoin || !isChecked(roster, member)) {
-      return Optional.empty();
-    }
-    long nowMs = clockMs.getAsLong();
-    return Optional.of(
-            "It is running, but did not join within %d s.".formatted(JOIN_MAX_MS / 1_000))
-        .filter(
-            _ -> nowMs - soughtSinceMs.computeIfAbsent(member.rental(), _ -> nowMs) >= JOIN_MAX_MS);
-  }
-
-  private boolean isOverdue(Member member) {
-    return clockMs.getAsLong() - member.orderedAtMs() > plan.startTimeoutS() * 1_000;
-  }
-
   private void ended(Roster roster, Member member, Nodes.Observation seen, String note)
       throws IOException {
     String why = member.node() + " has ended. " + note;
@@ -189,29 +164,32 @@ public final class ClusterKeeper {
     boolean isStarting = roster.ledger().stage() == Stage.STARTING;
     boolean hasExited = note.contains(EXITED) && plan.program() == ClusterPlan.Program.COMMAND;
     if (!hasExited && member.rank() == 0 && !isStarting && isTimeOver(seen)) {
-      roster.end(Stage.ENDED, "Its time is over.");
+      finish(roster, true, "Its time is over.");
     } else if (!hasExited) {
       lose(roster, member, note + log(seen, note));
     } else if (member.rank() == 0) {
-      finish(roster, succeeded, why + log(seen, note));
+      finish(roster, succeeded, why + log(seen, note) + unfinished(roster));
     } else {
       news.say(why + log(seen, note));
       roster.save(member.in(succeeded ? Phase.FINISHED : Phase.FAILED));
     }
   }
 
-  /** The first node's command has exited. */
+  /** The first node has ended, through no fault of its provider. */
   private static void finish(Roster roster, boolean succeeded, String why) throws IOException {
     List<Member> failed = roster.ledger().in(Phase.FAILED);
+    roster.end(
+        succeeded && failed.isEmpty() ? Stage.ENDED : Stage.FAILED,
+        why + naming(" The command failed on ", failed));
+  }
+
+  private String unfinished(Roster roster) {
     List<Member> cutOff =
         roster.ledger().active().stream()
             .filter(each -> roster.seen(each).filter(now -> !now.status().isStopped()).isPresent())
             .toList();
-    roster.end(
-        succeeded && failed.isEmpty() ? Stage.ENDED : Stage.FAILED,
-        why
-            + naming(" The command was still running on ", cutOff)
-            + naming(" The command failed on ", failed));
+    return naming(" The command was still running on ", cutOff)
+        + naming(" Lost and not replaced: ", roster.ledger().unreplaced(plan.nodes()));
   }
 
   private static String naming(String start, List<Member> members) {
@@ -238,36 +216,12 @@ public final class ClusterKeeper {
     boolean isStarting = roster.ledger().stage() == Stage.STARTING;
     if (isStarting ? losses >= STARTS_MAX : member.rank() == 0) {
       roster.end(Stage.FAILED, why);
-    } else {
-      news.say(why);
+      return;
     }
-  }
-
-  /** A node has joined once its size is checked, and the first node has reached it. */
-  private void noteArrivals(Roster roster) throws IOException {
-    ClusterLedger ledger = roster.ledger();
-    List<Member> waiting = ledger.in(Phase.STARTING);
-    List<Member> checked = waiting.stream().filter(each -> isChecked(roster, each)).toList();
-    Optional<Member> first = ledger.newest(0).filter(Member::isActive);
-    // A check takes a while, so the first one waits until it can cover all nodes.
-    boolean isFirstCheck = ledger.in(Phase.JOINED).isEmpty();
-    boolean canAsk =
-        !ledger.stage().isOver()
-            && first.filter(each -> isChecked(roster, each)).isPresent()
-            && (!isFirstCheck || checked.equals(waiting));
-    if (canAsk && !checked.isEmpty()) {
-      Set<String> reached = nodes.reached(first.orElseThrow(), checked);
-      for (Member member : checked) {
-        if (reached.contains(member.rental())) {
-          roster.save(member.in(Phase.JOINED));
-          news.say("%s (%s) has joined.".formatted(member.node(), member.rental()));
-        }
-      }
+    news.say(why);
+    if (member.rank() == 0) {
+      arrivals.forget(roster);
     }
-  }
-
-  private static boolean isChecked(Roster roster, Member member) {
-    return roster.seen(member).filter(Nodes.Observation::checked).isPresent();
   }
 
   private void start(Roster roster) throws IOException {
@@ -275,28 +229,11 @@ public final class ClusterKeeper {
     List<Integer> missing = ledger.missing(plan.nodes());
     if (missing.isEmpty() && !ledger.hasStartingNode()) {
       roster.begin();
-    } else if (!ledger.members().isEmpty() && isOverdue(ledger.members().getFirst())) {
-      roster.end(Stage.FAILED, timeout(roster));
+    } else if (!ledger.members().isEmpty() && arrivals.isOverdue(ledger.members().getFirst())) {
+      roster.end(Stage.FAILED, arrivals.timeout(roster));
     } else if (!missing.isEmpty()) {
       order(roster);
     }
-  }
-
-  /** Nobody is asked to join while a machine is still missing, so only those are named then. */
-  private String timeout(Roster roster) {
-    List<Member> waiting = roster.ledger().in(Phase.STARTING);
-    List<Member> absent = waiting.stream().filter(each -> !isChecked(roster, each)).toList();
-    return (absent.isEmpty() ? waiting : absent)
-        .stream()
-            .map(each ->
-                " %s is late; to avoid its provider, add --not-owner %s."
-                    .formatted(each.node(), each.provider()))
-            .collect(
-                Collectors.joining(
-                    "",
-                    "The cluster was not ready within its --start-timeout of %d s."
-                        .formatted(plan.startTimeoutS()),
-                    ""));
   }
 
   private void order(Roster roster) throws IOException {
@@ -319,6 +256,11 @@ public final class ClusterKeeper {
   }
 
   private void repair(Roster roster) throws IOException {
+    for (Member member : roster.endingEarly()) {
+      news.say(
+          "%s: Warning: it ends before the cluster, because of the --budget or its device's time limit."
+              .formatted(member.node()));
+    }
     roster.signForAll();
     List<Integer> missing = roster.ledger().missing(plan.nodes());
     if (missing.isEmpty() || clockMs.getAsLong() < nextOrderAtMs) {

@@ -69,9 +69,19 @@ public record ClusterLedger(
   /** The ranks that need a rental. */
   List<Integer> missing(int nodes) {
     return IntStream.range(0, nodes)
-        .filter(rank -> newest(rank).filter(each -> each.phase() != Member.Phase.LOST).isEmpty())
+        .filter(rank -> newest(rank).filter(each -> !each.isRevoked()).isEmpty())
         .boxed()
         .toList();
+  }
+
+  /** The last rental of each rank that waits for a replacement. */
+  List<Member> unreplaced(int nodes) {
+    return missing(nodes).stream().flatMap(rank -> newest(rank).stream()).toList();
+  }
+
+  /** The fingerprints of the keys that no node may accept. */
+  List<String> revoked() {
+    return members.stream().filter(Member::isRevoked).map(Member::fingerprint).toList();
   }
 
   /** The part of the budget that is neither spent nor signed for. */

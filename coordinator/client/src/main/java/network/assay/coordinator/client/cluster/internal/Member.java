@@ -33,7 +33,9 @@ public record Member(
     /** The consumer's command has exited with an error. */
     FAILED,
     /** It has ended or failed, and its rank needs another rental. */
-    LOST
+    LOST,
+    /** Its order got no clear answer. It is replaced, but its provider is not at fault. */
+    UNCONFIRMED
   }
 
   public String node() {
@@ -43,6 +45,11 @@ public record Member(
   /** Whether it should be running. */
   boolean isActive() {
     return phase == Phase.STARTING || phase == Phase.JOINED;
+  }
+
+  /** Whether its key is revoked, and its rank needs another rental. */
+  boolean isRevoked() {
+    return phase == Phase.LOST || phase == Phase.UNCONFIRMED;
   }
 
   /** Each minute that begins is paid in full. */

@@ -109,10 +109,6 @@ final class NodeOrders {
     if (leftS < USEFUL_MIN_S) {
       return;
     }
-    if (ledger.lost().size() > ClusterTerms.REVOKED_MAX) {
-      throw new ConsumerException(
-          "TOO_MANY", "A cluster replaces at most " + ClusterTerms.REVOKED_MAX + " nodes.");
-    }
     // The price is known only after a reservation, so the lost node's price decides whether to ask.
     BigInteger earlier = ledger.newest(rank).orElseThrow().perSecond();
     long signedS = Math.min(firstSignedS(leftS), ledger.affordableS(earlier));
@@ -144,7 +140,11 @@ final class NodeOrders {
     }
     Set<Address> avoided = new HashSet<>(taken);
     avoided.addAll(providers(ledger.lost()));
-    List<String> revoked = ledger.lost().stream().map(Member::fingerprint).toList();
+    List<String> revoked = ledger.revoked();
+    if (revoked.size() > ClusterTerms.REVOKED_MAX) {
+      throw new ConsumerException(
+          "TOO_MANY", "A cluster replaces at most " + ClusterTerms.REVOKED_MAX + " nodes.");
+    }
     try {
       return nodes.reserve(new Nodes.Order(rank, seconds, avoided, revoked), signedS);
     } catch (ConsumerException e) {
@@ -171,15 +171,28 @@ final class NodeOrders {
     return members.stream().map(Member::provider).collect(Collectors.toSet());
   }
 
+  /** A failed order gets no voucher. Its key is revoked if it may have reached the device. */
+  private static ClusterLedger afterRefusal(
+      ClusterLedger before, Member member, ConsumerException refusal) {
+    Member unpaid = member.costing(BigInteger.ZERO, true);
+    return switch (refusal.reason()) {
+      case "NO_OFFER", "UNKNOWN_INPUT_KEY" -> before.with(unpaid.in(Member.Phase.LOST));
+      case "BALANCE_TOO_SMALL", "NEW_JOBS_PAUSED", "COORDINATOR_OUT_OF_GAS", "TOO_BUSY" -> before;
+      default -> before.with(unpaid.in(Member.Phase.UNCONFIRMED));
+    };
+  }
+
   private void send(Roster roster, Nodes.Reserved node, long signedS) throws IOException {
     Member member = node.member().signedFor(signedS);
     requireAffordable(member.cost().compareTo(roster.ledger().available()) <= 0, roster.ledger());
+    // Each order takes the upload. The coordinator has the bytes, so this only claims them again.
+    nodes.sendFiles(member.rank());
+    ClusterLedger before = roster.ledger();
     roster.save(member);
     try {
       node.send();
     } catch (ConsumerException e) {
-      // It will get no voucher. Its keys may have left this machine, so it stays to be revoked.
-      roster.save(member.in(Member.Phase.LOST).costing(BigInteger.ZERO, true));
+      roster.save(afterRefusal(before, member, e));
       throw e;
     }
     say.accept(

@@ -3,9 +3,11 @@ package network.assay.coordinator.client.cluster.internal;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.coordinator.client.ConsumerException;
 
 /**
@@ -94,6 +96,16 @@ final class Roster {
   /** Whether an extension was stored, and interrupted before all nodes had it. */
   boolean hasUnsignedTime() {
     return ledger.active().stream().anyMatch(each -> unsignedS(each) > 0);
+  }
+
+  /** The nodes that cannot be signed for all of the cluster's time. */
+  List<Member> endingEarly() {
+    long earliestS = ledger.endsAtS() - RentalTerms.VOUCHER_S;
+    return ledger.in(Member.Phase.JOINED).stream()
+        .filter(each -> unsignedS(each) == 0)
+        .filter(each ->
+            seen(each).filter(now -> now.startedAtS() + now.signedS() < earliestS).isPresent())
+        .toList();
   }
 
   private long unsignedS(Member member) {

@@ -16,6 +16,8 @@ import network.assay.coordinator.client.cluster.internal.ClusterLedger.Stage;
 import network.assay.coordinator.client.cluster.internal.ClusterPlan.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Hours of a cluster's life, with the default times. */
 class ClusterKeeperTest {
@@ -171,6 +173,90 @@ class ClusterKeeperTest {
     assertThat(market.running().stream().map(each -> each.startedAtS + each.signedS).distinct())
         .hasSize(1);
     assertThat(node(2).provider).isEqualTo(market.providers.getLast());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2,0,true", "2,1,true", "3,0,true", "2,0,false", "5,0,false"})
+  void aProviderThatIsCutOffIsLeftOutAtEitherEnd(int nodes, int provider, boolean different)
+      throws IOException {
+    market.neverJoin.add(market.providers.get(provider));
+    order(nodes, Program.NONE, different, (nodes + 1) * NODE_HOUR);
+
+    assertThat(run(600)).isEqualTo(Stage.RUNNING);
+    assertThat(market.running())
+        .hasSize(nodes)
+        .noneMatch(each -> market.neverJoin.contains(each.provider));
+  }
+
+  @Test
+  void workersAreNotBlamedWhileTheFirstNodeIsOrderedAgain() throws IOException {
+    market.neverJoin.add(market.providers.get(2));
+    market.neverStart.add(market.providers.get(3));
+    order(3, Program.NONE, true, 4 * NODE_HOUR);
+    run(60);
+    node(0).end = "Its provider ended it.";
+
+    assertThat(run(600)).isEqualTo(Stage.FAILED);
+    assertThat(folder.ledger().lost()).extracting(Member::rank).containsExactly(0);
+    assertThat(folder.ledger().note()).contains("node0 is late").doesNotContain("node2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"BALANCE_TOO_SMALL,60,1", "NEW_JOBS_PAUSED,60,1", "COORDINATOR_UNREACHABLE,6,7"})
+  void refusalsThatNoProviderCausedDoNotEndTheReplacements(String reason, int times, int revoked)
+      throws IOException {
+    startThree(Program.NONE, 4 * NODE_HOUR);
+    market.refusal = reason;
+    market.refusedOrders = times;
+    node(2).end = "Its provider ended it.";
+    run(900);
+
+    assertThat(market.running()).hasSize(3);
+    assertThat(market.orders.getLast().revoked()).hasSize(revoked);
+  }
+
+  @Test
+  void anExtensionCoversAWorkerThatWaitsForItsReplacement() throws IOException {
+    startThree(Program.NONE, 4 * NODE_HOUR);
+    market.refusedOrders = 1;
+    node(2).end = "Its provider ended it.";
+    run(STEP_S);
+    assertThat(control().extend(10 * HOUR_S, Optional.empty())).isTrue();
+    run(120);
+
+    assertThat(node(2).startedAtS + node(2).signedS).isEqualTo(folder.ledger().endsAtS());
+    assertThat(said).noneMatch(line -> line.contains("ends before the cluster"));
+  }
+
+  @Test
+  void warnsOfAReplacementThatTheBudgetCutsShort() throws IOException {
+    startThree(Program.NONE, 3 * NODE_HOUR);
+    node(2).billedS = HOUR_S / 2;
+    node(2).end = "Its provider ended it.";
+    run(120);
+
+    assertThat(said).anyMatch(line -> line.startsWith("node2: Warning: it ends before"));
+  }
+
+  @Test
+  void aFailedCommandAlsoFailsAClusterWhoseTimeRunsOut() throws IOException {
+    startThree(Program.COMMAND, 3 * NODE_HOUR);
+    node(1).end = RentalTerms.exited(2);
+
+    assertThat(run(HOUR_S)).isEqualTo(Stage.FAILED);
+    assertThat(folder.ledger().note()).isEqualTo("Its time is over. The command failed on node1.");
+  }
+
+  @Test
+  void theEndNamesAWorkerThatWasNeverReplaced() throws IOException {
+    startThree(Program.COMMAND, 3 * NODE_HOUR);
+    market.providers.clear();
+    node(1).end = "Its provider ended it.";
+    run(60);
+    node(0).end = RentalTerms.exited(0);
+    run(STEP_S);
+
+    assertThat(folder.ledger().note()).endsWith("Lost and not replaced: node1.");
   }
 
   @Test

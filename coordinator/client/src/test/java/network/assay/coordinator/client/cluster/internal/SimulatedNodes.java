@@ -27,6 +27,8 @@ final class SimulatedNodes implements Nodes {
   long nowS = 1_000_000;
   long timeMaxS = 86_400;
   int refusedOrders;
+  String refusal = "NO_OFFER";
+  private boolean hasUpload;
   boolean isDown;
   boolean refusesExtensions;
   final List<Address> providers = new ArrayList<>();
@@ -125,9 +127,13 @@ final class SimulatedNodes implements Nodes {
   @Override
   public Set<String> reached(Member first, List<Member> waiting) {
     return waiting.stream()
-        .filter(each -> !neverJoin.contains(each.provider()))
+        .filter(each -> each.rank() == 0 || (isConnected(first) && isConnected(each)))
         .map(Member::rental)
         .collect(Collectors.toSet());
+  }
+
+  private boolean isConnected(Member member) {
+    return !neverJoin.contains(member.provider());
   }
 
   @Override
@@ -136,7 +142,9 @@ final class SimulatedNodes implements Nodes {
   }
 
   @Override
-  public void sendFiles(int rank) {}
+  public void sendFiles(int rank) {
+    hasUpload = true;
+  }
 
   @Override
   public Reserved reserve(Order order, long signedS) {
@@ -165,8 +173,12 @@ final class SimulatedNodes implements Nodes {
       @Override
       public void send() {
         if (refusedOrders-- > 0) {
-          throw new ConsumerException("NO_OFFER", "The device has no room.");
+          throw new ConsumerException(refusal, "The order is refused.");
         }
+        if (!hasUpload) {
+          throw new ConsumerException("OBJECT_MISSING", "Another order has taken the upload.");
+        }
+        hasUpload = false;
         machines.put(rental, new Machine(provider, signedS));
       }
     };
