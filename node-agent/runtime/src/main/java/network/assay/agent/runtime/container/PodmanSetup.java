@@ -266,7 +266,7 @@ final class PodmanSetup {
                 "--cgroup-manager=cgroupfs",
                 "--events-backend=none",
                 "--log-level=error"));
-    if (home.optIns().writableRoot()) {
+    if (home.optIns().writableRoot() || WritableRoot.isInUse(home)) {
       // Podman's own mount of its store would hide the layers that are moved to a job's disk.
       command.add("--storage-opt=overlay.skip_mount_home=true");
     }

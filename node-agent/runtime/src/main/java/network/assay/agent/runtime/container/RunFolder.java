@@ -8,6 +8,7 @@ import network.assay.agent.execute.container.RunId;
 
 /** Where the files of one run lie. What decides is written by rename: it is there wholly or not. */
 record RunFolder(RunId run, Path path) {
+  static final String LAYERS = "layers";
 
   static RunFolder of(Path runs, RunId run) {
     return new RunFolder(run, runs.resolve(run.text()));
@@ -72,7 +73,7 @@ record RunFolder(RunId run, Path path) {
 
   /** Podman's folders that are moved to the run's disk, one on each line. */
   Path layers() {
-    return path.resolve("layers");
+    return path.resolve(LAYERS);
   }
 
   /** Holds the container's network namespace, where it has an open network. */

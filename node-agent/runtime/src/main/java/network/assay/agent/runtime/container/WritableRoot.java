@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
 
@@ -33,6 +34,14 @@ final class WritableRoot {
     Path copy = folder.disk().resolve("layer-" + layer.getFileName());
     String _ = Commands.must(TIMEOUT, "cp", "-a", layer.toString(), copy.toString());
     Disk.bind(copy, layer);
+  }
+
+  /** Whether a run has a moved layer. It may be left from before writable roots were turned off. */
+  static boolean isInUse(ContainerHome home) {
+    String[] runs = home.runs().toFile().list();
+    return runs != null
+        && Stream.of(runs)
+            .anyMatch(run -> Files.exists(home.runs().resolve(run).resolve(RunFolder.LAYERS)));
   }
 
   /** If another mount hides the moved layer, the job could fill the host's disk. */

@@ -142,6 +142,20 @@ class RentalHostTest {
     }
   }
 
+  @Test
+  void runningRentalsAreRemovedAfterRentalsWereTurnedOff() throws Exception {
+    for (int count = 0; count < 2; count++) {
+      ContainerSpec spec = rental("", "sleep 3600");
+      Thread runner = Thread.ofPlatform().start(new FutureTask<>(() -> run(spec)));
+      await("the rental").atMost(TIMEOUT).until(() -> sandbox.shell(spec.run()).isPresent());
+      runner.interrupt();
+      runner.join();
+    }
+
+    assertThat(Sandboxes.byName("podman", home.offering(OptIns.NONE)).sweep(Set.of())).hasSize(2);
+    assertThat(home.runs()).isEmptyDirectory();
+  }
+
   /** Its main service waits until another has completed. */
   private ContainerSpec waiting(ContainerSpec rental, String... helperArgv) {
     ServiceOptions main =
