@@ -11,6 +11,7 @@ import network.assay.coordinator.client.cluster.internal.ClusterControl;
 import network.assay.coordinator.client.cluster.internal.ClusterFolder;
 import network.assay.coordinator.client.cluster.internal.ClusterLedger;
 import network.assay.coordinator.client.cluster.internal.ClusterPlan;
+import network.assay.coordinator.client.cluster.internal.Member;
 import network.assay.coordinator.client.cluster.internal.NodeScripts;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -44,6 +45,15 @@ record ClusterReport(ClusterFolder folder, ClusterControl.Status status, boolean
       lines.add(
           "  %-6s  %s"
               .formatted(node.name(), node.rental().map(RentalCommands::line).orElse("ENDED")));
+      if (node.phase() == Member.Phase.FAILED) {
+        node.rental()
+            .ifPresent(rental ->
+                lines.add(
+                    "  Warning: Its command failed. See: assay job logs " + rental.orderHash()));
+      }
+    }
+    if (spentEarlier().signum() > 0) {
+      lines.add("  Earlier nodes spent " + Amounts.dollars(spentEarlier()) + ".");
     }
     if (status.state().isOver()) {
       lines.add("  " + status.note());
@@ -53,6 +63,14 @@ record ClusterReport(ClusterFolder folder, ClusterControl.Status status, boolean
               + status.name());
     }
     return String.join("\n", lines);
+  }
+
+  /** The part of the total that no listed node accounts for. */
+  private BigInteger spentEarlier() {
+    return status.nodes().stream()
+        .flatMap(node -> node.rental().stream())
+        .map(rental -> new BigInteger(rental.spent()))
+        .reduce(new BigInteger(status.spent()), BigInteger::subtract);
   }
 
   /** The same with what to do next. */

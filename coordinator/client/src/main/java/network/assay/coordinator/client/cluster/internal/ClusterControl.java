@@ -3,10 +3,10 @@ package network.assay.coordinator.client.cluster.internal;
 import java.io.Closeable;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
@@ -50,7 +50,7 @@ public final class ClusterControl {
   /**
    * One node.
    *
-   * @param rental empty if it was already known to have ended
+   * @param rental empty if the coordinator does not know it
    */
   public record Node(
       String name, String provider, Member.Phase phase, Optional<RentalClient.Status> rental) {}
@@ -62,13 +62,7 @@ public final class ClusterControl {
       roster.observe();
       ClusterLedger ledger = roster.ledger();
       folder.writeSshConfig(ledger);
-      List<Node> newest =
-          IntStream.range(0, folder.plan().nodes())
-              .boxed()
-              .flatMap(rank -> ledger.newest(rank).stream())
-              .map(each ->
-                  new Node(each.node(), each.provider().hex(), each.phase(), rental(roster, each)))
-              .toList();
+      List<Node> newest = newest(roster);
       List<RentalClient.Status> running =
           newest.stream()
               .flatMap(each -> each.rental().stream())
@@ -89,6 +83,21 @@ public final class ClusterControl {
           ledger.note(),
           newest);
     }
+  }
+
+  /**
+   * The roster no longer asks for closed rentals, but the user still needs their logs and costs.
+   */
+  private List<Node> newest(Roster roster) throws IOException {
+    List<Node> newest = new ArrayList<>();
+    for (Member member : roster.ledger().newestOfEach(folder.plan().nodes())) {
+      Optional<RentalClient.Status> rental = rental(roster, member);
+      if (rental.isEmpty()) {
+        rental = nodes.observe(member.rental()).map(Nodes.Observation::status);
+      }
+      newest.add(new Node(member.node(), member.provider().hex(), member.phase(), rental));
+    }
+    return newest;
   }
 
   private static Optional<RentalClient.Status> rental(Roster roster, Member member) {

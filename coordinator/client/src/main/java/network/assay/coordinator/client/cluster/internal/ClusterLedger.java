@@ -47,6 +47,10 @@ public record ClusterLedger(
     return members.reversed().stream().filter(each -> each.rank() == rank).findFirst();
   }
 
+  List<Member> newestOfEach(int nodes) {
+    return IntStream.range(0, nodes).boxed().flatMap(rank -> newest(rank).stream()).toList();
+  }
+
   List<Member> active() {
     return members.stream()
         .filter(Member::isActive)
@@ -76,7 +80,7 @@ public record ClusterLedger(
 
   /** The last rental of each rank that waits for a replacement. */
   List<Member> unreplaced(int nodes) {
-    return missing(nodes).stream().flatMap(rank -> newest(rank).stream()).toList();
+    return newestOfEach(nodes).stream().filter(Member::isRevoked).toList();
   }
 
   /** The fingerprints of the keys that no node may accept. */

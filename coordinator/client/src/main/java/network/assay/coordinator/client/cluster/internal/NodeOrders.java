@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
+import network.assay.contracts.protocol.internal.RentalTerms;
 import network.assay.contracts.service.Amounts;
 import network.assay.coordinator.client.ConsumerException;
 
@@ -76,7 +77,7 @@ final class NodeOrders {
   }
 
   /** Nodes that have no price yet count at the highest one so far. */
-  private void requireBudget(ClusterLedger ledger, boolean announce) {
+  private void requireBudget(ClusterLedger ledger, boolean isFirst) {
     List<BigInteger> prices =
         new ArrayList<>(ledger.active().stream().map(Member::perSecond).toList());
     int unknown = ledger.missing(plan.nodes()).size();
@@ -96,9 +97,23 @@ final class NodeOrders {
       throw new ConsumerException(
           "BUDGET", price + " That is above the --budget of " + budget + ".");
     }
-    if (announce) {
+    if (isFirst) {
+      requireBalance(perSecond, ledger.seconds(), price);
       say.accept(
           price + " With replacements, the cluster costs at most its --budget of " + budget + ".");
+    }
+  }
+
+  /** The coordinator checks each order alone, and would take more than the wallet can pay. */
+  private void requireBalance(BigInteger perSecond, long seconds, String price) {
+    long escrowS = Math.min(firstSignedS(seconds), RentalTerms.TRANCHE_S);
+    BigInteger escrows = perSecond.multiply(BigInteger.valueOf(escrowS));
+    BigInteger balance = nodes.balance();
+    if (balance.compareTo(escrows) < 0) {
+      throw new ConsumerException(
+          "BALANCE_TOO_SMALL",
+          "%s The start needs %s, but the wallet has %s. Nothing was paid."
+              .formatted(price, Amounts.dollars(escrows), Amounts.dollars(balance)));
     }
   }
 

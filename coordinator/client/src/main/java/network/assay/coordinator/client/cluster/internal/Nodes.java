@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.cluster.internal;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,6 +47,9 @@ interface Nodes {
   Set<String> reached(Member first, List<Member> waiting) throws IOException;
 
   long chainTimeS();
+
+  /** The tokens in the wallet. Rentals cannot spend its credit. */
+  BigInteger balance();
 
   /** Sends the large inputs of a rank, unless the coordinator has them. */
   void sendFiles(int rank) throws IOException;

@@ -53,13 +53,15 @@ final class RentedNodes implements Nodes {
       RentalFile rental = client.store().find(name);
       RentalClient.Status status = status(rental);
       JsonNode view = status.endsAtS() > 0 ? client.view(rental) : MissingNode.getInstance();
+      boolean isChecked = rental.unseen() == null;
+      // A starting rental advises to resume it, but only its whole cluster can be resumed.
       return Optional.of(
           new Observation(
-              status,
+              isChecked ? status : status.withoutWarnings(),
               view.path("startedAtS").asLong(0),
               rental.seconds(),
               Math.min(RentalTerms.TIME_MAX_S, view.path("timeMaxS").asLong(0)),
-              rental.unseen() == null));
+              isChecked));
     } catch (ConsumerException e) {
       if (UNKNOWN.contains(e.reason())) {
         return Optional.empty();
@@ -116,6 +118,11 @@ final class RentedNodes implements Nodes {
   @Override
   public long chainTimeS() {
     return RelayOffer.ask(client.api(), Address.ZERO).chainTimeS();
+  }
+
+  @Override
+  public BigInteger balance() {
+    return client.balance();
   }
 
   @Override

@@ -86,6 +86,23 @@ public final class RentalClient implements AutoCloseable {
       return state == RentalState.ENDED;
     }
 
+    public Status withoutWarnings() {
+      return new Status(
+          name,
+          orderHash,
+          jobId,
+          state,
+          device,
+          volume,
+          pricePerHour,
+          spent,
+          reachableS,
+          endsAtS,
+          note,
+          List.of(),
+          interruptible);
+    }
+
     /** Whether its device has said why it ended. */
     public boolean hasReason() {
       return note.contains("RENTAL_ENDED: ");
@@ -125,6 +142,12 @@ public final class RentalClient implements AutoCloseable {
   /** The coordinator's record of a rental that is open on chain. */
   public JsonNode view(RentalFile rental) {
     return api.get(rental.route());
+  }
+
+  /** The tokens in the wallet, as the coordinator reports them. */
+  public BigInteger balance() {
+    JsonNode account = api.get("/v1/accounts/" + payments.signer().address().hex());
+    return new BigInteger(account.path("balance").asString());
   }
 
   public CoordinatorApi api() {

@@ -105,6 +105,17 @@ class ClusterKeeperTest {
   }
 
   @Test
+  void paysNothingUnlessTheWalletCanStartAllNodes() throws IOException {
+    market.balance = 3 * 720 * SimulatedNodes.PRICE - 1;
+    order(3, Program.NONE, true, 3 * NODE_HOUR);
+    assertThatThrownBy(keeper::step).hasMessageContaining("The start needs $0.216");
+    assertThat(market.machines).isEmpty();
+
+    market.balance++;
+    assertThat(run(60)).isEqualTo(Stage.RUNNING);
+  }
+
+  @Test
   void aNodeThatDoesNotArriveStopsTheOthers() throws IOException {
     market.neverStart.add(market.providers.get(2));
     order(3, Program.NONE, true, 3 * NODE_HOUR);
@@ -291,6 +302,7 @@ class ClusterKeeperTest {
     assertThat(run(STEP_S)).isEqualTo(Stage.FAILED);
     assertThat(folder.ledger().note())
         .endsWith("still running on node2. The command failed on node1.");
+    assertThat(control().status().nodes()).hasSize(3).allMatch(each -> each.rental().isPresent());
   }
 
   @Test

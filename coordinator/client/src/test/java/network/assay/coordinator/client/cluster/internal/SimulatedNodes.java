@@ -26,6 +26,7 @@ final class SimulatedNodes implements Nodes {
 
   long nowS = 1_000_000;
   long timeMaxS = 86_400;
+  long balance = Long.MAX_VALUE;
   int refusedOrders;
   String refusal = "NO_OFFER";
   private boolean hasUpload;
@@ -139,6 +140,11 @@ final class SimulatedNodes implements Nodes {
   @Override
   public long chainTimeS() {
     return nowS;
+  }
+
+  @Override
+  public BigInteger balance() {
+    return BigInteger.valueOf(balance);
   }
 
   @Override
