@@ -184,8 +184,8 @@ class UploadApiTest {
     }
 
     Bytes32 other = Keccak.hashUtf8("other");
-    long rest = TestApi.OBJECT_BYTES_MAX - content.length;
-    call(post(path(other, rest + 1), signed(TestParties.CONSUMER, other, rest + 1)), 409);
+    int rest = TestApi.OBJECT_BYTES_MAX - content.length;
+    call(post(path(other, rest + 1L), signed(TestParties.CONSUMER, other, rest + 1L)), 409);
     call(post(path(other, rest), signed(TestParties.CONSUMER, other, rest)), 200);
     objects.keepFor(TestParties.CONSUMER.address(), other, List.of(root));
     assertThat(ask().path("whole").asBoolean()).as("with a full quota").isTrue();
