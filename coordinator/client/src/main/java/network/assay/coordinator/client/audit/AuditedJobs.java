@@ -58,7 +58,7 @@ public final class AuditedJobs {
     Task task = Task.of(request.triedAtMost(1));
     BigInteger left = rule.left(file.read(), request.priceMax()).max(BigInteger.ZERO);
     told.accept(
-        "the audit budget has %s left: %d %% of the cost of your jobs, with an advance for 100 jobs"
+        "the test budget has %s left: %d %% of the cost of your jobs, with an advance for 100 jobs"
             .formatted(Units.dollars(left), rule.sharePercent()));
     Market market = new ClientMarket(client, limit, progress, told, check);
     return new Auditor(market, file, rule, Seeds::next, told).run(task).ordered().order();

@@ -107,7 +107,7 @@ final class Auditor {
     return isShort
         ? new ConsumerException(
             "AUDIT_SHARE_USED",
-            "The audit budget is spent, and only untested owners have offers. Raise --audit-share, or use --grade replicated.")
+            "The test budget is spent, and only untested owners have offers. Raise --audit-share, or use --grade replicated.")
         : new ConsumerException(
             "NO_OWNER",
             "The only offers left are from %d owners who failed a test or did not deliver. 'job owners' lists them."
@@ -116,7 +116,7 @@ final class Auditor {
 
   private Optional<Delivered> trust(Task task, Address owner, boolean isShort) {
     if (isShort) {
-      told.accept("the audit budget is spent: " + owner + " goes untested");
+      told.accept("the test budget is spent: " + owner + " goes untested");
     }
     Optional<Delivered> delivered = market.order(task.salted(), owner).flatMap(market::delivery);
     delivered.ifPresent(result -> {
