@@ -100,7 +100,8 @@ class GpuHostTest {
   void anImageThatBreaksTheHookIsNoHostFault() throws Exception {
     ByteArrayOutputStream tar = new ByteArrayOutputStream();
     try (TarArchiveOutputStream out = new TarArchiveOutputStream(tar)) {
-      TestImage.file(out, "usr/lib/libcard.so", new byte[1], 0644);
+      // The hook's link cannot replace a folder, whoever owns the image's files.
+      TestImage.file(out, "usr/lib/libcard.so/libcard.so.1/file", new byte[1], 0644);
     }
     image = TestImage.layout(home.imageFolders().getFirst().resolve("other"), tar.toByteArray());
     assertThatThrownBy(() -> run(job("true")))
