@@ -368,7 +368,7 @@ final class PodmanEngine implements Engine {
       return new State.Absent();
     }
     boolean marked = Files.exists(endedMark(id.get()));
-    if (!marked && !thorough) {
+    if (!marked && !thorough && !isHolderEnding(folder)) {
       return new State.Running();
     }
     Commands.Answer answer =
@@ -400,10 +400,21 @@ final class PodmanEngine implements Engine {
     };
   }
 
+  /** With podman 5, a holder's end leaves no mark until {@link #holderState} has seen it. */
+  private static boolean isHolderEnding(RunFolder folder) {
+    return Files.exists(folder.supervised())
+        && (Files.exists(folder.servicesEnd()) || Files.exists(folder.stopped()));
+  }
+
   /** Podman records no end for a container that never started, but the wrapper of runc does. */
-  private State holderState(RunFolder folder, String id, String[] state) throws IOException {
+  private State holderState(RunFolder folder, String id, String[] state)
+      throws SandboxException, IOException, InterruptedException {
     if (isThere(id, state)) {
       return new State.Running();
+    }
+    if (state[0].equals("initialized")) {
+      // Podman 5 cleans up by itself only after a container that has started.
+      Commands.Answer _ = podman.run("container", "cleanup", id);
     }
     int exitCode =
         ServicesEnd.read(folder).map(ServicesEnd::exitCode).orElse(SupervisedService.KILLED);
