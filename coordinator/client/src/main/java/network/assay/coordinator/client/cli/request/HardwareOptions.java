@@ -35,7 +35,9 @@ public final class HardwareOptions {
       names = "--gpus",
       paramLabel = "COUNT",
       defaultValue = "0",
-      description = "Number of dedicated GPUs on one node. Default: a share of one GPU.")
+      description =
+          "Number of dedicated GPUs on one node. Default: a share of one GPU for a job. A rental"
+              + " or service has none, or one with --gpu.")
   private int cards;
 
   @Option(
