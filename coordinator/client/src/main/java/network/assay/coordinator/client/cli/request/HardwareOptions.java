@@ -9,7 +9,6 @@ import java.util.stream.LongStream;
 import network.assay.contracts.protocol.Address;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.HardwareWish;
-import network.assay.coordinator.client.LinkRequirements;
 import network.assay.coordinator.client.OwnerWish;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -34,11 +33,10 @@ public final class HardwareOptions {
   @Option(
       names = "--gpus",
       paramLabel = "COUNT",
-      defaultValue = "0",
       description =
-          "Number of dedicated GPUs on one node. Default: a share of one GPU for a job. A rental"
-              + " or service has none, or one with --gpu.")
-  private int cards;
+          "Number of dedicated GPUs on one node. By default, a container gets one if an option such"
+              + " as --gpu describes it, and otherwise none. Built-in workloads share a GPU.")
+  private @Nullable Integer cards;
 
   @Option(
       names = "--vram-min",
@@ -99,14 +97,30 @@ public final class HardwareOptions {
 
   @Mixin private LinkOptions link = new LinkOptions();
 
-  /**
-   * Options replace all that a file asks of the hardware, but conditions on the connection only add
-   * to it.
-   */
+  /** Options that describe a GPU replace the file's GPU. Other conditions only add to it. */
   public static HardwareWish over(HardwareWish file, HardwareWish options) {
-    return options.withLink(LinkRequirements.ANY).equals(HardwareWish.ANY)
-        ? file.withLink(options.link())
-        : options;
+    if (describesGpu(options)) {
+      return options;
+    }
+    return new HardwareWish(
+            file.gpuModels(),
+            file.cards(),
+            file.vramMinBytes(),
+            file.vramMaxBytes(),
+            file.computeCapabilityMin(),
+            options.tee().equals(HardwareWish.ANY.tee()) ? file.tee() : options.tee(),
+            Math.max(file.reputationMin(), options.reputationMin()),
+            file.confirmed())
+        .withLink(options.link());
+  }
+
+  private static boolean describesGpu(HardwareWish hardware) {
+    return hardware.cards() > 0
+        || !hardware.gpuModels().isEmpty()
+        || hardware.vramMinBytes() > 0
+        || hardware.vramMaxBytes() < Long.MAX_VALUE
+        || !hardware.computeCapabilityMin().isEmpty()
+        || hardware.confirmed();
   }
 
   public OwnerWish toOwners() {
@@ -116,18 +130,18 @@ public final class HardwareOptions {
   }
 
   public HardwareWish toWish() {
-    return toWish(cards);
+    return toWish(cards == null ? 0 : cards);
+  }
+
+  /** A container sees only dedicated GPUs, so describing one without a count asks for one. */
+  HardwareWish toContainerWish() {
+    return cards == null ? toRentalWish() : toWish();
   }
 
   /** A rental that describes a GPU gets a whole one. */
   public HardwareWish toRentalWish() {
-    boolean describesGpu =
-        !cardWords.isEmpty()
-            || vramMinGib > 0
-            || vramMaxGib > 0
-            || !capability.isEmpty()
-            || confirmed;
-    return toWish(describesGpu ? Math.max(1, cards) : cards);
+    HardwareWish given = toWish();
+    return given.cards() == 0 && describesGpu(given) ? toWish(1) : given;
   }
 
   private HardwareWish toWish(int count) {

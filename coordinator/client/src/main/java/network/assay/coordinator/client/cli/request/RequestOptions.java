@@ -240,7 +240,7 @@ public final class RequestOptions {
     if (!sent.argv().equals(words)) {
       say("Arguments that name these files now name their copies. --no-upload turns this off.");
     }
-    return finish(request.on(hardware.toWish()), container.hasOutputs())
+    return finish(request.on(hardware.toContainerWish()), container.hasOutputs())
         .wishing(container.wish(false));
   }
 
@@ -417,7 +417,9 @@ public final class RequestOptions {
   }
 
   private HardwareWish wish(RunnableSpec spec) {
-    return HardwareOptions.over(spec.hardware(), hardware.toWish()).reputed(spec.reputationMin());
+    HardwareWish given =
+        spec.container().isPresent() ? hardware.toContainerWish() : hardware.toWish();
+    return HardwareOptions.over(spec.hardware(), given).reputed(spec.reputationMin());
   }
 
   private Path content(String name) {

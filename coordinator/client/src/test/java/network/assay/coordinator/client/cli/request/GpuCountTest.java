@@ -1,0 +1,85 @@
+package network.assay.coordinator.client.cli.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import network.assay.coordinator.client.JobRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+/** How many GPUs {@code assay run} orders. */
+class GpuCountTest {
+  private static final String IMAGE = "a/b@sha256:" + "ab".repeat(32);
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({
+    "--gpu=>=24GB, 1",
+    "--gpu=h100, 1",
+    "--vram-max=48, 1",
+    "--compute-capability=8.9, 1",
+    "--gpu-confirmed, 1",
+    "--gpu=h100 --gpus=2, 2",
+    "--gpu=h100 --gpus=0, 0",
+    "--reputation-min=500, 0"
+  })
+  void aCommandGetsTheGpuThatItsOptionsDescribe(String options, int count) {
+    assertGpus(request(options, "--image", IMAGE, "--", "python", "train.py"), count);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--gpu=a100, 1", "--gpus=2, 2", "--reputation-min=500, 4", "--tee=cpu, 4"})
+  void noOptionLeavesAFileWithoutItsGpu(String options, int count) throws IOException {
+    assertGpus(request(options, fourGpus()), count);
+  }
+
+  @Test
+  void otherConditionsAddToTheFile() throws IOException {
+    var hardware = request("--reputation-min=500 --tee=cpu", fourGpus()).hardware();
+    assertThat(hardware.gpuModels()).containsExactly("h100");
+    assertThat(hardware.reputationMin()).isEqualTo(500);
+    assertThat(hardware.tee()).isEqualTo("cpu");
+  }
+
+  @Test
+  void embeddingsShareAGpu() throws IOException {
+    Path text = Files.writeString(folder.resolve("text"), "words");
+    assertThat(request("--gpu=h100", "--text", text.toString()).hardware().cards()).isZero();
+  }
+
+  private static void assertGpus(JobRequest request, int count) {
+    assertThat(request.hardware().cards()).isEqualTo(count);
+    assertThat(request.container().orElseThrow().gpus()).isEqualTo(count);
+  }
+
+  private String fourGpus() throws IOException {
+    String spec =
+        """
+        version: 2
+        name: training
+        workload: container
+        image: %s
+        command: [/bin/true]
+        resources: {cpu: 1, time: 60s, gpu: {models: [h100], count: 4}}
+        verification: {grade: accepted}
+        price: {max: "200", unit: gpu-second}
+        """;
+    return Files.writeString(folder.resolve("spec.yaml"), spec.formatted(IMAGE)).toString();
+  }
+
+  private static JobRequest request(String options, String... work) {
+    Stream<String> words = Stream.of(("--max-price=1 " + options).split(" ", -1));
+    String[] arguments = Stream.concat(words, Stream.of(work)).toArray(String[]::new);
+    return CommandLine.populateCommand(new RequestOptions(), arguments)
+        .toWork(Optional.empty(), Optional::empty, _ -> false, _ -> false)
+        .single();
+  }
+}
