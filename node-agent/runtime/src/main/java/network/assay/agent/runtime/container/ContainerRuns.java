@@ -147,10 +147,7 @@ public final class ContainerRuns implements Sandbox {
     if (known.isPresent()) {
       return known.get();
     }
-    // A rental whose container is gone must not start again, which would discard its disk.
-    if (begun.isPresent()
-        && (Files.exists(folder.unsaved())
-            || !(engine.state(folder, true) instanceof Engine.State.Absent))) {
+    if (begun.isPresent() && isResumed(spec, folder)) {
       try (NetworkAccess doors = new NetworkAccess(spec, egress, home)) {
         boolean runs = engine.state(folder, true) instanceof Engine.State.Running;
         doors.reopen(runs ? engine.pid(folder) : OptionalLong.empty());
@@ -158,6 +155,19 @@ public final class ContainerRuns implements Sandbox {
       }
     }
     return fresh(spec, inputs, folder, mark);
+  }
+
+  /** Whether a run that an earlier agent began is followed to its end, or else starts again. */
+  private boolean isResumed(ContainerSpec spec, RunFolder folder)
+      throws SandboxException, IOException, InterruptedException {
+    boolean isRental = spec.options().has(ContainerFeature.RENTAL);
+    return switch (engine.state(folder, true)) {
+      case Engine.State.Running _ -> true;
+      // After a reboot a job's outputs are not mounted, and the shutdown may have ended the job.
+      case Engine.State.Ended _ -> isRental || Disk.isMounted(folder.disk());
+      // A second start would give the renter an empty disk.
+      case Engine.State.Absent _ -> isRental && Files.exists(folder.launched());
+    };
   }
 
   private ContainerOutcome fresh(
@@ -317,6 +327,7 @@ public final class ContainerRuns implements Sandbox {
   private ContainerOutcome end(
       ContainerSpec spec, RunFolder folder, Watch watch, NetworkAccess doors)
       throws SandboxException, IOException, InterruptedException {
+    StateFiles.write(folder.launched(), "");
     networks.put(spec.run(), doors);
     Engine.State.Ended ended = untilEnd(spec, folder, watch);
     doors.overlay().ifPresent(Overlay::close);

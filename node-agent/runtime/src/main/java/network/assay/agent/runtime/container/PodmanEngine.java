@@ -385,7 +385,11 @@ final class PodmanEngine implements Engine {
       return holderState(folder, id.get(), parts);
     }
     return switch (parts[0]) {
-      case "exited" -> new State.Ended(Integer.parseInt(parts[1]), counters(id.get()));
+      // After a power failure, podman 5 reports a container that was running as exited with 0.
+      case "exited" ->
+          Files.exists(endedMark(id.get()))
+              ? new State.Ended(Integer.parseInt(parts[1]), counters(id.get()))
+              : new State.Absent();
       case "stopped" -> {
         // Its own cleanup has not run, or died: this runs it, and with it our wrapper.
         Commands.Answer _ = podman.run("container", "cleanup", id.get());
@@ -400,7 +404,7 @@ final class PodmanEngine implements Engine {
     };
   }
 
-  /** With podman 5, a holder's end leaves no mark until {@link #holderState} has seen it. */
+  /** From podman 5.3 on, a holder's end leaves no mark until {@link #holderState} sees it. */
   private static boolean isHolderEnding(RunFolder folder) {
     return Files.exists(folder.supervised())
         && (Files.exists(folder.servicesEnd()) || Files.exists(folder.stopped()));
@@ -413,7 +417,7 @@ final class PodmanEngine implements Engine {
       return new State.Running();
     }
     if (state[0].equals("initialized")) {
-      // Podman 5 cleans up by itself only after a container that has started.
+      // From 5.3 on, podman cleans up by itself only after a container that has started.
       Commands.Answer _ = podman.run("container", "cleanup", id);
     }
     int exitCode =

@@ -19,6 +19,11 @@ record RunFolder(RunId run, Path path) {
     return path.resolve("begun");
   }
 
+  /** Exists once the container has been started. */
+  Path launched() {
+    return path.resolve("launched");
+  }
+
   /** Read-only inside as {@code /assay/in}. */
   Path inputs() {
     return path.resolve("in");

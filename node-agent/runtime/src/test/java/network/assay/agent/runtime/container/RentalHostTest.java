@@ -156,6 +156,47 @@ class RentalHostTest {
     assertThat(home.runs()).isEmptyDirectory();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPowerFailureEndsARentalAsKilled(boolean hasVolume) throws Exception {
+    ContainerSpec rental = rental("", "sleep 60");
+    ContainerSpec spec = hasVolume ? rental : withoutVolume(rental);
+    startAndStopAgent(spec);
+    assertThat(resumeAfterPowerFailure(spec).reason()).isEqualTo(EndReason.KILLED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobRunsAgainAfterAReboot(boolean isKilledByShutdown) throws Exception {
+    ContainerSpec spec = job("sleep 20; exit 7");
+    startAndStopAgent(spec);
+    if (isKilledByShutdown) {
+      Podman podman = new Podman(home, PodmanSetup.open(home));
+      String _ = podman.must("stop", "--all", "--time=0");
+    }
+    assertThat(resumeAfterPowerFailure(spec).exitCode()).hasValue(7);
+  }
+
+  private void startAndStopAgent(ContainerSpec spec) throws InterruptedException {
+    Thread agent = Thread.ofPlatform().start(new FutureTask<>(() -> run(spec)));
+    await("the start").atMost(TIMEOUT).until(() -> sandbox.runMs(spec.run()) > 0);
+    agent.interrupt();
+    agent.join();
+  }
+
+  private ContainerOutcome resumeAfterPowerFailure(ContainerSpec spec) throws Exception {
+    PowerFailure.simulate(home);
+    sandbox = Sandboxes.byName("podman", home);
+    return run(spec);
+  }
+
+  private static ContainerSpec withoutVolume(ContainerSpec rental) {
+    RunOptions old = rental.options();
+    ContainerSetup setup =
+        new ContainerSetup("main", workspace(), List.of(), old.setup().sshKeys(), "", 0);
+    return rental.withOptions(new RunOptions(old.features(), Map.of(), setup, VolumeAccess.NONE));
+  }
+
   /** Its main service waits until another has completed. */
   private ContainerSpec waiting(ContainerSpec rental, String... helperArgv) {
     ServiceOptions main =
