@@ -147,27 +147,25 @@ public final class ContainerRuns implements Sandbox {
     if (known.isPresent()) {
       return known.get();
     }
-    if (begun.isPresent() && isResumed(spec, folder)) {
-      try (NetworkAccess doors = new NetworkAccess(spec, egress, home)) {
-        boolean runs = engine.state(folder, true) instanceof Engine.State.Running;
-        doors.reopen(runs ? engine.pid(folder) : OptionalLong.empty());
-        return end(spec, folder, Watch.resumed(begun.get().wallMs()), doors);
-      }
+    if (begun.isEmpty()) {
+      return fresh(spec, inputs, folder, mark);
     }
-    return fresh(spec, inputs, folder, mark);
+    Engine.State state = engine.state(folder, true);
+    return switch (Recovery.of(spec, folder, state)) {
+      case START -> fresh(spec, inputs, folder, mark);
+      case FOLLOW -> follow(spec, folder, state, Watch.resumed(begun.get().wallMs()));
+      case ABANDON -> notRun(folder, EndReason.KILLED, "The provider's host was restarted.");
+    };
   }
 
-  /** Whether a run that an earlier agent began is followed to its end, or else starts again. */
-  private boolean isResumed(ContainerSpec spec, RunFolder folder)
+  private ContainerOutcome follow(
+      ContainerSpec spec, RunFolder folder, Engine.State state, Watch watch)
       throws SandboxException, IOException, InterruptedException {
-    boolean isRental = spec.options().has(ContainerFeature.RENTAL);
-    return switch (engine.state(folder, true)) {
-      case Engine.State.Running _ -> true;
-      // After a reboot a job's outputs are not mounted, and the shutdown may have ended the job.
-      case Engine.State.Ended _ -> isRental || Disk.isMounted(folder.disk());
-      // A second start would give the renter an empty disk.
-      case Engine.State.Absent _ -> isRental && Files.exists(folder.launched());
-    };
+    try (NetworkAccess doors = new NetworkAccess(spec, egress, home)) {
+      boolean runs = state instanceof Engine.State.Running;
+      doors.reopen(runs ? engine.pid(folder) : OptionalLong.empty());
+      return end(spec, folder, watch, doors);
+    }
   }
 
   private ContainerOutcome fresh(

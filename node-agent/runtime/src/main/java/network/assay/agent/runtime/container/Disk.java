@@ -105,7 +105,8 @@ final class Disk {
     if (!Files.exists(folder)) {
       return false;
     }
-    String real = folder.toRealPath().toString();
+    // The kernel writes a space in a mount point as an octal escape.
+    String real = folder.toRealPath().toString().replace(" ", "\\040");
     try (var mounts = Files.lines(Path.of("/proc/self/mounts"))) {
       return mounts.anyMatch(line -> line.split(" ", -1)[1].equals(real));
     }

@@ -167,14 +167,16 @@ class RentalHostTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aJobRunsAgainAfterAReboot(boolean isKilledByShutdown) throws Exception {
-    ContainerSpec spec = job("sleep 20; exit 7");
+  void aRebootIsNotBilledAsTheJobsOwnEnd(boolean isKilledByShutdown) throws Exception {
+    ContainerSpec spec = job("sleep 60");
     startAndStopAgent(spec);
     if (isKilledByShutdown) {
       Podman podman = new Podman(home, PodmanSetup.open(home));
       String _ = podman.must("stop", "--all", "--time=0");
     }
-    assertThat(resumeAfterPowerFailure(spec).exitCode()).hasValue(7);
+    ContainerOutcome outcome = resumeAfterPowerFailure(spec);
+    assertThat(outcome.reason()).isEqualTo(EndReason.KILLED);
+    assertThat(outcome.ran()).as("only a run can be billed").isFalse();
   }
 
   private void startAndStopAgent(ContainerSpec spec) throws InterruptedException {
