@@ -75,6 +75,7 @@ function fillFromMarket(): void {
   one<HTMLInputElement>(`[name=work][value=${query.get("work") === "container" ? "container" : "embeddings"}]`).checked = true;
   one<HTMLSelectElement>("#class").value = query.get("class") ?? "";
   one<HTMLInputElement>("#price").value = query.get("price") ?? "";
+  one<HTMLSelectElement>("#gpus").value = query.get("gpus") === "1" ? "1" : "0";
   if (query.get("payment") === "usage") one<HTMLInputElement>("#on-delivery").checked = true;
 }
 

@@ -174,12 +174,13 @@ public record MarketRow(
       return "";
     }
     boolean buysContainer = container && !(embeddings && preferredWork.equals("embeddings"));
-    return "/?work=%s&owner=%s&class=%s&price=%s%s"
+    return "/?work=%s&owner=%s&class=%s&price=%s%s%s"
         .formatted(
             buysContainer ? "container" : "embeddings",
             shown.view().operator().hex(),
             node().deviceClass(),
             perJob.map(Units::withCents).orElse(""),
+            buysContainer && limit(Resource.GPUS) > 0 ? "&gpus=1" : "",
             hardware().limits().limit(Resource.TRUST) == 0 ? "&payment=usage" : "");
   }
 

@@ -91,6 +91,18 @@ class MarketFilterTest {
   }
 
   @Test
+  void theLinkOrdersAGpuOnlyIfTheDeviceLendsOne() {
+    assertThat(buyLinkWithGpus(2)).contains("&gpus=1");
+    assertThat(buyLinkWithGpus(0)).contains("work=container").doesNotContain("gpus");
+  }
+
+  private static String buyLinkWithGpus(int count) {
+    Hardware hardware = H100.withLimits(Resources.NONE.with(Resource.GPUS, count));
+    Shown shown = offer(3, Offer.FIXED, 10_000, hardware, Grade.ACCEPTED);
+    return MarketRow.of(List.of(shown)).getFirst().buyLink("");
+  }
+
+  @Test
   void aFixedPriceIsShownPerHourOfTheLongestJob() {
     Hardware timed = H100.withLimits(Resources.NONE.with(Resource.TIME, 30_000));
     MarketRow row =

@@ -134,8 +134,15 @@ public final class HardwareOptions {
   }
 
   /** A container sees only dedicated GPUs, so describing one without a count asks for one. */
-  HardwareWish toContainerWish() {
-    return cards == null ? toRentalWish() : toWish();
+  HardwareWish toContainerWish(HardwareWish file) {
+    return cards == null ? over(file, toRentalWish()) : toWish();
+  }
+
+  /** Whether a container would select its provider by a GPU that it does not get. */
+  static boolean lacksItsGpu(HardwareWish hardware, @Nullable String deviceClass) {
+    boolean isGpuClass = deviceClass != null && deviceClass.startsWith("gpu/");
+    return hardware.cards() == 0
+        && (isGpuClass || describesGpu(hardware) || hardware.tee().equals("cpu-and-gpu"));
   }
 
   /** A rental that describes a GPU gets a whole one. */

@@ -240,7 +240,7 @@ public final class RequestOptions {
     if (!sent.argv().equals(words)) {
       say("Arguments that name these files now name their copies. --no-upload turns this off.");
     }
-    return finish(request.on(hardware.toContainerWish()), container.hasOutputs())
+    return finish(request.on(containerHardware(HardwareWish.ANY)), container.hasOutputs())
         .wishing(container.wish(false));
   }
 
@@ -378,8 +378,9 @@ public final class RequestOptions {
     Optional<SealWish> reader =
         seal.toWish(spec.sealInputs())
             .or(() -> group.sealed() ? Optional.of(SealWish.TO_DEVICE) : Optional.empty());
+    HardwareWish wanted = containerHardware(spec.hardware()).reputed(spec.reputationMin());
     Function<BigInteger, JobRequest> at =
-        price -> packer.pack(job, image, files, reader, services.needed(), price).on(wish(spec));
+        price -> packer.pack(job, image, files, reader, services.needed(), price).on(wanted);
     if (file.translated()) {
       file.notes().forEach(this::say);
       say(ContainerOptions.describeLimits(job));
@@ -417,9 +418,15 @@ public final class RequestOptions {
   }
 
   private HardwareWish wish(RunnableSpec spec) {
-    HardwareWish given =
-        spec.container().isPresent() ? hardware.toContainerWish() : hardware.toWish();
-    return HardwareOptions.over(spec.hardware(), given).reputed(spec.reputationMin());
+    return HardwareOptions.over(spec.hardware(), hardware.toWish()).reputed(spec.reputationMin());
+  }
+
+  private HardwareWish containerHardware(HardwareWish file) {
+    HardwareWish wanted = hardware.toContainerWish(file);
+    if (HardwareOptions.lacksItsGpu(wanted, deviceClass)) {
+      say("The provider must have a GPU, but the container gets none. Add --gpus 1 to use it.");
+    }
+    return wanted;
   }
 
   private Path content(String name) {

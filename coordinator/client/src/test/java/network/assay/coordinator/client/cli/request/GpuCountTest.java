@@ -3,6 +3,8 @@ package network.assay.coordinator.client.cli.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +19,8 @@ import picocli.CommandLine;
 /** How many GPUs {@code assay run} orders. */
 class GpuCountTest {
   private static final String IMAGE = "a/b@sha256:" + "ab".repeat(32);
+
+  private final StringWriter notes = new StringWriter();
 
   @TempDir Path folder;
 
@@ -36,8 +40,14 @@ class GpuCountTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"--gpu=a100, 1", "--gpus=2, 2", "--reputation-min=500, 4", "--tee=cpu, 4"})
-  void noOptionLeavesAFileWithoutItsGpu(String options, int count) throws IOException {
+  @CsvSource({
+    "--gpu=a100, 1",
+    "--gpus=2, 2",
+    "--gpus=0, 0",
+    "--reputation-min=500, 4",
+    "--tee=cpu, 4"
+  })
+  void onlyACountOfZeroLeavesAFileWithoutItsGpu(String options, int count) throws IOException {
     assertGpus(request(options, fourGpus()), count);
   }
 
@@ -47,6 +57,13 @@ class GpuCountTest {
     assertThat(hardware.gpuModels()).containsExactly("h100");
     assertThat(hardware.reputationMin()).isEqualTo(500);
     assertThat(hardware.tee()).isEqualTo("cpu");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--class=gpu/h100-80gb, true", "--tee=cpu-and-gpu, true", "--gpu=h100, false"})
+  void aGpuThatOnlySelectsTheProviderIsPointedOut(String options, boolean warns) {
+    var _ = request(options, "--image", IMAGE, "--", "python", "train.py");
+    assertThat(notes.toString().contains("Add --gpus 1")).isEqualTo(warns);
   }
 
   @Test
@@ -75,11 +92,11 @@ class GpuCountTest {
     return Files.writeString(folder.resolve("spec.yaml"), spec.formatted(IMAGE)).toString();
   }
 
-  private static JobRequest request(String options, String... work) {
+  private JobRequest request(String options, String... work) {
     Stream<String> words = Stream.of(("--max-price=1 " + options).split(" ", -1));
     String[] arguments = Stream.concat(words, Stream.of(work)).toArray(String[]::new);
-    return CommandLine.populateCommand(new RequestOptions(), arguments)
-        .toWork(Optional.empty(), Optional::empty, _ -> false, _ -> false)
-        .single();
+    RequestOptions parsed = new RequestOptions();
+    var _ = new CommandLine(parsed).setErr(new PrintWriter(notes, true)).parseArgs(arguments);
+    return parsed.toWork(Optional.empty(), Optional::empty, _ -> false, _ -> false).single();
   }
 }
