@@ -88,8 +88,9 @@ class GpuCountTest {
         resources: {cpu: 1, time: 60s, gpu: {models: [h100], count: 4}}
         verification: {grade: accepted}
         price: {max: "200", unit: gpu-second}
-        """;
-    return Files.writeString(folder.resolve("spec.yaml"), spec.formatted(IMAGE)).toString();
+        """
+            .formatted(IMAGE);
+    return Files.writeString(folder.resolve("spec.yaml"), spec).toString();
   }
 
   private JobRequest request(String options, String... work) {
