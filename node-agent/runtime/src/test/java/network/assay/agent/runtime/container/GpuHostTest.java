@@ -100,7 +100,7 @@ class GpuHostTest {
   void anImageThatBreaksTheHookIsNoHostFault() throws Exception {
     ByteArrayOutputStream tar = new ByteArrayOutputStream();
     try (TarArchiveOutputStream out = new TarArchiveOutputStream(tar)) {
-      // The hook's link cannot replace a folder, whoever owns the image's files.
+      // The hook's link cannot replace a folder, even with write permission.
       TestImage.file(out, "usr/lib/libcard.so/libcard.so.1/file", new byte[1], 0644);
     }
     image = TestImage.layout(home.imageFolders().getFirst().resolve("other"), tar.toByteArray());
