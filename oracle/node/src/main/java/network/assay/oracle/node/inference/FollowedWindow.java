@@ -214,7 +214,7 @@ final class FollowedWindow {
       confirmed = null; // A deep reorganisation removed the commitment, which can be sent again.
       return NEXT_BLOCK;
     }
-    if (view.isOver(state)) {
+    if (view.isOver(acknowledged.id(), state)) {
       return NEVER;
     }
     now.advance(state);

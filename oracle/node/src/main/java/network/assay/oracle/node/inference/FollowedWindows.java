@@ -115,15 +115,15 @@ final class FollowedWindows {
             .store()
             .inTransaction(tx -> WindowStore.request(tx, held.request()))
             .map(WindowStore.Request::window);
-    List<InferenceState.Window> committed =
+    MarketView view = context.view();
+    List<Bytes32> committed =
         Stream.concat(acknowledged.stream(), Stream.of(held.window()))
             .filter(id -> !id.isZero())
-            .map(context.view()::window)
-            .filter(state -> state.phase() != InferenceState.Phase.NONE)
+            .filter(id -> view.window(id).phase() != InferenceState.Phase.NONE)
             .toList();
     return committed.isEmpty()
         ? nowS > held.chargeableUntilS() + context.market().params().holdS()
-        : committed.stream().allMatch(context.view()::isOver);
+        : committed.stream().allMatch(id -> view.isOver(id, view.window(id)));
   }
 
   private void archive(long nowS) {

@@ -137,10 +137,20 @@ final class MarketView {
     return demands(id).stream().filter(demand -> demand.seed().equals(seed)).findFirst();
   }
 
-  /** Whether a committed window was released, or its hold ended long ago. */
-  boolean isOver(InferenceState.Window window) {
+  /**
+   * Whether a committed window was released, or its hold ended long ago. A hold grows until the
+   * window is cleared, so only a state that was read after the time can show that it has ended.
+   *
+   * @param known an earlier state of the window, which usually saves that read
+   */
+  boolean isOver(Bytes32 id, InferenceState.Window known) {
+    long nowS = nowS();
+    return isOverAt(nowS, known) && isOverAt(nowS, window(id));
+  }
+
+  private boolean isOverAt(long timeS, InferenceState.Window window) {
     return window.phase() == InferenceState.Phase.CLOSED
-        || (window.phase() == InferenceState.Phase.OPEN && nowS() > deadlines().abandonAtS(window));
+        || (window.phase() == InferenceState.Phase.OPEN && timeS > deadlines().abandonAtS(window));
   }
 
   /**

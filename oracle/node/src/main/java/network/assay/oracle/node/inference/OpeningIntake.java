@@ -63,7 +63,7 @@ final class OpeningIntake {
   private void requireDemand(Bytes32 window, Claim claim) {
     MarketView view = context.view();
     InferenceState.Window state = view.window(window);
-    if (view.isOver(state)) {
+    if (view.isOver(window, state)) {
       throw Refusal.invalid("WINDOW_RELEASED", "The window's audits are over.");
     }
     if (state.phase() == InferenceState.Phase.OPEN) {

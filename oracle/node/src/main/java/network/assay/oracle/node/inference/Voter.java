@@ -77,7 +77,7 @@ final class Voter {
     if (state.phase() == InferenceState.Phase.NONE) {
       return pending("The window is not committed.");
     }
-    if (context.view().isOver(state) || !context.isSeated(window.epoch())) {
+    if (context.view().isOver(id, state) || !context.isSeated(window.epoch())) {
       return declined("The window is released, or this oracle does not sign for its epoch.");
     }
     // Every quorum has an honest certifier. That stops the self-refund on the market of 0.2.0.
