@@ -151,10 +151,19 @@ public final class ContainerRuns implements Sandbox {
       return fresh(spec, inputs, folder, mark);
     }
     Engine.State state = engine.state(folder, true);
+    Watch watch = Watch.resumed(begun.get().wallMs());
     return switch (Recovery.of(spec, folder, state)) {
       case START -> fresh(spec, inputs, folder, mark);
-      case FOLLOW -> follow(spec, folder, state, Watch.resumed(begun.get().wallMs()));
-      case ABANDON -> notRun(folder, EndReason.KILLED, "The provider's host was restarted.");
+      case FOLLOW -> follow(spec, folder, state, watch);
+      case END_AS_KILLED -> {
+        Watch.noteKilled(folder);
+        yield follow(spec, folder, state, watch);
+      }
+      case ABANDON ->
+          notRun(
+              folder,
+              EndReason.KILLED,
+              "The provider's host was restarted, or lost the container.");
     };
   }
 

@@ -68,6 +68,13 @@ record Podman(ContainerHome home, PodmanSetup setup) {
     Commands.Answer _ = Commands.run(Map.of(), TIMEOUT, List.of("runc", "kill", id, "KILL"));
   }
 
+  /** Asks runc, which also answers while podman fails. */
+  boolean isAlive(String id) throws SandboxException, InterruptedException {
+    Commands.Answer state = Commands.run(Map.of(), TIMEOUT, List.of("runc", "state", id));
+    return state.ok()
+        && !JsonMapper.shared().readTree(state.out()).path("status").asString("").equals("stopped");
+  }
+
   /** Read from the store, because podman shows no health check for an image in OCI format. */
   JsonNode imageConfig(String image) throws IOException {
     String name =

@@ -378,7 +378,8 @@ final class PodmanEngine implements Engine {
             "--format={{.State.Status}} {{.State.ExitCode}} {{.State.Pid}} {{.State.ConmonPid}}",
             id.get());
     if (!answer.ok()) {
-      return new State.Absent();
+      // Podman can fail for a while, for example on a full disk, and its containers run on.
+      return podman.isAlive(id.get()) ? new State.Running() : new State.Absent();
     }
     String[] parts = answer.out().strip().split(" ", -1);
     if (Files.exists(folder.supervised())) {
@@ -463,12 +464,10 @@ final class PodmanEngine implements Engine {
   @Override
   public void kill(RunFolder folder) throws SandboxException, IOException, InterruptedException {
     for (String id : known(folder)) {
-      if (Files.exists(folder.supervised())) {
+      // Runc also kills a container that has not started, or one whose podman fails.
+      if (Files.exists(folder.supervised()) || !podman.run("kill", "--signal=KILL", id).ok()) {
         podman.kill(id);
-        continue;
       }
-      // Refused where it has ended meanwhile.
-      Commands.Answer _ = podman.run("kill", "--signal=KILL", id);
     }
   }
 

@@ -7,11 +7,13 @@ import network.assay.contracts.protocol.ContainerFeature;
 
 /** What a restarted agent does with a run that has begun and has no outcome. */
 enum Recovery {
-  /** Starts it from the beginning. */
+  /** Starts it from the beginning, because its program has not run yet. */
   START,
   /** Waits for its end, and judges it. */
   FOLLOW,
-  /** Reports it as killed, which is the provider's failure. */
+  /** Ends a lost rental as killed, and keeps its disk for the last snapshot. */
+  END_AS_KILLED,
+  /** Reports a lost job as killed, which is the provider's failure. */
   ABANDON;
 
   static Recovery of(ContainerSpec spec, RunFolder folder, Engine.State state) throws IOException {
@@ -19,15 +21,13 @@ enum Recovery {
     if (isAbsent && !Files.exists(folder.launched()) && !Files.exists(folder.unsaved())) {
       return START;
     }
-    // A second start would give a renter an empty disk.
-    if (state instanceof Engine.State.Running || spec.options().has(ContainerFeature.RENTAL)) {
+    // A reboot unmounts the disk, and the exit code may then be the shutdown's.
+    boolean hasOwnEnd = !isAbsent && Disk.isMounted(folder.disk());
+    if (state instanceof Engine.State.Running || hasOwnEnd) {
       return FOLLOW;
     }
-    // A reboot unmounts the disk. The exit code may be the shutdown's, and a second start would be
-    // billed even if the order's deadline cut it short.
-    if (!Disk.isMounted(folder.disk())) {
-      return ABANDON;
-    }
-    return isAbsent ? START : FOLLOW;
+    // A second start would give a renter an empty disk. A job's second start would be billed even
+    // if the order's deadline cut it short.
+    return spec.options().has(ContainerFeature.RENTAL) ? END_AS_KILLED : ABANDON;
   }
 }

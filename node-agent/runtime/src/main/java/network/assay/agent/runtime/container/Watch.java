@@ -82,10 +82,15 @@ final class Watch {
 
   /** Somebody else removed it: nobody knows what it used. */
   private static Engine.State.Ended vanished(RunFolder folder) throws IOException {
+    noteKilled(folder);
+    return new Engine.State.Ended(ABSENT_EXIT, Counters.unknown());
+  }
+
+  /** Records that the host ended the run, unless it had been stopped for another reason. */
+  static void noteKilled(RunFolder folder) throws IOException {
     if (StateFiles.read(folder.stopped()).isEmpty()) {
       StateFiles.write(folder.stopped(), EndReason.KILLED.name());
     }
-    return new Engine.State.Ended(ABSENT_EXIT, Counters.unknown());
   }
 
   /** Whether it is to be killed; the reason is written down first. */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerOutcome;
 import network.assay.agent.execute.container.ContainerSpec;
@@ -61,6 +62,41 @@ class PodmanSandboxTest extends SandboxContract {
     assertThat(outcome.reason()).as("nobody knows its exit code").isEqualTo(EndReason.KILLED);
     assertThat(outcome.wallMs()).isGreaterThanOrEqualTo(3_000L);
     sandbox.forget(spec.run());
+  }
+
+  @Test
+  void aRunOutlivesAFailureOfPodman() throws Exception {
+    ContainerSpec spec =
+        shell(small(), "echo began; while [ ! -e /assay/out/go ]; do sleep 0.1; done");
+    RunFolder folder = RunFolder.of(home.runs(), spec.run());
+    FutureTask<ContainerOutcome> run =
+        new FutureTask<>(() -> sandbox.run(spec, Sandbox.InputSource.none()));
+    Thread.ofPlatform().start(run);
+    await("the agent to watch the container")
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> Files.exists(folder.launched()));
+
+    Engine.State whileBroken = stateWhilePodmanFails(folder);
+    Files.writeString(folder.out().resolve("go"), "");
+    ContainerOutcome outcome = run.get();
+    sandbox.forget(spec.run());
+
+    assertThat(whileBroken).isEqualTo(new Engine.State.Running());
+    assertThat(outcome.reason()).isEqualTo(EndReason.EXITED);
+  }
+
+  private Engine.State stateWhilePodmanFails(RunFolder folder) throws Exception {
+    PodmanSetup setup = PodmanSetup.open(home);
+    Engine engine = new PodmanEngine(home, setup, Cdi.standard());
+    Path configuration = Path.of(setup.environment().get("CONTAINERS_CONF"));
+    String working = Files.readString(configuration);
+    StateFiles.write(configuration, "This is no TOML.");
+    try {
+      assertThat(new Podman(home, setup).run("ps").ok()).as("podman works").isFalse();
+      return engine.state(folder, true);
+    } finally {
+      StateFiles.write(configuration, working);
+    }
   }
 
   @Override

@@ -179,6 +179,26 @@ class RentalHostTest {
     assertThat(outcome.ran()).as("only a run can be billed").isFalse();
   }
 
+  @Test
+  void aShutdownIsNotReportedAsTheRentalsOwnExit() throws Exception {
+    ContainerSpec spec = rental("", "trap 'exit 0' TERM; echo began; sleep 600 & wait");
+    startAndStopAgent(spec);
+    Path log = RunFolder.of(home.runs(), spec.run()).log();
+    await("the trap").atMost(TIMEOUT).until(() -> Files.readString(log).contains("began"));
+    String _ = new Podman(home, PodmanSetup.open(home)).must("stop", "--all", "--time=30");
+    assertThat(resumeAfterPowerFailure(spec).reason()).isEqualTo(EndReason.KILLED);
+  }
+
+  @Test
+  void aJobWhoseContainerWasRemovedDoesNotStartAgain() throws Exception {
+    ContainerSpec spec = job("sleep 60");
+    startAndStopAgent(spec);
+    String _ = new Podman(home, PodmanSetup.open(home)).must("rm", "--all", "--force", "--time=0");
+    ContainerOutcome outcome = run(spec);
+    assertThat(outcome.reason()).isEqualTo(EndReason.KILLED);
+    assertThat(outcome.ran()).as("only a run can be billed").isFalse();
+  }
+
   private void startAndStopAgent(ContainerSpec spec) throws InterruptedException {
     Thread agent = Thread.ofPlatform().start(new FutureTask<>(() -> run(spec)));
     await("the start").atMost(TIMEOUT).until(() -> sandbox.runMs(spec.run()) > 0);
