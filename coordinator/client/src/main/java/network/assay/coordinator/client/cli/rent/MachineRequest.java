@@ -26,7 +26,6 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Traffic;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cli.request.ContainerRequest;
-import network.assay.coordinator.client.cli.request.HardwareOptions;
 import network.assay.coordinator.client.cli.request.ImageChoice;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
 import network.assay.coordinator.client.rental.internal.MachineTemplate;
@@ -140,7 +139,7 @@ public final class MachineRequest {
     // password.
     ContainerJob job = runnable.container().orElseThrow().withServe(List.of());
     ContainerJob.Limits limits = job.limits();
-    HardwareWish wish = HardwareOptions.over(runnable.hardware(), given.hardware().toRentalWish());
+    HardwareWish wish = given.hardware().toContainerWish(runnable.hardware());
     ContainerJob.Limits usual = withDefaultSize(job, wish.cards()).limits();
     JsonNode resources = file.spec().path("resources");
     return new Machine(

@@ -99,18 +99,20 @@ public final class HardwareOptions {
 
   /** Options that describe a GPU replace the file's GPU. Other conditions only add to it. */
   public static HardwareWish over(HardwareWish file, HardwareWish options) {
-    if (describesGpu(options)) {
-      return options;
-    }
+    return combine(describesGpu(options) ? options : file, file, options);
+  }
+
+  /** The file's TEE stays with any GPU, because it decides who can read the inputs. */
+  private static HardwareWish combine(HardwareWish gpu, HardwareWish file, HardwareWish options) {
     return new HardwareWish(
-            file.gpuModels(),
-            file.cards(),
-            file.vramMinBytes(),
-            file.vramMaxBytes(),
-            file.computeCapabilityMin(),
+            gpu.gpuModels(),
+            gpu.cards(),
+            gpu.vramMinBytes(),
+            gpu.vramMaxBytes(),
+            gpu.computeCapabilityMin(),
             options.tee().equals(HardwareWish.ANY.tee()) ? file.tee() : options.tee(),
             Math.max(file.reputationMin(), options.reputationMin()),
-            file.confirmed())
+            gpu.confirmed())
         .withLink(options.link());
   }
 
@@ -134,8 +136,12 @@ public final class HardwareOptions {
   }
 
   /** A container sees only dedicated GPUs, so describing one without a count asks for one. */
-  HardwareWish toContainerWish(HardwareWish file) {
-    return cards == null ? over(file, toRentalWish()) : toWish();
+  public HardwareWish toContainerWish(HardwareWish file) {
+    if (cards == null) {
+      return over(file, toRentalWish());
+    }
+    HardwareWish options = toWish();
+    return combine(options, file, options);
   }
 
   /** Whether a container would select its provider by a GPU that it does not get. */

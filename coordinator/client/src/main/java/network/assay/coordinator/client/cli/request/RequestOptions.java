@@ -424,7 +424,10 @@ public final class RequestOptions {
   private HardwareWish containerHardware(HardwareWish file) {
     HardwareWish wanted = hardware.toContainerWish(file);
     if (HardwareOptions.lacksItsGpu(wanted, deviceClass)) {
-      say("The provider must have a GPU, but the container gets none. Add --gpus 1 to use it.");
+      // --gpus would replace the file's other conditions for the GPU.
+      String advice =
+          HardwareOptions.lacksItsGpu(file, null) ? "Set resources.gpu.count" : "Add --gpus 1";
+      say("The provider must have a GPU, but the container gets none. " + advice + " to use it.");
     }
     return wanted;
   }

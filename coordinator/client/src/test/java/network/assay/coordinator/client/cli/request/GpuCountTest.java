@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** How many GPUs {@code assay run} orders. */
@@ -66,6 +67,19 @@ class GpuCountTest {
     assertThat(notes.toString().contains("Add --gpus 1")).isEqualTo(warns);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--gpus=0", "--gpus=2", "--gpu=a100", "--gpu-confirmed"})
+  void anotherGpuKeepsTheFilesTee(String options) throws IOException {
+    String file = spec("{models: [h100], count: 4, tee: cpu}");
+    assertThat(request(options, file).hardware().tee()).isEqualTo("cpu");
+  }
+
+  @Test
+  void aFileWithoutACountIsToldToSetItsOwn() throws IOException {
+    var _ = request("--reputation-min=500", spec("{count: 0, confirmed: true}"));
+    assertThat(notes.toString()).contains("Set resources.gpu.count").doesNotContain("--gpus");
+  }
+
   @Test
   void embeddingsShareAGpu() throws IOException {
     Path text = Files.writeString(folder.resolve("text"), "words");
@@ -78,6 +92,10 @@ class GpuCountTest {
   }
 
   private String fourGpus() throws IOException {
+    return spec("{models: [h100], count: 4}");
+  }
+
+  private String spec(String gpu) throws IOException {
     String spec =
         """
         version: 2
@@ -85,11 +103,11 @@ class GpuCountTest {
         workload: container
         image: %s
         command: [/bin/true]
-        resources: {cpu: 1, time: 60s, gpu: {models: [h100], count: 4}}
+        resources: {cpu: 1, time: 60s, gpu: %s}
         verification: {grade: accepted}
         price: {max: "200", unit: gpu-second}
         """
-            .formatted(IMAGE);
+            .formatted(IMAGE, gpu);
     return Files.writeString(folder.resolve("spec.yaml"), spec).toString();
   }
 
