@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import network.assay.agent.execute.container.SandboxException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -18,6 +20,10 @@ record Podman(ContainerHome home, PodmanSetup setup) {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
   static final String JOURNAL_LABEL = "network.assay.journal";
   static final String RUN_LABEL = "network.assay.run";
+
+  private static final Logger LOG = LoggerFactory.getLogger(Podman.class);
+  private static final Duration OUTAGE_MAX = Duration.ofMinutes(5);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
   Commands.Answer run(String... words) throws SandboxException, InterruptedException {
     return Commands.run(setup.environment(), TIMEOUT, setup.command(List.of(words)));
@@ -47,7 +53,26 @@ record Podman(ContainerHome home, PodmanSetup setup) {
   }
 
   String inspect(String id, String format) throws SandboxException, InterruptedException {
-    return must("inspect", "--type=container", "--format=" + format, id);
+    return output("inspect", tryInspect(id, format));
+  }
+
+  /**
+   * Podman can fail for a while, for example on a full disk, and its containers run on. This fails
+   * only if the container is gone, or after {@link #OUTAGE_MAX}.
+   */
+  Commands.Answer tryInspect(String id, String format)
+      throws SandboxException, InterruptedException {
+    long startNs = System.nanoTime();
+    while (true) {
+      Commands.Answer answer = run("inspect", "--type=container", "--format=" + format, id);
+      if (answer.ok()
+          || answer.err().contains("no such container")
+          || System.nanoTime() - startNs > OUTAGE_MAX.toNanos()) {
+        return answer;
+      }
+      LOG.warn("podman inspect failed and will be retried: {}", answer.complaint());
+      Thread.sleep(RETRY_PAUSE);
+    }
   }
 
   Path upper(String id) throws SandboxException, InterruptedException {
@@ -66,13 +91,6 @@ record Podman(ContainerHome home, PodmanSetup setup) {
   /** Unlike podman, runc also kills a container that has not started. */
   void kill(String id) throws SandboxException, InterruptedException {
     Commands.Answer _ = Commands.run(Map.of(), TIMEOUT, List.of("runc", "kill", id, "KILL"));
-  }
-
-  /** Asks runc, which also answers while podman fails. */
-  boolean isAlive(String id) throws SandboxException, InterruptedException {
-    Commands.Answer state = Commands.run(Map.of(), TIMEOUT, List.of("runc", "state", id));
-    return state.ok()
-        && !JsonMapper.shared().readTree(state.out()).path("status").asString("").equals("stopped");
   }
 
   /** Read from the store, because podman shows no health check for an image in OCI format. */

@@ -372,14 +372,10 @@ final class PodmanEngine implements Engine {
       return new State.Running();
     }
     Commands.Answer answer =
-        podman.run(
-            "inspect",
-            "--type=container",
-            "--format={{.State.Status}} {{.State.ExitCode}} {{.State.Pid}} {{.State.ConmonPid}}",
-            id.get());
+        podman.tryInspect(
+            id.get(), "{{.State.Status}} {{.State.ExitCode}} {{.State.Pid}} {{.State.ConmonPid}}");
     if (!answer.ok()) {
-      // Podman can fail for a while, for example on a full disk, and its containers run on.
-      return podman.isAlive(id.get()) ? new State.Running() : new State.Absent();
+      return new State.Absent();
     }
     String[] parts = answer.out().strip().split(" ", -1);
     if (Files.exists(folder.supervised())) {
@@ -439,8 +435,7 @@ final class PodmanEngine implements Engine {
   /** A container can end normally between podman's response and the check of its processes. */
   private boolean hasChanged(String id, String status)
       throws SandboxException, IOException, InterruptedException {
-    Commands.Answer again =
-        podman.run("inspect", "--type=container", "--format={{.State.Status}}", id);
+    Commands.Answer again = podman.tryInspect(id, "{{.State.Status}}");
     return again.ok() && !again.out().strip().equals(status);
   }
 
@@ -464,10 +459,12 @@ final class PodmanEngine implements Engine {
   @Override
   public void kill(RunFolder folder) throws SandboxException, IOException, InterruptedException {
     for (String id : known(folder)) {
-      // Runc also kills a container that has not started, or one whose podman fails.
-      if (Files.exists(folder.supervised()) || !podman.run("kill", "--signal=KILL", id).ok()) {
+      if (Files.exists(folder.supervised())) {
         podman.kill(id);
+        continue;
       }
+      // Refused where it has ended meanwhile.
+      Commands.Answer _ = podman.run("kill", "--signal=KILL", id);
     }
   }
 

@@ -21,19 +21,23 @@ final class Watch {
 
   private final long beganNs;
 
-  private Watch(long beganNs) {
+  /** A resumed run may have lost its container, which only a thorough check shows. */
+  private final boolean isResumed;
+
+  private Watch(long beganNs, boolean isResumed) {
     this.beganNs = beganNs;
+    this.isResumed = isResumed;
   }
 
   /** Begins now. */
   static Watch begun() {
-    return new Watch(System.nanoTime());
+    return new Watch(System.nanoTime(), false);
   }
 
   /** Began in an earlier life, by the clock on the wall. */
   static Watch resumed(long wallMs) {
     long elapsedMs = Math.max(0, System.currentTimeMillis() - wallMs);
-    return new Watch(System.nanoTime() - elapsedMs * 1_000_000);
+    return new Watch(System.nanoTime() - elapsedMs * 1_000_000, true);
   }
 
   long elapsedMs() {
@@ -52,7 +56,7 @@ final class Watch {
 
   private Engine.State.Ended poll(Engine engine, RunFolder folder, ContainerSpec spec)
       throws SandboxException, IOException, InterruptedException {
-    long thoroughNs = System.nanoTime() + THOROUGH_NS;
+    long thoroughNs = System.nanoTime() + (isResumed ? 0 : THOROUGH_NS);
     long killedNs = 0;
     while (true) {
       boolean thorough = System.nanoTime() >= thoroughNs;

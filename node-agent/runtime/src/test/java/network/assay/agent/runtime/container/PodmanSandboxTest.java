@@ -65,9 +65,8 @@ class PodmanSandboxTest extends SandboxContract {
   }
 
   @Test
-  void aRunOutlivesAFailureOfPodman() throws Exception {
-    ContainerSpec spec =
-        shell(small(), "echo began; while [ ! -e /assay/out/go ]; do sleep 0.1; done");
+  void aJobThatEndsWhilePodmanFailsKeepsItsExitCode() throws Exception {
+    ContainerSpec spec = shell(small(), "while [ ! -e /assay/out/go ]; do sleep 0.1; done; exit 3");
     RunFolder folder = RunFolder.of(home.runs(), spec.run());
     FutureTask<ContainerOutcome> run =
         new FutureTask<>(() -> sandbox.run(spec, Sandbox.InputSource.none()));
@@ -76,27 +75,26 @@ class PodmanSandboxTest extends SandboxContract {
         .atMost(Duration.ofMinutes(3))
         .until(() -> Files.exists(folder.launched()));
 
-    Engine.State whileBroken = stateWhilePodmanFails(folder);
-    Files.writeString(folder.out().resolve("go"), "");
-    ContainerOutcome outcome = run.get();
-    sandbox.forget(spec.run());
-
-    assertThat(whileBroken).isEqualTo(new Engine.State.Running());
-    assertThat(outcome.reason()).isEqualTo(EndReason.EXITED);
-  }
-
-  private Engine.State stateWhilePodmanFails(RunFolder folder) throws Exception {
     PodmanSetup setup = PodmanSetup.open(home);
-    Engine engine = new PodmanEngine(home, setup, Cdi.standard());
     Path configuration = Path.of(setup.environment().get("CONTAINERS_CONF"));
     String working = Files.readString(configuration);
-    StateFiles.write(configuration, "This is no TOML.");
+    StateFiles.write(configuration, "This is not TOML.");
     try {
       assertThat(new Podman(home, setup).run("ps").ok()).as("podman works").isFalse();
-      return engine.state(folder, true);
+      Files.writeString(folder.out().resolve("go"), "");
+      // The agent asks podman every two seconds.
+      await("the run to go on")
+          .during(Duration.ofSeconds(6))
+          .atMost(Duration.ofSeconds(30))
+          .until(() -> !run.isDone());
     } finally {
       StateFiles.write(configuration, working);
     }
+
+    ContainerOutcome outcome = run.get();
+    sandbox.forget(spec.run());
+    assertThat(outcome.reason()).isEqualTo(EndReason.EXITED);
+    assertThat(outcome.exitCode()).hasValue(3);
   }
 
   @Override
