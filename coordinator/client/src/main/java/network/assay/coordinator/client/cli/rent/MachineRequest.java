@@ -139,7 +139,7 @@ public final class MachineRequest {
     // password.
     ContainerJob job = runnable.container().orElseThrow().withServe(List.of());
     ContainerJob.Limits limits = job.limits();
-    HardwareWish wish = given.hardware().toContainerWish(runnable.hardware());
+    HardwareWish wish = given.hardware().toRentalWish(runnable.hardware());
     ContainerJob.Limits usual = withDefaultSize(job, wish.cards()).limits();
     JsonNode resources = file.spec().path("resources");
     return new Machine(

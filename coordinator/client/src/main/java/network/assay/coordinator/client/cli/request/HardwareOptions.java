@@ -136,12 +136,13 @@ public final class HardwareOptions {
   }
 
   /** A container sees only dedicated GPUs, so describing one without a count asks for one. */
-  public HardwareWish toContainerWish(HardwareWish file) {
-    if (cards == null) {
-      return over(file, toRentalWish());
-    }
-    HardwareWish options = toWish();
-    return combine(options, file, options);
+  HardwareWish toContainerWish(HardwareWish file) {
+    return applyTo(file, cards == null ? toRentalWish() : toWish());
+  }
+
+  /** A given count replaces the file's GPU, even if it is 0. */
+  private HardwareWish applyTo(HardwareWish file, HardwareWish options) {
+    return cards == null ? over(file, options) : combine(options, file, options);
   }
 
   /** Whether a container would select its provider by a GPU that it does not get. */
@@ -155,6 +156,11 @@ public final class HardwareOptions {
   public HardwareWish toRentalWish() {
     HardwareWish given = toWish();
     return given.cards() == 0 && describesGpu(given) ? toWish(1) : given;
+  }
+
+  /** The same for a rental whose file asks for hardware too. */
+  public HardwareWish toRentalWish(HardwareWish file) {
+    return applyTo(file, toRentalWish());
   }
 
   private HardwareWish toWish(int count) {

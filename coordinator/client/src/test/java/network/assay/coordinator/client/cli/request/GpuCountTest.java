@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import network.assay.coordinator.client.HardwareWish;
 import network.assay.coordinator.client.JobRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +79,17 @@ class GpuCountTest {
   void aFileWithoutACountIsToldToSetItsOwn() throws IOException {
     var _ = request("--reputation-min=500", spec("{count: 0, confirmed: true}"));
     assertThat(notes.toString()).contains("Set resources.gpu.count").doesNotContain("--gpus");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--gpus=0, 0", "--gpu=a100 --gpus=0, 1", "--gpus=2, 2", "--tee=cpu, 4"})
+  void aRentalsCountReplacesItsFiles(String options, int count) {
+    HardwareWish file = hardware("--gpu=h100 --gpus=4").toRentalWish();
+    assertThat(hardware(options).toRentalWish(file).cards()).isEqualTo(count);
+  }
+
+  private static HardwareOptions hardware(String options) {
+    return CommandLine.populateCommand(new HardwareOptions(), options.split(" ", -1));
   }
 
   @Test
