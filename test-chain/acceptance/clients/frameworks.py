@@ -159,8 +159,11 @@ def with_published_schemas():
             openai.OpenAI().post(route, cast_to=str, body={**body, "model": CHAT, "stream": on}) for on in (False, True)
         )
         events = [json.loads(line[6:]) for line in stream.splitlines() if line.startswith("data: {")]
-        # OpenAI publishes no schema for a chunk of a completion that has no finish reason yet.
-        events = events[-1:] if route == "completions" else events
+        if route == "completions":
+            # OpenAI publishes no schema for a chunk without a finish reason, such as the last one, with the usage.
+            assert events[-1]["usage"]["total_tokens"] > 0, events[-1]
+            events = [event for event in events if event["choices"][0]["finish_reason"]]
+            assert len(events) == 1, events
         found += faults(document, name, [json.loads(whole)])
         found += faults(document, streams.get(name, name.replace("ChatCompletion", "ChatCompletionStream")), events)
         count += 1 + len(events)
