@@ -182,7 +182,7 @@ class GuidesTest {
         Files.readString(file)
             .replace("http://127.0.0.1:8545", team.get("RPC"))
             .replace("\"committee\": [", "\"committee\": [" + String.join(",", committee))
-            .replaceFirst("\"feeBps\": 0", "\"feeBps\": 300"));
+            .replace("\"feeBps\": 0", "\"feeBps\": 300"));
     team.run(teamHandbook, "Plan a public network");
     team.run(teamGuide, "3. Team: deploy");
   }

@@ -231,7 +231,7 @@ class TestnetTest {
             .replace(
                 "\"models\": []",
                 "\"models\": [\"%s\"], \"treasury\": \"%s\"".formatted(MODEL, deployer.address()))
-            .replaceFirst("\"feeBps\": 0", "\"feeBps\": 300")
+            .replace("\"feeBps\": 0", "\"feeBps\": 300")
             .replace("\"slotS\": 300", "\"slotS\": 20")
             .replace("\"hourS\": 3600", "\"hourS\": 60"));
     assertThat(step(3, team)).contains("model " + MODEL + ": listed");
