@@ -29,6 +29,8 @@ import network.assay.contracts.service.ConfigProblem;
 /** Checks a plan against what the chain has: its token, block time, finality and randomness. */
 final class PlanChecks {
 
+  private static final int DOLLAR_DECIMALS = 6;
+
   private final RpcEndpoints rpc;
   private final DeploymentPlan plan;
   private final Optional<ChainPreset> preset;
@@ -59,6 +61,7 @@ final class PlanChecks {
     }
     List<String> warnings = new ArrayList<>(PlanWarnings.of(rpc.chainId(), plan));
     warnings.addAll(appeals.warnings());
+    plan.token().flatMap(token -> decimalsWarning(token.address())).ifPresent(warnings::add);
     preset.ifPresent(chain -> {
       Optional<Duration> measured = DrawDelay.measureBlockTime(rpc);
       measured.flatMap(each -> DrawDelay.mismatch(chain, each)).ifPresent(warnings::add);
@@ -140,6 +143,34 @@ final class PlanChecks {
           ("The token at %s does not sign with name \"%s\" and version \"%s\", so every payment"
                   + " would fail. Use the values of its name() and version().%s")
               .formatted(token.address(), token.name(), token.version(), usdc));
+    }
+  }
+
+  /** Not a refusal: the contracts count base units, and such a network may be deployed already. */
+  private Optional<String> decimalsWarning(Address token) {
+    String consequence =
+        " Assay counts 1,000,000 base units as a dollar, so stakes and prices may be worth far"
+            + " more or less than they show. Use a token with %d decimals."
+                .formatted(DOLLAR_DECIMALS);
+    Optional<BigInteger> decimals = decimals(token);
+    if (decimals.isEmpty()) {
+      return Optional.of("The token at " + token + " has no decimals()." + consequence);
+    }
+    return decimals
+        .filter(found -> !found.equals(BigInteger.valueOf(DOLLAR_DECIMALS)))
+        .map(found -> "The token at " + token + " has " + found + " decimals." + consequence);
+  }
+
+  private Optional<BigInteger> decimals(Address token) {
+    try {
+      CallRequest view = CallRequest.view(token.hex(), TestDollarAbi.decimals().data());
+      String digits = rpc.compareCall("the token's decimals", view).substring(2);
+      return digits.isEmpty() ? Optional.empty() : Optional.of(new BigInteger(digits, 16));
+    } catch (RpcException.ErrorAnswer e) {
+      if (!e.isRevert()) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 

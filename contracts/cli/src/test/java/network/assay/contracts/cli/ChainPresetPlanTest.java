@@ -51,6 +51,10 @@ class ChainPresetPlanTest {
 
   /** Gives the chain the preset's id and a stand-in for its USDC, and returns the network file. */
   private String become(ChainPreset preset) throws IOException {
+    return become(preset, 6);
+  }
+
+  private String become(ChainPreset preset, int decimals) throws IOException {
     var _ = chain.ask("anvil_setChainId", preset.chainId());
     preset
         .usdc()
@@ -58,8 +62,11 @@ class ChainPresetPlanTest {
           BigInteger id = BigInteger.valueOf(preset.chainId());
           String separator =
               new Eip712Domain(usdc.name(), usdc.version(), id, usdc.address()).separator().hex();
-          String returnsSeparator = "0x7f" + separator.substring(2) + "5f5260205ff3";
-          var _ = chain.ask("anvil_setCode", usdc.address().hex(), returnsSeparator);
+          String jumpsIfAskedForDecimals = "0x5f3560e01c63313ce56714603557";
+          String returnsSeparator = "7f" + separator.substring(2) + "5f5260205ff3";
+          String returnsDecimals = "5b60%02x5f5260205ff3".formatted(decimals);
+          String code = jumpsIfAskedForDecimals + returnsSeparator + returnsDecimals;
+          var _ = chain.ask("anvil_setCode", usdc.address().hex(), code);
         });
     return filled(run("deploy", "--template", preset.id()));
   }
@@ -168,6 +175,15 @@ class ChainPresetPlanTest {
         .contains("does not sign with name \"USD Coin\"");
     assertThat(refusal(network.replace("// \"permit2\"", "\"permit2\"")))
         .contains("\"permit2\" is", "has no contract there");
+  }
+
+  @Test
+  void aTokenWithoutSixDecimalsIsNamed() throws IOException {
+    assertThat(deploy(become(ChainPreset.SEPOLIA, 18), "--plan", "book").path("warnings").toString())
+        .contains("has 18 decimals", "Use a token with 6 decimals");
+    JsonNode usual = deploy(become(ChainPreset.SEPOLIA), "--plan", "book");
+    assertThat(usual.has("warnings")).as(usual.toString()).isTrue();
+    assertThat(usual.path("warnings").toString()).doesNotContain("decimals");
   }
 
   @Test
