@@ -179,7 +179,8 @@ class ChainPresetPlanTest {
 
   @Test
   void aTokenWithoutSixDecimalsIsNamed() throws IOException {
-    assertThat(deploy(become(ChainPreset.SEPOLIA, 18), "--plan", "book").path("warnings").toString())
+    assertThat(
+            deploy(become(ChainPreset.SEPOLIA, 18), "--plan", "book").path("warnings").toString())
         .contains("has 18 decimals", "Use a token with 6 decimals");
     JsonNode usual = deploy(become(ChainPreset.SEPOLIA), "--plan", "book");
     assertThat(usual.has("warnings")).as(usual.toString()).isTrue();

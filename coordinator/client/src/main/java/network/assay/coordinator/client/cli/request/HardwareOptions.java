@@ -1,6 +1,8 @@
 package network.assay.coordinator.client.cli.request;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -150,6 +152,30 @@ public final class HardwareOptions {
     boolean isGpuClass = deviceClass != null && deviceClass.startsWith("gpu/");
     return hardware.cards() == 0
         && (isGpuClass || describesGpu(hardware) || hardware.tee().equals("cpu-and-gpu"));
+  }
+
+  /** Names the file's GPU conditions that the options removed, as its price limit still holds. */
+  public static Optional<String> droppedNotice(HardwareWish file, HardwareWish wanted) {
+    List<String> dropped = new ArrayList<>();
+    if (!file.gpuModels().isEmpty() && wanted.gpuModels().isEmpty()) {
+      dropped.add("model (--gpu)");
+    }
+    if (file.vramMinBytes() > 0 && wanted.vramMinBytes() == 0) {
+      dropped.add("minimum memory (--vram-min)");
+    }
+    if (!file.computeCapabilityMin().isEmpty() && wanted.computeCapabilityMin().isEmpty()) {
+      dropped.add("compute capability (--compute-capability)");
+    }
+    if (file.confirmed() && !wanted.confirmed()) {
+      dropped.add("confirmation (--gpu-confirmed)");
+    }
+    if (dropped.isEmpty() || !describesGpu(wanted)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "The options replace the file's GPU, so this order does not require its "
+            + String.join(" or ", dropped)
+            + ".");
   }
 
   /** A rental that describes a GPU gets a whole one. */

@@ -76,6 +76,20 @@ class GpuCountTest {
   }
 
   @Test
+  void conditionsThatTheOptionsDropAreNamed() throws IOException {
+    var _ = request("--gpus=2", spec("{models: [h100], count: 4, confirmed: true}"));
+    assertThat(notes.toString())
+        .contains("does not require its model (--gpu) or confirmation (--gpu-confirmed).");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--gpus=0", "--gpus=2 --gpu=h100", "--reputation-min=500"})
+  void noConditionIsNamedIfAllStayOrNoGpuIsOrdered(String options) throws IOException {
+    var _ = request(options, fourGpus());
+    assertThat(notes.toString()).doesNotContain("does not require");
+  }
+
+  @Test
   void aFileWithoutACountIsToldToSetItsOwn() throws IOException {
     var _ = request("--reputation-min=500", spec("{count: 0, confirmed: true}"));
     assertThat(notes.toString()).contains("Set resources.gpu.count").doesNotContain("--gpus");
