@@ -52,7 +52,7 @@ public final class MemoryBudget {
   synchronized <T> T use(Runnable unload, long bytes, Supplier<T> work) {
     if (limitBytes.isPresent() && bytes > limitBytes.get()) {
       throw new ModelException(
-          "A re-run of this model needs %d MB, but inference.memoryMb allows %d."
+          "A re-run of this model needs %d MB, but a worker's share of inference.memoryMb is %d."
               .formatted(Math.ceilDiv(bytes, 1_000_000), limitBytes.get() / 1_000_000));
     }
     loaded.remove(unload);
