@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,27 +59,35 @@ import tools.jackson.databind.json.JsonMapper;
     mixinStandardHelpOptions = true,
     version = AssayVersion.TEXT,
     description = {
-      "Verify the receipt of a job or an inference response.",
+      "Verify the receipts of jobs or inference responses.",
       "Signatures, the Merkle path and digests are checked offline. With --rpc, the "
           + "receipt is also checked on chain. Name the network that you trust with "
-          + "--deployment or --committee."
+          + "--deployment or --committee.",
+      "For several receipts, the exit code is the worst one in the order 1, 3, 2, 0, and "
+          + "--json prints a list."
     },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:Every check passed, and the committee belongs to the trusted network.",
       "1:A check failed. Its name is printed.",
       "2:Undecided: no trusted network was given, or the chain could not be read. "
-          + "Also an unaudited inference receipt without --rpc.",
-      "3:The file is not a receipt, or the arguments are invalid."
+          + "Also an unaudited inference receipt without --rpc, or a wrong command line.",
+      "3:The file is not a receipt, or the network or committee is unusable."
     })
 final class VerifyCommand implements Callable<Integer> {
 
   private static final int BOOK_BYTES_MAX = 4 << 20;
 
+  /** A rejection must not hide behind a file that is no receipt. */
+  private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
+
+  /** The exit code for one receipt, and what {@code --json} prints for it. */
+  private record Result(int code, Map<String, Object> json) {}
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
-  @Parameters(paramLabel = "RECEIPT", description = "The receipt file.")
-  private Path file = Path.of("");
+  @Parameters(paramLabel = "RECEIPT", arity = "1..*", description = "The receipt files.")
+  private List<Path> files = List.of();
 
   @Option(
       names = "--committee",
@@ -111,6 +120,49 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (files.size() > 1) {
+      return verifyAll();
+    }
+    Result result = verify(files.getFirst());
+    if (json) {
+      printJson(result.json());
+    }
+    return result.code();
+  }
+
+  private int verifyAll() {
+    List<Map<String, Object>> entries = new ArrayList<>();
+    List<Integer> codes = new ArrayList<>();
+    for (Path file : files) {
+      if (!json) {
+        out().printf("%s:%n", printable(file.toString()));
+      }
+      Result result = verify(file);
+      Map<String, Object> entry = new LinkedHashMap<>(result.json());
+      entry.put("file", file.toString());
+      entry.put("exitCode", result.code());
+      entries.add(entry);
+      codes.add(result.code());
+      if (!json) {
+        out().println();
+      }
+    }
+    if (json) {
+      printJson(entries);
+    } else {
+      out()
+          .printf(
+              "%d receipts: %d accepted, %d rejected, %d undecided, %d unusable%n",
+              codes.size(),
+              Collections.frequency(codes, 0),
+              Collections.frequency(codes, 1),
+              Collections.frequency(codes, 2),
+              Collections.frequency(codes, 3));
+    }
+    return WORST_FIRST.stream().filter(codes::contains).findFirst().orElseThrow();
+  }
+
+  private Result verify(Path file) {
     Receipt receipt;
     @Nullable Bytes32 trusted;
     Optional<Deployment> book;
@@ -119,9 +171,9 @@ final class VerifyCommand implements Callable<Integer> {
       book = addressBook();
       byte[] bytes = read(file, InferenceReceipt.BYTES_MAX);
       if (isInferenceReceipt(bytes)) {
-        return verifyInference(InferenceReceipt.parse(utf8(bytes)), book);
+        return verifyInference(InferenceReceipt.parse(utf8(bytes, file)), book);
       }
-      receipt = Receipt.parse(bytes.length > Receipt.BYTES_MAX ? bytes : utf8(bytes));
+      receipt = Receipt.parse(bytes.length > Receipt.BYTES_MAX ? bytes : utf8(bytes, file));
     } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
       return unusable(e.getMessage());
     } catch (IOException e) {
@@ -142,12 +194,10 @@ final class VerifyCommand implements Callable<Integer> {
               : network.doubt(committee != null, chain.isPresent());
     }
     int code = code(offline, chain, doubt);
-    if (json) {
-      printJson(toJson(receipt, offline, chain, doubt, code));
-    } else {
+    if (!json) {
       print(receipt, offline, chain, doubt, code);
     }
-    return code;
+    return new Result(code, toJson(receipt, offline, chain, doubt, code));
   }
 
   private static boolean isInferenceReceipt(byte[] bytes) {
@@ -180,19 +230,17 @@ final class VerifyCommand implements Callable<Integer> {
     return Optional.of(description.deployment());
   }
 
-  private int verifyInference(InferenceReceipt receipt, Optional<Deployment> book) {
+  private Result verifyInference(InferenceReceipt receipt, Optional<Deployment> book) {
     if (committee != null) {
       return unusable("An inference receipt names no committee. Use --deployment and --rpc.");
     }
     Optional<Function<Deployment, InferenceVerdict.ChainFacts>> chain =
         Optional.ofNullable(rpc).map(endpoint -> known -> readChain(endpoint, known, receipt));
     InferenceVerdict verdict = InferenceVerdict.of(receipt, book, chain);
-    if (json) {
-      printJson(verdict.toJson());
-    } else {
+    if (!json) {
       verdict.print(out());
     }
-    return verdict.exitCode();
+    return new Result(verdict.exitCode(), verdict.toJson());
   }
 
   private static InferenceVerdict.ChainFacts readChain(
@@ -210,7 +258,7 @@ final class VerifyCommand implements Callable<Integer> {
     return new ReceiptVerdict(checks, verdict.verdict(), verdict.committeeDigest());
   }
 
-  private byte[] utf8(byte[] saved) {
+  private static byte[] utf8(byte[] saved, Path file) {
     return SavedText.decode(saved, file.toString()).utf8();
   }
 
@@ -228,13 +276,11 @@ final class VerifyCommand implements Callable<Integer> {
     return isRejected ? 1 : doubt.isPresent() ? 2 : 0;
   }
 
-  private int unusable(@Nullable String message) {
-    if (json) {
-      printJson(Map.of("accepted", false, "error", String.valueOf(message)));
-    } else {
+  private Result unusable(@Nullable String message) {
+    if (!json) {
       spec.commandLine().getErr().println("unusable: " + message);
     }
-    return 3;
+    return new Result(3, Map.of("accepted", false, "error", String.valueOf(message)));
   }
 
   private PrintWriter out() {

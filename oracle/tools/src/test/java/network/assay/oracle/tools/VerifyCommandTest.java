@@ -153,6 +153,27 @@ class VerifyCommandTest {
   }
 
   @Test
+  void severalReceiptsAreEachCheckedAndCounted() throws IOException {
+    String good = RECEIPT.toString();
+    String committee = "--committee=" + receipt().committee().digest();
+    assertThat(run("verify", committee, good, good)).isZero();
+    assertThat(out.toString()).contains(good + ":", "2 receipts: 2 accepted, 0 rejected");
+    assertThat(run("verify", good, good)).isEqualTo(2);
+    assertThat(run("verify", committee, good, "none.json")).isEqualTo(3);
+  }
+
+  @Test
+  void aRejectionAmongSeveralDecidesTheExitCode() {
+    String otherCommittee = "--committee=0x" + "12".repeat(32);
+    assertThat(run("verify", "--json", otherCommittee, "none.json", RECEIPT.toString()))
+        .isEqualTo(1);
+    JsonNode said = JsonMapper.shared().readTree(out.toString());
+    assertThat(said.values()).extracting(it -> it.path("exitCode").asInt()).containsExactly(3, 1);
+    assertThat(said.at("/1/file").asString()).isEqualTo(RECEIPT.toString());
+    assertThat(said.at("/1/accepted").asBoolean(true)).isFalse();
+  }
+
+  @Test
   void aMissingFileIsUnusableInASentence(@TempDir Path folder) {
     assertThat(run("verify", folder.resolve("none.json").toString())).isEqualTo(3);
     assertThat(err.toString()).contains("cannot read").doesNotContain("\tat ");
