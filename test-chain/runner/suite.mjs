@@ -16,6 +16,7 @@ import {
 import { OUTPUT, ROOT } from "./paths.mjs";
 import { runLogged } from "./processes.mjs";
 import { parseClassResult, skipsInLog } from "./results.mjs";
+import { shardOf } from "./shards.mjs";
 import { progress } from "./step.mjs";
 
 /**
@@ -117,6 +118,11 @@ export class Suite {
     if (this.hasEnded()) this.printOutcome();
   }
 
+  /** Only the optimising compiler uses the CPU's instructions to decrypt and hash gigabytes of weights. */
+  hashesCheckpoints() {
+    return this.tier.isDeep && this.classes.some(({ name }) => shardOf(name) === "vllm");
+  }
+
   /** @param {string} file Holds the class path: a long command line crashes some native libraries. */
   command(file) {
     const dependencies = readFileSync(classpathFile(this.path), "utf8").trim();
@@ -126,7 +132,7 @@ export class Suite {
     this.archive ??= new ClassArchive(basename(this.folder), libraries, this.folder);
     const classpath = [...libraries, ...own, ...modules, workerJar(libraries)].join(":");
     const tags = this.tier.tagExpression;
-    const jit = `-XX:TieredStopAtLevel=${jitLevel(this.path)}`;
+    const jit = `-XX:TieredStopAtLevel=${this.hashesCheckpoints() ? 4 : jitLevel(this.path)}`;
     const options = [...JVM_OPTIONS, jit, this.archive.jvmOption(), "-cp", classpath];
     const selectors = new Map(this.classes.map(({ name, methods = [] }) => [name, [name, ...methods].join("#")]));
     const groups = this.groups().map(({ names }) => names.map((name) => selectors.get(name)).join());
