@@ -26,7 +26,6 @@ import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Traffic;
 import network.assay.coordinator.client.cli.request.ContainerOptions;
 import network.assay.coordinator.client.cli.request.ContainerRequest;
-import network.assay.coordinator.client.cli.request.HardwareOptions;
 import network.assay.coordinator.client.cli.request.ImageChoice;
 import network.assay.coordinator.client.cli.request.ServiceFiles;
 import network.assay.coordinator.client.rental.internal.MachineTemplate;
@@ -141,7 +140,7 @@ public final class MachineRequest {
     ContainerJob job = runnable.container().orElseThrow().withServe(List.of());
     ContainerJob.Limits limits = job.limits();
     HardwareWish wish = given.hardware().toRentalWish(runnable.hardware());
-    HardwareOptions.droppedNotice(runnable.hardware(), wish).ifPresent(say);
+    given.hardware().droppedNotice(runnable.hardware(), wish).ifPresent(say);
     ContainerJob.Limits usual = withDefaultSize(job, wish.cards()).limits();
     JsonNode resources = file.spec().path("resources");
     return new Machine(

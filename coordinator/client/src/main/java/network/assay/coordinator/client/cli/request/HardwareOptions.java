@@ -155,13 +155,19 @@ public final class HardwareOptions {
   }
 
   /** Names the file's GPU conditions that the options removed, as its price limit still holds. */
-  public static Optional<String> droppedNotice(HardwareWish file, HardwareWish wanted) {
+  public Optional<String> droppedNotice(HardwareWish file, HardwareWish wanted) {
     List<String> dropped = new ArrayList<>();
+    if (cards == null && wanted.cards() < file.cards()) {
+      dropped.add("count (--gpus)");
+    }
     if (!file.gpuModels().isEmpty() && wanted.gpuModels().isEmpty()) {
       dropped.add("model (--gpu)");
     }
     if (file.vramMinBytes() > 0 && wanted.vramMinBytes() == 0) {
       dropped.add("minimum memory (--vram-min)");
+    }
+    if (file.vramMaxBytes() < Long.MAX_VALUE && wanted.vramMaxBytes() == Long.MAX_VALUE) {
+      dropped.add("maximum memory (--vram-max)");
     }
     if (!file.computeCapabilityMin().isEmpty() && wanted.computeCapabilityMin().isEmpty()) {
       dropped.add("compute capability (--compute-capability)");

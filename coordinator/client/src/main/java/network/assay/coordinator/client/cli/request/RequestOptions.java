@@ -423,7 +423,7 @@ public final class RequestOptions {
 
   private HardwareWish containerHardware(HardwareWish file) {
     HardwareWish wanted = hardware.toContainerWish(file);
-    HardwareOptions.droppedNotice(file, wanted).ifPresent(this::say);
+    hardware.droppedNotice(file, wanted).ifPresent(this::say);
     if (HardwareOptions.lacksItsGpu(wanted, deviceClass)) {
       // --gpus would replace the file's other conditions for the GPU.
       String advice =

@@ -90,6 +90,12 @@ class GpuCountTest {
   }
 
   @Test
+  void aCountThatFallsUnaskedIsNamed() throws IOException {
+    var _ = request("--gpu=h100", fourGpus());
+    assertThat(notes.toString()).contains("does not require its count (--gpus).");
+  }
+
+  @Test
   void aFileWithoutACountIsToldToSetItsOwn() throws IOException {
     var _ = request("--reputation-min=500", spec("{count: 0, confirmed: true}"));
     assertThat(notes.toString()).contains("Set resources.gpu.count").doesNotContain("--gpus");
