@@ -332,12 +332,15 @@ final class InferenceVerdict {
 
   void print(PrintWriter out) {
     for (Check check : checks) {
-      out.printf("  %s %-14s %s%n", check.passed() ? "ok  " : "FAIL", check.name(), check.detail());
+      out.printf(
+          "  %s %-14s %s%n",
+          check.passed() ? "ok  " : "FAIL", check.name(), TerminalText.oneLine(check.detail()));
     }
     InferenceResponse response = receipt.response().message();
     out.printf("request %s%n", receipt.id());
     out.printf(
-        "made at %s%s%n", requestedAt(), modelName().map(name -> ", for " + name).orElse(""));
+        "made at %s%s%n",
+        requestedAt(), modelName().map(name -> ", for " + TerminalText.oneLine(name)).orElse(""));
     out.printf("model %s on device %s%n", receipt.session().model(), receipt.session().device());
     out.printf(
         "%d input and %d output tokens for %s%n",

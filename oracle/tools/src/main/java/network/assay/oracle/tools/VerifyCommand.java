@@ -1,5 +1,7 @@
 package network.assay.oracle.tools;
 
+import static network.assay.oracle.tools.TerminalText.oneLine;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -81,6 +83,9 @@ final class VerifyCommand implements Callable<Integer> {
   /** A rejection must not hide behind a file that is no receipt. */
   private static final List<Integer> WORST_FIRST = List.of(1, 3, 2, 0);
 
+  /** The committee's digest and the address book that the user has named. */
+  private record Trust(@Nullable Bytes32 committee, Optional<Deployment> book) {}
+
   /** The exit code for one receipt, and what {@code --json} prints for it. */
   private record Result(int code, Map<String, Object> json) {}
 
@@ -120,24 +125,32 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (files.size() > 1) {
-      return verifyAll();
+    Trust trust;
+    try {
+      trust = new Trust(committee == null ? null : Bytes32.fromHex(committee), addressBook());
+    } catch (ProtocolException | ConfigProblem | SavedText.NotTextException e) {
+      return finish(unusable(e.getMessage()));
+    } catch (IOException e) {
+      return finish(unusable("cannot read " + e.getMessage()));
     }
-    Result result = verify(files.getFirst());
+    return files.size() > 1 ? verifyAll(trust) : finish(verify(files.getFirst(), trust));
+  }
+
+  private int finish(Result result) {
     if (json) {
       printJson(result.json());
     }
     return result.code();
   }
 
-  private int verifyAll() {
+  private int verifyAll(Trust trust) {
     List<Map<String, Object>> entries = new ArrayList<>();
     List<Integer> codes = new ArrayList<>();
     for (Path file : files) {
       if (!json) {
-        out().printf("%s:%n", printable(file.toString()));
+        out().printf("%s:%n", oneLine(file.toString()));
       }
-      Result result = verify(file);
+      Result result = verify(file, trust);
       Map<String, Object> entry = new LinkedHashMap<>(result.json());
       entry.put("file", file.toString());
       entry.put("exitCode", result.code());
@@ -162,13 +175,10 @@ final class VerifyCommand implements Callable<Integer> {
     return WORST_FIRST.stream().filter(codes::contains).findFirst().orElseThrow();
   }
 
-  private Result verify(Path file) {
+  private Result verify(Path file, Trust trust) {
     Receipt receipt;
-    @Nullable Bytes32 trusted;
-    Optional<Deployment> book;
+    Optional<Deployment> book = trust.book();
     try {
-      trusted = committee == null ? null : Bytes32.fromHex(committee);
-      book = addressBook();
       byte[] bytes = read(file, InferenceReceipt.BYTES_MAX);
       if (isInferenceReceipt(bytes)) {
         return verifyInference(InferenceReceipt.parse(utf8(bytes, file)), book);
@@ -180,7 +190,7 @@ final class VerifyCommand implements Callable<Integer> {
       return unusable("cannot read " + e.getMessage());
     }
     ReceiptNetwork network = new ReceiptNetwork(receipt.authenticated(), book);
-    ReceiptVerdict offline = with(network, ReceiptVerifier.verify(receipt, trusted));
+    ReceiptVerdict offline = with(network, ReceiptVerifier.verify(receipt, trust.committee()));
     @Nullable URI endpoint = rpc;
     Optional<ChainFindings> chain =
         endpoint == null || !offline.accepted()
@@ -278,7 +288,9 @@ final class VerifyCommand implements Callable<Integer> {
 
   private Result unusable(@Nullable String message) {
     if (!json) {
-      spec.commandLine().getErr().println("unusable: " + message);
+      // Among several receipts, the reason belongs under its file's heading.
+      PrintWriter to = files.size() > 1 ? out() : spec.commandLine().getErr();
+      to.println("unusable: " + oneLine(String.valueOf(message)));
     }
     return new Result(3, Map.of("accepted", false, "error", String.valueOf(message)));
   }
@@ -377,7 +389,8 @@ final class VerifyCommand implements Callable<Integer> {
     for (ReceiptVerdict.Check check : all) {
       out()
           .printf(
-              "  %s %-14s %s%n", check.passed() ? "ok  " : "FAIL", check.name(), check.detail());
+              "  %s %-14s %s%n",
+              check.passed() ? "ok  " : "FAIL", check.name(), oneLine(check.detail()));
     }
     @Nullable PackedVerdict verdict = offline.verdict();
     if (verdict != null) {
@@ -404,7 +417,8 @@ final class VerifyCommand implements Callable<Integer> {
       out().println("hints that no signature covers (unauthenticated):");
       receipt
           .hints()
-          .forEach((name, value) -> out().println("  " + name + ": " + printable(value)));
+          .forEach(
+              (name, value) -> out().println("  " + printable(name) + ": " + printable(value)));
     }
     out()
         .println(
@@ -433,7 +447,7 @@ final class VerifyCommand implements Callable<Integer> {
    * A hint is anybody's words: no control characters reach the terminal, and no more than a line.
    */
   private static String printable(String text) {
-    String clean = text.replaceAll("\\p{Cntrl}", "?");
+    String clean = oneLine(text);
     return clean.length() <= 200 ? clean : clean.substring(0, 200) + "…";
   }
 }

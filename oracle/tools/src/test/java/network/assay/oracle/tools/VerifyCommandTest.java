@@ -174,6 +174,21 @@ class VerifyCommandTest {
   }
 
   @Test
+  void aFilesNameCannotForgeALine() {
+    assertThat(run("verify", RECEIPT.toString(), "none\nACCEPTED\u001b[2K.json")).isEqualTo(3);
+    assertThat(out.toString())
+        .contains("unusable: cannot read none?ACCEPTED?[2K.json")
+        .doesNotContain("\nACCEPTED", "\u001b");
+  }
+
+  @Test
+  void aMissingAddressBookIsReportedOnce() {
+    String receipt = RECEIPT.toString();
+    assertThat(run("verify", "--deployment=none.json", receipt, receipt)).isEqualTo(3);
+    assertThat(out.toString()).containsOnlyOnce("unusable");
+  }
+
+  @Test
   void aMissingFileIsUnusableInASentence(@TempDir Path folder) {
     assertThat(run("verify", folder.resolve("none.json").toString())).isEqualTo(3);
     assertThat(err.toString()).contains("cannot read").doesNotContain("\tat ");
