@@ -35,6 +35,9 @@ import tools.jackson.databind.JsonNode;
  * go nowhere but into the escrow of the Order signed for.
  */
 public final class ConsumerClient implements AutoCloseable {
+  /** The coordinator reads and hashes a whole model file before it responds. */
+  private static final Duration PUBLISH_TIMEOUT = Duration.ofMinutes(15);
+
   private final CoordinatorApi api;
   private final Address wallet;
   private final EcdsaSigner signer;
@@ -168,7 +171,8 @@ public final class ConsumerClient implements AutoCloseable {
             CoordinatorApi.JSON
                 .createObjectNode()
                 .put("root", object.root().hex())
-                .put("registrar", wallet.hex()));
+                .put("registrar", wallet.hex()),
+            PUBLISH_TIMEOUT);
   }
 
   /** A container's checked result, without downloading its large files. */

@@ -61,11 +61,15 @@ public final class CoordinatorApi implements AutoCloseable {
   }
 
   public JsonNode post(String path, JsonNode body) {
+    return post(path, body, TIMEOUT);
+  }
+
+  JsonNode post(String path, JsonNode body, Duration timeout) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
             .header("content-type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body)));
-    return json(send(request, JSON_BYTES_MAX));
+    return json(send(request, JSON_BYTES_MAX, timeout));
   }
 
   /**
@@ -123,9 +127,13 @@ public final class CoordinatorApi implements AutoCloseable {
   }
 
   private byte[] send(HttpRequest.Builder request, int bytesMax) {
+    return send(request, bytesMax, TIMEOUT);
+  }
+
+  private byte[] send(HttpRequest.Builder request, int bytesMax, Duration timeout) {
     try {
       HttpResponse<InputStream> response =
-          http.send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofInputStream());
+          http.send(request.timeout(timeout).build(), HttpResponse.BodyHandlers.ofInputStream());
       try (InputStream in = response.body()) {
         byte[] body = in.readNBytes(bytesMax + 1);
         if (body.length > bytesMax) {

@@ -15,12 +15,14 @@ import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import network.assay.contracts.client.sign.KeySigner;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.ContentRoot;
@@ -67,6 +69,25 @@ class LargeTransfersTest {
   void stop() {
     server.stop(0);
     http.close();
+  }
+
+  @Test
+  void aRequestWaitsForItsOwnTimeout() {
+    server.createContext(
+        "/v1/model-files",
+        exchange -> {
+          LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+          exchange.sendResponseHeaders(200, 2);
+          exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    var body = CoordinatorApi.JSON.createObjectNode();
+    try (CoordinatorApi api =
+        new CoordinatorApi(URI.create("http://127.0.0.1:" + server.getAddress().getPort()))) {
+      assertThatThrownBy(() -> api.post("/v1/model-files/a", body, Duration.ofMillis(50)))
+          .hasMessageContaining("timed out");
+      assertThat(api.post("/v1/model-files/a", body, Duration.ofMinutes(1)).isObject()).isTrue();
+    }
   }
 
   /** Takes so much of a part, and hangs up. */
