@@ -128,10 +128,19 @@ public final class Verifications implements AutoCloseable {
     cases.save(turn, open);
     CaseFacts facts = open.facts;
     Judge chosen =
-        facts.coverage().spec().isReplayed() && open.attempt == 1 && progress.unopened().isEmpty()
-            ? withPeers
+        facts.coverage().spec().isReplayed() && open.attempt == 1
+            ? evidence -> shareIfOpened(evidence, facts)
             : judge;
     turn.afterCommit(() -> submit(facts, () -> run(facts, progress, draws, chosen)));
+  }
+
+  /**
+   * Peers share the re-runs only when every sample is opened. The collected evidence decides that,
+   * because the last opening can arrive after an early check has started.
+   */
+  private Assessment shareIfOpened(EvidenceCase evidence, CaseFacts facts) {
+    boolean isOpened = CaseRule.unopened(evidence, facts.coverage()).isEmpty();
+    return (isOpened ? withPeers : judge).assess(evidence);
   }
 
   /** The committee disagreed: exchange what each saw, then judge anew. */

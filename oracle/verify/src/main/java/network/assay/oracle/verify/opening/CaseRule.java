@@ -65,7 +65,8 @@ public final class CaseRule {
         || judged.verdict().code() == VerdictCode.FRAUD;
   }
 
-  private static List<RevealedDraw> unopened(EvidenceCase evidence, Coverage coverage) {
+  /** The samples that no opening with the device's signature covers. */
+  public static List<RevealedDraw> unopened(EvidenceCase evidence, Coverage coverage) {
     if (!coverage.needsOpening()) {
       return List.of();
     }
