@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,8 +17,6 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.coordinator.app.problem.RefusedException;
 import network.assay.coordinator.app.store.Database;
 import network.assay.coordinator.app.store.Transaction;
-import org.bouncycastle.crypto.digests.SHA256Digest;
-import org.bouncycastle.crypto.io.DigestOutputStream;
 
 /**
  * Large files of consumers and jobs: bounded before a byte is read, checked against their content
@@ -50,6 +47,7 @@ public final class StoredObjects implements AutoCloseable {
   private final Staging staging;
   private final Limits limits;
   private final Set<Bytes32> writing = ConcurrentHashMap.newKeySet();
+  private final Sha256Cache hashes = new Sha256Cache();
 
   /**
    * How much may be kept, in bytes.
@@ -262,13 +260,8 @@ public final class StoredObjects implements AutoCloseable {
    * registrar's quota.
    */
   public void publish(Address registrar, Bytes32 root, String sha256) throws IOException {
-    var digest = new SHA256Digest();
-    byte[] hash = new byte[Bytes32.SIZE];
-    try (InputStream in = open(root, 0, bytes(Claim.consumerHolder(registrar), root))) {
-      in.transferTo(new DigestOutputStream(digest));
-    }
-    digest.doFinal(hash, 0);
-    if (!HexFormat.of().formatHex(hash).equals(sha256)) {
+    long length = bytes(Claim.consumerHolder(registrar), root);
+    if (!hashes.of(root, length, () -> open(root, 0, length)).equals(sha256)) {
       throw RefusedException.malformed("OBJECT_ROOT_MISMATCH", "The upload has another SHA-256.");
     }
     database.run(tx -> {
