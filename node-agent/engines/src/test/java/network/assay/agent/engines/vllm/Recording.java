@@ -30,7 +30,7 @@ final class Recording implements AutoCloseable {
 
   /**
    * From vLLM 0.32.0 in BF16 on a CPU, by the hash of each request. {@link RealVllmTest} writes a
-   * new one.
+   * new one. Answers differ between CPUs, so take only the streams of new requests from it.
    */
   private static final Path FILE = Path.of("src/test/resources/vllm-streams.json.gz");
 

@@ -52,6 +52,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** vLLM's answers, audited against the real reference. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class VllmCases {
+  static final String WEATHER = "What is the weather in 東京? 🌧";
+
   private static final String REVISION = "12fd25f77366fa6b3b4b768ec3050bf629380bac";
   private static final String SCHEMA =
       """
@@ -110,10 +112,13 @@ abstract class VllmCases {
   }
 
   private static Call call(String settings) {
+    return call(WEATHER, settings);
+  }
+
+  private static Call call(String prompt, String settings) {
     String body =
-        "{\"max_tokens\":48,\"messages\":[{\"role\":\"user\",\"content\":\"What is the weather in 東京? 🌧\"}],"
-            + settings
-            + "}";
+        "{\"max_tokens\":48,\"messages\":[{\"role\":\"user\",\"content\":\"%s\"}],%s}"
+            .formatted(prompt, settings);
     return new Call(body.getBytes(UTF_8), Keccak.hashUtf8(body));
   }
 
@@ -135,6 +140,7 @@ abstract class VllmCases {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "\"temperature\":0",
         "\"temperature\":0,\"stop\":\".\"",
         "\"top_p\":0.8",
         TOOLS,
@@ -183,13 +189,16 @@ abstract class VllmCases {
     assertThat(answer.path(2).asDouble()).isIn(0.25, 0.5, 0.75, 1.0);
   }
 
+  /** The answer differs between CPUs, so the prompt must make it repeat tokens on any of them. */
   @Test
   void ignoringAPenaltyFails() {
-    Call served = call("\"temperature\":0");
-    Call asked =
-        new Call(
-            call("\"temperature\":0,\"presence_penalty\":1.5,\"frequency_penalty\":1").body(),
-            served.nonce());
+    assertThatIgnoringPenaltiesFails("List the numbers from 1 to 30, separated by commas.");
+  }
+
+  void assertThatIgnoringPenaltiesFails(String prompt) {
+    Call served = call(prompt, "\"temperature\":0");
+    String penalties = "\"temperature\":0,\"presence_penalty\":1.5,\"frequency_penalty\":1";
+    Call asked = new Call(call(prompt, penalties).body(), served.nonce());
     assertThat(auditor.audit(asked, engine.answer(served, _ -> {}, () -> false)).toString())
         .contains(Judge.WRONG_SAMPLING);
   }
