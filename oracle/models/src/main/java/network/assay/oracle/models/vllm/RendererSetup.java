@@ -42,6 +42,13 @@ public record RendererSetup(
   private static final String ROUTES = "assay_routes.py";
   private static final String TEMPLATE = "chat_template";
 
+  /**
+   * xgrammar allocates many small blocks for each step of a long repetition. A deeper cache of them
+   * in glibc halves its time, and holds at most 40 MB for each thread.
+   */
+  private static final String MALLOC_TUNABLES =
+      "glibc.malloc.tcache_count=65535:glibc.malloc.tcache_max=128";
+
   /** The directives of strftime, each with its pattern in Java. Times are midnight. */
   private static final Map<String, String> DIRECTIVES =
       new TreeMap<>(
@@ -106,9 +113,17 @@ public record RendererSetup(
             "",
             "HF_HUB_OFFLINE",
             "1",
+            "GLIBC_TUNABLES",
+            tunables(),
             "VLLM_SYSTEM_START_DATE",
             date.toString()),
         folder.resolve(ProcessHandle.current().pid() + ".log"));
+  }
+
+  /** The operator's own tunables come last, so that they take precedence. */
+  private static String tunables() {
+    String own = System.getenv("GLIBC_TUNABLES");
+    return own == null ? MALLOC_TUNABLES : MALLOC_TUNABLES + ":" + own;
   }
 
   /**

@@ -24,7 +24,7 @@ public final class SchemaCost {
   private static final double NODES_SQUARED_US = 0.17;
   private static final double LITERAL_BYTE_US = 10;
   private static final double LITERAL_BYTES_SQUARED_US = 0.000_4;
-  private static final double OPTIONAL_PAIR_US = 15;
+  private static final double OPTIONAL_PAIR_US = 30;
   private static final double COUNTED_TRIPLE_US = 6;
   private static final double EXCLUDED_NAME_BYTE_US = 10_000;
   private static final double RANGE_US = 3_000;

@@ -224,6 +224,7 @@ class CheckpointSchemasTest {
         Map.of(
             "properties",
             properties(300, at -> Map.of("pattern", "^.{1,255}$", "title", "t" + at))),
+        Map.of("properties", properties(750, _ -> TEXT)),
         Map.of("properties", properties(30, _ -> TEXT), "additionalProperties", true),
         anyOf(1_000, at -> Map.of("const", at)),
         anyOf(
@@ -244,7 +245,7 @@ class CheckpointSchemasTest {
   static Stream<Arguments> costly() {
     return Stream.of(
         Arguments.of("constants", Map.of("const", "zebra ".repeat(50_000))),
-        Arguments.of("optional properties", Map.of("properties", properties(1_500, _ -> TEXT))),
+        Arguments.of("optional properties", Map.of("properties", properties(850, _ -> TEXT))),
         Arguments.of(
             "counted properties",
             Map.of("properties", properties(200, _ -> TEXT), "maxProperties", 99)),
