@@ -360,6 +360,7 @@ final class InferenceVerdict {
         failedCheck()
             .map(name -> "REJECTED: " + name)
             .or(() -> doubt.map(why -> (unaudited ? "SIGNED, NOT AUDITED: " : "UNDECIDED: ") + why))
+            .map(TerminalText::oneLine)
             .orElse("ACCEPTED: the device signed this response."));
   }
 }
