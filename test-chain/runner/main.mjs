@@ -6,7 +6,7 @@ import { parseOptions, USAGE } from "./options.mjs";
 import { OUTPUT } from "./paths.mjs";
 import { planFor } from "./plans.mjs";
 import { summary } from "./results.mjs";
-import { runAll } from "./scheduler.mjs";
+import { defaultSlots, runAll } from "./scheduler.mjs";
 import { progress } from "./step.mjs";
 
 /**
@@ -45,7 +45,7 @@ async function execute({ tier, scope, isIncremental, choose }, slots) {
 function prepare(options) {
   if (options.mode === "help") return { action: () => console.log(USAGE) };
   if (options.mode === "lint") return { action: () => import("./lint.mjs") };
-  const slots = Number(process.env.ASSAY_TEST_JOBS || (options.mode === "quick" ? CORES : Math.ceil(1.5 * CORES)));
+  const slots = Number(process.env.ASSAY_TEST_JOBS || defaultSlots(options, CORES));
   if (!Number.isInteger(slots) || slots < 1) throw new Error("ASSAY_TEST_JOBS must be a positive integer.");
   process.env.ASSAY_TEST_CHAIN = options.chain ?? "anvil";
   process.env.ASSAY_TEST_SCALE = String(options.scale);

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findModules, testEnvironment } from "./modules.mjs";
 import { parseClassResult, parseForgeLog, parseTimes, summary } from "./results.mjs";
-import { next } from "./scheduler.mjs";
+import { defaultSlots, next } from "./scheduler.mjs";
 import { triage } from "./triage.mjs";
 
 const outcomes = (results) => results.map(({ outcome, name }) => `${outcome} ${name}`);
@@ -113,4 +113,10 @@ test("a Slither finding is new unless the triage explains it, once for each find
     unexplained: ["timestamp in Court.vote (Low)\n", "reentrancy in Court.vote (Low)\n"],
     unused: ["timestamp in Court.gone"],
   });
+});
+
+test("the vllm shard runs one process at a time", () => {
+  assert.equal(defaultSlots({ mode: "deep", argument: "renderer,vllm" }, 2), 1);
+  assert.equal(defaultSlots({ mode: "deep", argument: "renderer" }, 2), 3);
+  assert.equal(defaultSlots({ mode: "quick" }, 2), 2);
 });

@@ -11,6 +11,18 @@ import { setTimeout as sleep } from "node:timers/promises";
  */
 
 /**
+ * How many processes run at once, unless ASSAY_TEST_JOBS says otherwise.
+ *
+ * @param {import("./options.mjs").Options} options
+ * @param {number} cores
+ */
+export function defaultSlots({ mode, argument }, cores) {
+  // One class of this shard needs 20 GB of memory for its engines.
+  if (mode === "deep" && argument?.split(",").includes("vllm")) return 1;
+  return mode === "quick" ? cores : Math.ceil(1.5 * cores);
+}
+
+/**
  * The task with the most work waiting, or nothing if all slots are taken.
  *
  * @param {Task[]} tasks
