@@ -101,7 +101,7 @@ class TunedCheckpointsTest {
       devnet.stopCoordinator();
       try (var served =
           new DevnetCheckpoint(
-              tuned, EngineSetup.FLOAT32.start(options, files, folder.resolve("engine"), 4_096))) {
+              tuned, EngineSetup.FLOAT32.start(options, files, folder.resolve("engine"), 8_192))) {
         served.attachToOracles(devnet);
         served.attachToProvider(devnet, provider.name());
         devnet.startRoles(true);
