@@ -165,18 +165,24 @@ final class CalibrationRuns {
   /** Short prompts share a batch, as on a provider. A long one would stall it, and comes later. */
   private List<Trace> generateAll(TokenEngine engine) {
     int firstLong = (int) tasks.stream().takeWhile(task -> !task.isLong()).count();
+    int batchTokens = tasks.stream().limit(firstLong).mapToInt(this::promptTokens).sum();
     List<Trace> traces =
         IntStream.range(0, firstLong)
             .boxed()
-            .gather(Gatherers.mapConcurrent(PROMPTS_AT_ONCE, prompt -> generate(engine, prompt)))
+            .gather(
+                Gatherers.mapConcurrent(
+                    PROMPTS_AT_ONCE, prompt -> generateShort(engine, prompt, batchTokens)))
             .collect(Collectors.toCollection(ArrayList::new));
     for (int prompt = firstLong; prompt < tasks.size(); prompt++) {
       progress.accept(
-          "Calibrating: running a prompt of %,d tokens"
-              .formatted(codec.prompt(tasks.get(prompt).call()).tokens().length));
-      traces.add(generate(engine, prompt));
+          "Calibrating: running a prompt of %,d tokens".formatted(promptTokens(tasks.get(prompt))));
+      traces.add(generateLong(engine, prompt));
     }
     return traces;
+  }
+
+  private int promptTokens(Task task) {
+    return codec.prompt(task.call()).tokens().length;
   }
 
   /** Evaluates given answers, as an oracle with vLLM would. */
@@ -240,26 +246,37 @@ final class CalibrationRuns {
         .collect(Collectors.joining());
   }
 
-  private Trace generate(TokenEngine engine, int prompt) {
+  private Trace generateShort(TokenEngine engine, int prompt, int batchTokens) {
     Task task = tasks.get(prompt);
     EnginePrompt input = codec.enginePrompt(task.call());
-    Sampling sampling =
-        Sampling.of(codec.prompt(task.call()), task.call().nonce(), Sampler.VLLM_GPU);
     List<Generation.Token> tokens = new ArrayList<>();
-    if (task.isLong()) {
-      for (int half = 0; half < 2; half++) {
-        EnginePrompt continued = input.followedBy(idsOf(tokens));
-        engine.generate(
-            new Generation(continued, task.answerTokens() / 2, sampling, CACHE_KEY),
-            List.of(),
-            tokens::add);
-      }
-    } else {
+    engine.generateInBatch(
+        new Generation(input, task.answerTokens(), samplingOf(task), Bytes32.ZERO),
+        codec.settings().endTokens(),
+        batchTokens,
+        tokens::add);
+    return traceOf(prompt, tokens);
+  }
+
+  private Trace generateLong(TokenEngine engine, int prompt) {
+    Task task = tasks.get(prompt);
+    EnginePrompt input = codec.enginePrompt(task.call());
+    List<Generation.Token> tokens = new ArrayList<>();
+    for (int half = 0; half < 2; half++) {
+      EnginePrompt continued = input.followedBy(idsOf(tokens));
       engine.generate(
-          new Generation(input, task.answerTokens(), sampling, Bytes32.ZERO),
-          codec.settings().endTokens(),
+          new Generation(continued, task.answerTokens() / 2, samplingOf(task), CACHE_KEY),
+          List.of(),
           tokens::add);
     }
+    return traceOf(prompt, tokens);
+  }
+
+  private Sampling samplingOf(Task task) {
+    return Sampling.of(codec.prompt(task.call()), task.call().nonce(), Sampler.VLLM_GPU);
+  }
+
+  private static Trace traceOf(int prompt, List<Generation.Token> tokens) {
     return new Trace(prompt, idsOf(tokens), tokens.stream().map(Generation.Token::top).toList());
   }
 
@@ -295,7 +312,7 @@ final class CalibrationRuns {
   private int contextTokens() {
     int longest =
         tasks.stream()
-            .mapToInt(task -> codec.prompt(task.call()).tokens().length + task.answerTokens() + 1)
+            .mapToInt(task -> promptTokens(task) + task.answerTokens() + 1)
             .max()
             .orElse(0);
     return Math.min(Math.max(CONTEXT_TOKENS, longest), model.manifest().contextTokens());

@@ -82,6 +82,20 @@ public final class TokenEngine {
    */
   public void generate(
       Generation generation, List<Integer> endTokens, Generation.Listener listener) {
+    generateInBatch(generation, endTokens, generation.prompt().unexpanded().length, listener);
+  }
+
+  /**
+   * The same for one of several concurrent requests. vLLM may read all their prompts in one step,
+   * and sends nothing meanwhile.
+   *
+   * @param batchTokens the length of all the prompts, which sets the read timeout
+   */
+  public void generateInBatch(
+      Generation generation,
+      List<Integer> endTokens,
+      int batchTokens,
+      Generation.Listener listener) {
     ObjectNode request =
         generation.prompt().request(model.name(), new int[0]).put("reasoning_ended", true);
     ObjectNode parameters =
@@ -98,7 +112,7 @@ public final class TokenEngine {
     }
     request.putObject("stream_options").put("include_usage", true);
     EnginePrompt prompt = generation.prompt();
-    http.stream(ROUTE, request, prompt.unexpanded().length, event -> pass(event, prompt, listener));
+    http.stream(ROUTE, request, batchTokens, event -> pass(event, prompt, listener));
   }
 
   private static boolean pass(JsonNode event, EnginePrompt prompt, Generation.Listener listener) {
