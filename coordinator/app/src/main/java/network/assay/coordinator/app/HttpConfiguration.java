@@ -117,6 +117,8 @@ public class HttpConfiguration {
           Map.entry("server.max-http-request-header-size", "16KB"),
           // Three payment options, each with its Order, make a header of 9 KB.
           Map.entry("server.tomcat.max-http-response-header-size", "16KB"),
+          // Behind a TLS proxy, an absolute redirect would lead to http://.
+          Map.entry("server.tomcat.use-relative-redirects", true),
           Map.entry("server.compression.enabled", true),
           Map.entry("server.compression.mime-types", "text/html,text/css,text/javascript"),
           Map.entry("spring.thymeleaf.prefix", "classpath:/assay/coordinator/pages/"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -34,6 +35,14 @@ class LimitFilterTest {
   static final class Routes {
     final Semaphore entered = new Semaphore(0);
     final CountDownLatch release = new CountDownLatch(1);
+
+    @GetMapping("/caller")
+    ResponseEntity<Void> caller(HttpServletRequest request) {
+      return ResponseEntity.ok()
+          .header("Caller", request.getRemoteAddr())
+          .header("Url", request.getRequestURL().toString())
+          .build();
+    }
 
     @GetMapping("/v1/**")
     ResponseEntity<Void> answer(HttpServletRequest request) throws InterruptedException {
@@ -73,11 +82,41 @@ class LimitFilterTest {
     }
   }
 
-  private ConfigurableApplicationContext start(int perMinute) {
+  @Test
+  void routesSeeTheClientAndItsUrlBehindATrustedProxy() throws Exception {
+    try (var _ = start(0, "127.0.0.1");
+        http) {
+      HttpHeaders seen = forward("https");
+      assertThat(seen.firstValue("Caller")).contains("192.0.2.1");
+      assertThat(seen.firstValue("Url")).contains("https://127.0.0.1:" + port + "/caller");
+    }
+  }
+
+  @Test
+  void aClientCannotChooseItsAddressOrAnotherScheme() throws Exception {
+    try (var _ = start(0);
+        http) {
+      HttpHeaders seen = forward("javascript");
+      assertThat(seen.firstValue("Caller")).contains("127.0.0.1");
+      assertThat(seen.firstValue("Url")).contains("http://127.0.0.1:" + port + "/caller");
+    }
+  }
+
+  private HttpHeaders forward(String scheme) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/caller"))
+            .header("X-Forwarded-For", "192.0.2.1")
+            .header("X-Forwarded-Proto", scheme)
+            .build();
+    return http.send(request, HttpResponse.BodyHandlers.discarding()).headers();
+  }
+
+  private ConfigurableApplicationContext start(int perMinute, String... proxies) {
     var server =
         new ServiceApplication("coordinator")
             .singleton(routes)
-            .singleton(new LimitFilter(new HttpLimits(8, 0, 4, perMinute, List.of()), nowMs::get))
+            .singleton(
+                new LimitFilter(new HttpLimits(8, 0, 4, perMinute, List.of(proxies)), nowMs::get))
             .run();
     port = server.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     return server;

@@ -112,7 +112,7 @@ class ExplorerTest extends RigTest {
 
     Reply found = search(" " + id.hex().substring(2).toUpperCase(Locale.ROOT) + " ");
 
-    assertThat(found.header("location")).endsWith("/explorer/receipts/" + id);
+    assertThat(found.header("location")).isEqualTo("/explorer/receipts/" + id);
     for (String prefix :
         List.of("chatcmpl-0x", "cmpl-0x", "rerank-0x", "msg_", "resp_", "batch_req_")) {
       assertThat(search(prefix + id.hex().substring(2)).header("location"))

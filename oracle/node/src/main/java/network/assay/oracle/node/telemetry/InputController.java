@@ -1,13 +1,14 @@
 package network.assay.oracle.node.telemetry;
 
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import network.assay.contracts.protocol.Bytes;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.contracts.service.limit.RateLimiter;
 import network.assay.contracts.service.telemetry.TelemetryHttp;
-import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.read.ReadProblem;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -29,9 +30,13 @@ final class InputController {
   private final RequestBodies bodies = new RequestBodies();
   private final RateLimiter<String> limit = new RateLimiter<>(2, 2_000);
   private final TelemetryStore store;
+  private final ClientAddressResolver clients;
+  private final LongSupplier clockMs;
 
-  InputController(TelemetryStore store) {
+  InputController(TelemetryStore store, ClientAddressResolver clients, LongSupplier clockMs) {
     this.store = store;
+    this.clients = clients;
+    this.clockMs = clockMs;
   }
 
   @GetMapping("/inputs/{hash}")
@@ -81,7 +86,7 @@ final class InputController {
   }
 
   private byte[] limited(HttpServletRequest request, int bytesPerToken, Supplier<byte[]> read) {
-    if (limit.retryAfterS(request.getRemoteAddr(), EventLoop.monotonicMs()) > 0) {
+    if (limit.retryAfterS(clients.key(request), clockMs.getAsLong()) > 0) {
       throw new ReadProblem(429, "TOO_MANY_REQUESTS", "Too many reads. Retry in a second.");
     }
     byte[] response = read.get();
@@ -91,7 +96,7 @@ final class InputController {
 
   /** Takes the tokens even if that overdraws the allowance, since the work is done. */
   private void charge(HttpServletRequest request, int tokens) {
-    limit.charge(request.getRemoteAddr(), tokens, EventLoop.monotonicMs());
+    limit.charge(clients.key(request), tokens, clockMs.getAsLong());
   }
 
   static Bytes32 parseHash(String hex) {

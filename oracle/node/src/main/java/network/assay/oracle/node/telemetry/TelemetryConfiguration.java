@@ -3,12 +3,14 @@ package network.assay.oracle.node.telemetry;
 import java.time.Duration;
 import java.util.List;
 import network.assay.contracts.client.reports.ReportCalls;
+import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.contracts.service.stats.HourReports;
 import network.assay.contracts.service.telemetry.ChainChallengeFacts;
 import network.assay.contracts.service.telemetry.RemoteInputs;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.engine.OracleParts;
+import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.measure.Tallies;
 import network.assay.oracle.report.telemetry.Agreement;
 import network.assay.oracle.report.telemetry.QuorumSigner;
@@ -19,17 +21,20 @@ import org.springframework.context.annotation.Import;
 
 /** The telemetry beans. A node has them only if it has {@link TelemetryParts}. */
 @Configuration(proxyBeanMethods = false)
-@Import({
-  IntakeController.class,
-  InputController.class,
-  PeerController.class,
-  MeasureConfiguration.class
-})
+@Import({IntakeController.class, PeerController.class, MeasureConfiguration.class})
 public class TelemetryConfiguration {
   private final TelemetryParts parts;
 
   TelemetryConfiguration(TelemetryParts parts) {
     this.parts = parts;
+  }
+
+  @Bean
+  InputController inputController(TelemetryStore store) {
+    return new InputController(
+        store,
+        ClientAddressResolver.trusting(parts.config().trustedProxies()),
+        EventLoop::monotonicMs);
   }
 
   @Bean

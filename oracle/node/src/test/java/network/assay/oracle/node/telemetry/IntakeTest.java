@@ -28,12 +28,14 @@ import network.assay.contracts.protocol.telemetry.SignedBatch;
 import network.assay.contracts.protocol.telemetry.agreement.BatchId;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.LoopbackPorts;
+import network.assay.contracts.service.limit.ClientAddressResolver;
 import network.assay.contracts.service.spring.ServiceApplication;
 import network.assay.contracts.service.telemetry.Beacon;
 import network.assay.contracts.service.telemetry.Delivery;
 import network.assay.contracts.service.telemetry.TelemetryClient;
 import network.assay.contracts.service.telemetry.TelemetryHttp;
 import network.assay.oracle.node.config.OracleConfig;
+import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.read.JsonResponses;
 import network.assay.oracle.node.read.ProblemHandler;
@@ -84,14 +86,13 @@ class IntakeTest {
                 1_000));
     server =
         new ServiceApplication(
-                "oracle",
-                IntakeController.class,
-                InputController.class,
-                ProblemHandler.class,
-                JsonResponses.class)
+                "oracle", IntakeController.class, ProblemHandler.class, JsonResponses.class)
             .singleton(CHAIN)
             .singleton(store)
             .singleton(intake)
+            .singleton(
+                new InputController(
+                    store, ClientAddressResolver.trusting(List.of()), EventLoop::monotonicMs))
             .singleton(port)
             .run();
     url = URI.create("http://127.0.0.1:" + port.port());
@@ -340,5 +341,34 @@ class IntakeTest {
       }
       assertThat(statuses).containsExactly(404, 429, 404);
     }
+  }
+
+  @Test
+  void aReaderBehindAProxyUsesUpOnlyItsOwnAllowance() throws IOException {
+    var inputs =
+        new InputController(store, ClientAddressResolver.trusting(List.of("127.0.0.1")), () -> 0);
+    try (var own =
+        new ServiceApplication("oracle", ProblemHandler.class, JsonResponses.class)
+            .singleton(inputs)
+            .run()) {
+      int port = ServiceApplication.port(own);
+      for (int i = 0; i < 40; i++) {
+        var _ = statusOfALargeRead(port, "2001:db8::1");
+      }
+
+      assertThat(statusOfALargeRead(port, "2001:db8::2")).as("the same /64").isEqualTo(429);
+      assertThat(statusOfALargeRead(port, "192.0.2.1")).isEqualTo(200);
+    }
+  }
+
+  private static int statusOfALargeRead(int port, String forwardedFor) throws IOException {
+    byte[] hashes = new byte[TelemetryHttp.HASHES_MAX * Bytes32.SIZE];
+    HttpRequest request =
+        HttpRequest.newBuilder(
+                URI.create("http://127.0.0.1:" + port + TelemetryHttp.ROOT + "/inputs"))
+            .header("X-Forwarded-For", forwardedFor)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(hashes))
+            .build();
+    return send(request).status();
   }
 }
