@@ -86,7 +86,7 @@ final class SaleCheck {
     return Optional.of(
         new CheckResult.Noted(
             "spare oracle for " + NetworkDescription.printable(model.name()),
-            ("only %d oracles have the model. With fewer than %d, a new agent waits, and a provider that sells it takes the risk in"
+            ("only %d oracles have the model. With fewer than %d, agents stop selling it by default, and a provider that continues takes the risk in"
                     + " docs/trust/THREATS.md#remaining-attacks-on-inference. %s")
                 .formatted(
                     auditors,
@@ -166,7 +166,7 @@ final class SaleCheck {
               oracleRemedy(lacking, checkpoint));
     }
     if (lacking.size() == spare && spare > 0) {
-      return ("exactly %d oracles have it, but a new agent waits for %d, because assay agent init sets inference.spareOracles to 1. %s."
+      return ("exactly %d oracles have it, but agents wait for %d, because assay agent init sets inference.spareOracles to 1. %s."
               + " A provider can instead set that to 0, at the risk in docs/trust/THREATS.md#remaining-attacks-on-inference. If no agent is waiting, %s")
           .formatted(
               committee.quorum(),

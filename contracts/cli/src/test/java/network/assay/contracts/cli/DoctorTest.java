@@ -305,7 +305,7 @@ class DoctorTest {
         "2, 2, NONE, does not reach the oracles",
         "4, 2, NONE, only 2 of the 3 required oracles",
         "3, 3, NONE, a provider must run assay agent init",
-        "4, 3, NONE, \"exactly 3 oracles have it, but a new agent waits for 4\"",
+        "4, 3, NONE, \"exactly 3 oracles have it, but agents wait for 4\"",
         "4, 3, NONE, sets inference.spareOracles to 1. The oracle operators of [0x",
         "4, 3, NONE, must attach their own vLLM",
         "4, 4, NONE, no offer (no device offers it yet",

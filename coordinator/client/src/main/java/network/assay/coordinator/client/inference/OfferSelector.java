@@ -46,7 +46,7 @@ final class OfferSelector {
   /** A model on demand has no offer while it cannot wake, and no listing says so. */
   static final String GPU_IN_USE =
       " A provider's GPU may be in use by a rental, or by another model, which typically keeps it"
-          + " for ten minutes after its last sale.";
+          + " for ten minutes after its last sale. A provider or an oracle may also be offline.";
 
   private static final Duration LISTING_AGE_MAX = Duration.ofSeconds(2);
 

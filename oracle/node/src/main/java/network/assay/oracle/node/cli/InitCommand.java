@@ -332,6 +332,9 @@ public final class InitCommand implements Callable<Integer> {
       member.ifPresent(
           entry -> out.println("Send this to the protocol team:\n" + Json.write(entry)));
       out.println("Back up oracle.key and tls.pem, and never run two nodes with them.");
+      if (operator.isPresent()) {
+        out.println("Also back up the operator's key, which holds the stake.");
+      }
       out.println(next);
     }
     out.flush();
