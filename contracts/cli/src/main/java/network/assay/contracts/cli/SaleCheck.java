@@ -86,7 +86,7 @@ final class SaleCheck {
     return Optional.of(
         new CheckResult.Noted(
             "spare oracle for " + NetworkDescription.printable(model.name()),
-            ("only %d oracles have the model. With fewer than %d, agents stop selling it by default, and a provider that continues takes the risk in"
+            ("only %d oracles have the model. With fewer than %d, agents with inference.spareOracles 1 stop selling it, and a provider that continues takes the risk in"
                     + " docs/trust/THREATS.md#remaining-attacks-on-inference. %s")
                 .formatted(
                     auditors,

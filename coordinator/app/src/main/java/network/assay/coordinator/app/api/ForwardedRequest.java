@@ -2,24 +2,15 @@ package network.assay.coordinator.app.api;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
-import network.assay.contracts.service.limit.ClientAddressResolver;
 
 /**
- * A request as its client sent it to a reverse proxy. Spring's ForwardedHeaderFilter does not fit,
- * because it accepts an address from any sender.
+ * A request with the URL that its client sent to a TLS proxy. Unlike Spring's
+ * ForwardedHeaderFilter, it keeps the proxy's address. A quote can displace only reservations from
+ * its own address, so with separate addresses, one client's free quotes could lock the others out.
  */
 final class ForwardedRequest extends HttpServletRequestWrapper {
-  private final String client;
-
-  ForwardedRequest(HttpServletRequest request, ClientAddressResolver clients) {
+  ForwardedRequest(HttpServletRequest request) {
     super(request);
-    this.client = clients.key(request);
-  }
-
-  /** Routes count reservations and demand by this value, so for IPv6 it is the /64 network. */
-  @Override
-  public String getRemoteAddr() {
-    return client;
   }
 
   /** Any sender may state the scheme, as it does the host: both change only its own response. */

@@ -101,7 +101,7 @@ public final class LimitFilter extends OncePerRequestFilter {
         });
     try {
       charge(request, inference ? -1 : 0);
-      chain.doFilter(new ForwardedRequest(request, clients), response);
+      chain.doFilter(new ForwardedRequest(request), response);
     } finally {
       memory.release(held.get());
       streams.release(inference ? 1 : 0);
