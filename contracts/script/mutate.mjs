@@ -192,16 +192,27 @@ function shiftedBy(edit, all, path) {
   return { region: edit.start, from, to: from + Buffer.byteLength(edit.text) };
 }
 
+/**
+ * The byte range from the start of the function that contains an offset to the start of the next one.
+ *
+ * @param {string} file
+ * @param {number} offset
+ */
+function functionAround(file, offset) {
+  const text = readFileSync(file, "latin1");
+  const starts = [...text.matchAll(/\n {4}(function|modifier|constructor)\b/g)].map(({ index }) => index);
+  return { from: starts.findLast((start) => start <= offset) ?? 0, to: starts.find((start) => start > offset) ?? text.length };
+}
+
 /** The mutant in whose arm the error is; where it is in no arm, as between the types of two arms, all of its region. */
 function markUncompilable(broken, placed, drawn, copy) {
   for (const { path, start, message } of broken) {
     const edit = placed.find((each) => each.path === path && each.from <= start && start < each.to);
     if (!edit) {
-      // "can be returned without prior assignment", said of the declaration: an assignment was removed further down.
-      const text = readFileSync(join(copy, path)).subarray(start);
-      const end = start + (/\n    (function|modifier|constructor)\b/.exec(text.toString("latin1"))?.index ?? text.length);
-      const below = placed.filter((each) => each.path === path && start <= each.from && each.from < end).map(({ region }) => region);
-      const removed = drawn.filter((each) => each.path === path && below.includes(each.region.start) && each.text === "");
+      // A storage pointer's assignment was removed. solc reports that at the pointer's declaration or at a later use.
+      const { from, to } = functionAround(join(copy, path), start);
+      const regions = placed.filter((each) => each.path === path && from <= each.from && each.from < to).map(({ region }) => region);
+      const removed = drawn.filter((each) => each.path === path && regions.includes(each.region.start) && each.text === "");
       if (removed.length === 0) throw new Error(`${path}: ${message}`);
       for (const mutant of removed) mutant.result = "uncompilable";
       continue;
