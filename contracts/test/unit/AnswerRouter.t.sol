@@ -118,6 +118,14 @@ contract AnswerRouterTest is AnswerWorld {
         assertEq(router.answerOf(text).text, "Hello");
     }
 
+    function testFuzz_theConstructorRefusesEachZeroAddress(uint8 position) public {
+        address[4] memory addresses = [address(dollar), address(committee), stranger.addr, governor.addr];
+        addresses[position % addresses.length] = address(0);
+        bytes memory arguments = abi.encode(addresses, router.terms());
+        vm.expectRevert(IAnswerDelivery.ZeroAddress.selector);
+        deploy(_artifact(), arguments);
+    }
+
     function test_badQuestionsAreRefusedBeforeAnyPayment() public {
         _expectBad(Questions.yesOrNo(MODEL, ""), IAnswerRouter.WrongPromptLength.selector);
         _expectBad(Questions.yesOrNo(MODEL, string(new bytes(4_097))), IAnswerRouter.WrongPromptLength.selector);
@@ -126,6 +134,7 @@ contract AnswerRouterTest is AnswerWorld {
         _expectBad(Questions.choice(MODEL, "?", new string[](2)), IAnswerRouter.WrongChoiceLength.selector);
         _expectBad(Questions.integer(MODEL, "?", 3, 3), IAnswerRouter.WrongAnswerBounds.selector);
         _expectBad(Questions.integer(MODEL, "?", 0, 1e15), IAnswerRouter.WrongAnswerBounds.selector);
+        _expectBad(Questions.text(MODEL, "?", 0), IAnswerRouter.WrongAnswerBounds.selector);
         _expectBad(Questions.text(MODEL, "?", 257), IAnswerRouter.WrongAnswerBounds.selector);
         _expectBad(_withCallback(0), IAnswerRouter.WrongCallback.selector);
         _expectBad(_withCallback(2_000_001), IAnswerRouter.WrongCallback.selector);

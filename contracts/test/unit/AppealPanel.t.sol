@@ -62,7 +62,11 @@ contract AppealPanelTest is CourtWorld {
 
     function test_vote_quorumOverturns() public {
         _challenge(JOB);
-        _vote(JOB, 1, FRAUD, 0, 7);
+        bytes memory votes = _votes(JOB, 1, FRAUD, 0, 7);
+        bytes memory shown = _shown(JOB);
+        vm.expectEmit(address(court));
+        emit IDisputeCourt.VerdictOverturned(JOB, 1, FRAUD, 0);
+        court.vote(shown, FRAUD, 0, "reason", 7, votes);
         assertRuling(FRAUD, 0, challenger.addr);
         assertState(JOB, JobState.FINAL);
         assertEq(vault.creditOf(challenger.addr), 1_000e6);

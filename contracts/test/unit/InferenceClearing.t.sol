@@ -3,7 +3,7 @@ pragma solidity 0.8.39;
 
 import {Payment} from "../../src/interfaces/AssayTypes.sol";
 import {IInferenceClearing, WindowUsage} from "../../src/interfaces/IInferenceClearing.sol";
-import {IInferenceMarket, InferenceSession} from "../../src/interfaces/IInferenceMarket.sol";
+import {IInferenceMarket, InferenceResponse, InferenceSession} from "../../src/interfaces/IInferenceMarket.sol";
 import {IOracleCommittee} from "../../src/interfaces/IOracleCommittee.sol";
 import {InferenceWorld} from "../InferenceWorld.sol";
 
@@ -131,6 +131,24 @@ contract InferenceClearingTest is InferenceWorld {
         assertEq(vault.creditOf(matcher.addr), COST);
     }
 
+    function test_aCoordinatorGetsTheFeeOfAWindowWithSeveralOfItsSessions() public {
+        vm.prank(device.addr);
+        clearing.nameCoordinator(device.addr, matcher.addr);
+        _payWindowOf(_openFor(consumer, BUDGET), _openFor(consumer, BUDGET));
+        assertEq(vault.creditOf(matcher.addr), 2 * COST);
+    }
+
+    function test_aWindowWithDifferentCoordinatorsPaysTheDefaultOne() public {
+        vm.prank(governor.addr);
+        clearing.nameCoordinator(address(0), stranger.addr);
+        bytes32 earlier = _openFor(consumer, BUDGET);
+        vm.prank(device.addr);
+        clearing.nameCoordinator(device.addr, matcher.addr);
+        _payWindowOf(_openFor(consumer, BUDGET), earlier);
+        assertEq(vault.creditOf(stranger.addr), 2 * COST);
+        assertEq(vault.creditOf(matcher.addr), 0);
+    }
+
     function test_oraclesShareTheirFeesUnlessRemoved() public {
         _pay(_commit(_batch(session, 2, COST, 2 * COST)).id);
         vm.prank(governor.addr);
@@ -173,5 +191,13 @@ contract InferenceClearingTest is InferenceWorld {
         inference.open(_sessionTerms(), Payment(0, 0, ""));
         _fundReserve(_debt() - BOND);
         assertEq(_balance(_open(_sessionTerms())), BUDGET);
+    }
+
+    /// @dev The window sells 100 times COST, of which the coordinator's fee is 2 %.
+    function _payWindowOf(bytes32 firstSession, bytes32 secondSession) private {
+        InferenceResponse[] memory responses = new InferenceResponse[](2);
+        responses[0] = _response(firstSession, 50 * COST, 0);
+        responses[1] = _response(secondSession, 50 * COST, 0);
+        _pay(_commit(_batchOf(responses)).id);
     }
 }

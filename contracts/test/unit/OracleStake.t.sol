@@ -308,6 +308,22 @@ contract OracleStakeTest is OracleWorld {
         assertEq(vault.creditOf(operator.addr), 1_000e6 - BOND);
     }
 
+    /// @dev Punishing the key must not free its old place again, which another key may hold by then.
+    function test_proveTwoReports_refusesAKeyThatWithdrewAndWasNeverSeated() public {
+        Account memory spare = account("spare oracle");
+        _bond(spare, BOND);
+        vm.startPrank(operator.addr);
+        oracleStake.requestUnbonding(spare.addr, BOND);
+        skip(UNBONDING_S + 1);
+        oracleStake.withdraw(spare.addr);
+        vm.stopPrank();
+        (Report memory first, Report memory second) = _conflict();
+        bytes memory a = _signReport(spare, first);
+        bytes memory b = _signReport(spare, second);
+        vm.expectRevert(abi.encodeWithSelector(IOracleStake.UnknownOracle.selector, spare.addr));
+        oracleStake.proveTwoReports(address(settlement), first, a, second, b);
+    }
+
     function test_proveTwoReports_acceptsTheOtherFormOfASignature() public {
         _bond(oracles[0], BOND);
         (Report memory first, Report memory second) = _conflict();
