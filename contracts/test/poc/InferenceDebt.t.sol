@@ -49,6 +49,24 @@ contract InferenceDebtTest is InferenceWorld {
         assertEq(cover, locked / 2);
     }
 
+    function test_joiningAgainAfterACollectionRestoresTheWholeBond() public {
+        _keepOnlyTheBond();
+        _forgeTwice();
+        _unbondBehindAPuppet();
+        clearing.collectDebt(provider.addr);
+        skip(5 days);
+        _fundCredit(provider.addr, BOND);
+
+        vm.startPrank(provider.addr);
+        inference.exit();
+        stake.stake(BOND);
+        inference.join();
+
+        (, uint96 locked,,) = stake.stakeOf(provider.addr);
+        assertEq(locked, BOND);
+        assertEq(clearing.bondOf(provider.addr), BOND);
+    }
+
     function test_freeStakePaysADebtAndTheBondStaysWhole() public {
         uint96 debt = _forgeTwice();
         clearing.collectDebt(provider.addr);

@@ -90,6 +90,12 @@ contract AnswerExamplesTest is AnswerWorld {
         assertEq(dollar.balanceOf(address(mocked)), 1e6 - 5);
     }
 
+    function test_aReceiverAnnouncesItsInterfaces() public view {
+        assertTrue(evaluator.supportsInterface(IModelEvaluator.supportsInterface.selector));
+        assertTrue(evaluator.supportsInterface(bytes4(keccak256("onReport(bytes,bytes)"))));
+        assertFalse(evaluator.supportsInterface(0xffffffff));
+    }
+
     function test_theEvaluatorCompletesRejectsOrLeavesAJob() public {
         bytes32 yes = _submit(1, abi.encode(keccak256(WORK), WORK));
         bytes32 no = _submit(2, abi.encode(provider.addr, keccak256(WORK), WORK));

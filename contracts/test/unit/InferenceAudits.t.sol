@@ -111,6 +111,8 @@ contract InferenceAuditsTest is InferenceWorld {
         invented[0] = keccak256(abi.encode(4));
         vm.expectRevert(IInferenceMarket.WrongSeed.selector);
         inference.demand(batch.id, invented, bytes32(uint256(4)));
+        vm.expectEmit(address(inference));
+        emit IInferenceMarket.OpeningsDemanded(batch.id, bytes32(uint256(1)), _now() + ANSWER_S);
         inference.demand(batch.id, batch.seedHashes, bytes32(uint256(1)));
         vm.expectRevert(IInferenceMarket.WrongSeed.selector);
         inference.demand(batch.id, batch.seedHashes, bytes32(uint256(1)));

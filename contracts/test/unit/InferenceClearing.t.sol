@@ -76,6 +76,7 @@ contract InferenceClearingTest is InferenceWorld {
         clearing.resolve(first.window, second.charges, true);
         clearing.resolve(first.window, first.charges, true);
         assertEq(dollar.balanceOf(consumer.addr), wallet + 12 * COST);
+        assertEq(_heldPay(first.id), 0);
         vm.expectPartialRevert(IInferenceMarket.WrongPhase.selector);
         inference.release(first.id);
         clearing.resolve(second.window, second.charges, false);

@@ -28,6 +28,8 @@ contract InferenceMarketTest is InferenceWorld {
         bytes32 session = _open(_sessionTerms());
         vm.expectRevert(abi.encodeWithSelector(IInferenceMarket.MayNotPause.selector, address(this)));
         inference.pauseNewJobs();
+        vm.expectEmit(address(inference));
+        emit IInferenceMarket.NewJobsPaused(_now() + 7 days);
         vm.prank(guardian.addr);
         inference.pauseNewJobs();
         assertEq(inference.pausedUntil(), _now() + 7 days);
@@ -46,6 +48,14 @@ contract InferenceMarketTest is InferenceWorld {
         vm.expectPartialRevert(IInferenceMarket.PausedTooRecently.selector);
         vm.prank(guardian.addr);
         inference.pauseNewJobs();
+    }
+
+    function test_aSessionNeedsASigner() public {
+        InferenceSession memory terms = _sessionTerms();
+        terms.signer = address(0);
+        Payment memory payment = _authorisation(consumer, terms.budget, _idOf(terms));
+        vm.expectRevert(IInferenceMarket.ZeroAddress.selector);
+        inference.open(terms, payment);
     }
 
     function test_theSignerEndsASessionAndTheRestReachesTheWallet() public {
