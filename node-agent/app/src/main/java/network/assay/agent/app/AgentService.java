@@ -33,7 +33,7 @@ import network.assay.agent.execute.Tee;
 import network.assay.agent.execute.container.Availability;
 import network.assay.agent.execute.container.Containers;
 import network.assay.agent.execute.container.GpuPool;
-import network.assay.agent.runtime.container.Cdi;
+import network.assay.agent.runtime.container.host.Cdi;
 import network.assay.contracts.client.HealthReading;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Bytes32;

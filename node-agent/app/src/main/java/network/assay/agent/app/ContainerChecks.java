@@ -13,8 +13,8 @@ import network.assay.agent.app.host.Offering;
 import network.assay.agent.app.host.TestedHost;
 import network.assay.agent.app.inference.ModelSelection;
 import network.assay.agent.execute.Gpu;
-import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.preflight.Finding;
 

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import network.assay.agent.app.inference.InferenceConfig;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.agent.execute.container.GpuPool;
-import network.assay.agent.runtime.container.KubernetesSettings;
+import network.assay.agent.runtime.container.kubernetes.KubernetesSettings;
 import network.assay.agent.runtime.image.PullRules;
 import network.assay.contracts.client.assay.Deployment;
 import network.assay.contracts.protocol.Address;

@@ -56,7 +56,7 @@ import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.node.app.OracleNode;
 import network.assay.oracle.node.config.OracleConfig;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 
 /** A whole network on this machine. Everything that it starts ends with it, last started first. */
 public final class Devnet implements AutoCloseable {

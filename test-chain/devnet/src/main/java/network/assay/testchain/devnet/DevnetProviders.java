@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import network.assay.agent.runtime.container.ContainerHome;
 import network.assay.agent.runtime.container.Sandboxes;
+import network.assay.agent.runtime.container.host.ContainerHome;
 
 /** The providers of {@code assay devnet up} in this folder, and their containers' state. */
 record DevnetProviders(Path folder) {

@@ -18,7 +18,7 @@ import network.assay.agent.app.host.LocalServer;
 import network.assay.agent.execute.Gpu;
 import network.assay.agent.execute.GpuErrors;
 import network.assay.agent.gpu.NoGpu;
-import network.assay.agent.runtime.container.Cdi;
+import network.assay.agent.runtime.container.host.Cdi;
 import network.assay.contracts.service.preflight.Finding;
 
 /** The GPUs and their driver. */

@@ -26,6 +26,12 @@ import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.host.Commands;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.ContainerUser;
+import network.assay.agent.runtime.container.host.RunFolder;
+import network.assay.agent.runtime.container.kubernetes.KubernetesSettings;
+import network.assay.agent.runtime.container.kubernetes.PodSupervisor;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import network.assay.contracts.protocol.ContainerFeature;
@@ -99,7 +105,7 @@ public class KubernetesContract extends SandboxContract {
     ContainerSpec spec =
         shell(small(), "grep -E '^(Uid|CapEff|CapBnd|NoNewPrivs|Seccomp):' /proc/self/status");
     sandbox.run(spec, Sandbox.InputSource.none());
-    String nobody = Integer.toString(PodmanSetup.OWNER);
+    String nobody = Integer.toString(ContainerUser.OWNER);
     assertThat(log(spec).strip().split("\\s+"))
         .containsSequence("Uid:", nobody, nobody, nobody, nobody)
         .containsSequence("CapEff:", "0000000000000000", "CapBnd:", "0000000000000000")

@@ -30,6 +30,8 @@ import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ContainerFeature;

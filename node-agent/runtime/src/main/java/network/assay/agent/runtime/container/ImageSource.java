@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.engine.Engine;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.LocalImages;

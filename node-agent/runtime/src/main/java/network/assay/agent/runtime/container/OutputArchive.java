@@ -12,6 +12,8 @@ import java.util.Set;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.host.Commands;
+import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.files.Utf8Paths;
 import network.assay.contracts.protocol.ContainerEvidence;

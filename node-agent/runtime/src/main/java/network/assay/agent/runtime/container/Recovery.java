@@ -3,6 +3,9 @@ package network.assay.agent.runtime.container;
 import java.io.IOException;
 import java.nio.file.Files;
 import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.runtime.container.engine.Engine;
+import network.assay.agent.runtime.container.host.Disk;
+import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.contracts.protocol.ContainerFeature;
 
 /** What a restarted agent does with a run that has begun and has no outcome. */

@@ -10,6 +10,18 @@ import network.assay.agent.execute.container.GpuPool;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.cgroup.Cgroups;
+import network.assay.agent.runtime.container.bubblewrap.BubblewrapEngine;
+import network.assay.agent.runtime.container.docker.DockerEngine;
+import network.assay.agent.runtime.container.docker.DockerSetup;
+import network.assay.agent.runtime.container.host.Cdi;
+import network.assay.agent.runtime.container.host.Commands;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.OptIns;
+import network.assay.agent.runtime.container.kubernetes.KubernetesEngine;
+import network.assay.agent.runtime.container.kubernetes.KubernetesSettings;
+import network.assay.agent.runtime.container.network.Overlay;
+import network.assay.agent.runtime.container.podman.PodmanEngine;
+import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 

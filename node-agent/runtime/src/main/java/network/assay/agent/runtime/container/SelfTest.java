@@ -25,6 +25,7 @@ import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.execute.container.VolumeAccess;
+import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.contracts.protocol.ContainerFeature;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import org.jspecify.annotations.Nullable;

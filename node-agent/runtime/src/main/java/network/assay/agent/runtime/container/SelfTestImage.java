@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.agent.runtime.image.Digests;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.host.Commands;
 import network.assay.agent.runtime.files.StateFiles;
 
 /** Logs in to a test rental with OpenSSH's client and a key that is used once. */

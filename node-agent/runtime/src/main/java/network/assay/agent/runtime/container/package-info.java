@@ -1,9 +1,7 @@
 /**
- * Sandboxes for the containers of strangers, behind {@code execute}'s port {@code Sandbox}: podman,
- * Docker, and bubblewrap with control groups made by hand.
- *
- * <p>To read in this order: {@code ContainerRuns} (the life of a run, the same for all), {@code
- * Engine} (what differs), {@code PodmanEngine}, {@code BubblewrapEngine}, {@code DockerEngine}.
+ * Runs consumers' containers in a sandbox. Start with {@code ContainerRuns}, which takes a run from
+ * its inputs to its outcome. It calls an {@code engine.Engine}, which the packages {@code podman},
+ * {@code docker}, {@code bubblewrap} and {@code kubernetes} implement.
  */
 @NullMarked
 package network.assay.agent.runtime.container;

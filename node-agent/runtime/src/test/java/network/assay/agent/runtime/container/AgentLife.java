@@ -10,6 +10,7 @@ import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.host.ContainerHome;
 
 /** A process that runs one container, to be killed in the middle. */
 final class AgentLife {

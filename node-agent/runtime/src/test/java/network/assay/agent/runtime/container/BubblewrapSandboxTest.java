@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.cgroup.ManualCgroup;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import org.junit.jupiter.api.Tag;
 
 @Tag("integration")

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import network.assay.agent.runtime.container.host.Commands;
 import org.junit.jupiter.api.Assumptions;
 
 /** Debian's docker-registry on loopback, with one user. */

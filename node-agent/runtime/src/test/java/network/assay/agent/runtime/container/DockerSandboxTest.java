@@ -16,6 +16,11 @@ import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.OutputRule;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.docker.DockerSetup;
+import network.assay.agent.runtime.container.host.Commands;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.ContainerUser;
+import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -61,7 +66,7 @@ class DockerSandboxTest extends SandboxContract {
         shell(
             small(), "grep -E '^(Uid|CapEff|CapBnd|NoNewPrivs|Seccomp):' /proc/self/status; id -u");
     sandbox.run(spec, Sandbox.InputSource.none());
-    String nobody = Integer.toString(PodmanSetup.OWNER);
+    String nobody = Integer.toString(ContainerUser.OWNER);
     assertThat(log(spec).strip().split("\\s+"))
         .containsSequence("Uid:", nobody, nobody, nobody, nobody)
         .containsSequence("CapEff:", "0000000000000000", "CapBnd:", "0000000000000000")

@@ -31,6 +31,7 @@ import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.NetworkRule;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.proxy.EgressPolicy;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;

@@ -19,6 +19,8 @@ import network.assay.agent.execute.container.HostFaultException;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.Disk;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

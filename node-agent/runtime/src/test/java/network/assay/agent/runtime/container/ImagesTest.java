@@ -20,6 +20,7 @@ import network.assay.agent.execute.container.ContainerLimits;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.RunId;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.image.ImageCache;
 import network.assay.agent.runtime.image.ImageRefusedException;
 import network.assay.agent.runtime.image.OciImage;

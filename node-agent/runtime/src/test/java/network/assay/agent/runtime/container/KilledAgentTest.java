@@ -16,6 +16,8 @@ import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.OutputFile;
 import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.RunFolder;
 import network.assay.testing.TestJvm;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;

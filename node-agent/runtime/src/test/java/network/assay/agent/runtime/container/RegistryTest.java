@@ -27,6 +27,7 @@ import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.EndReason;
 import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.contracts.protocol.ContainerSecrets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;

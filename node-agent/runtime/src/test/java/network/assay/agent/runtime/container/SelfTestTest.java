@@ -16,6 +16,8 @@ import java.util.Set;
 import network.assay.agent.execute.container.ContainerSpec;
 import network.assay.agent.execute.container.RunOptions;
 import network.assay.agent.execute.container.Sandbox;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.host.OptIns;
 import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.protocol.ContainerFeature;
 import org.junit.jupiter.api.AfterEach;

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.container.host.Commands;
+import network.assay.agent.runtime.container.host.Disk;
 import network.assay.agent.runtime.files.StateFiles;
 
 /**

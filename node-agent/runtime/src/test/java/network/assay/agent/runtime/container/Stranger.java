@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.agent.execute.container.ImageDigest;
+import network.assay.agent.runtime.container.host.Commands;
+import network.assay.agent.runtime.container.host.ContainerHome;
+import network.assay.agent.runtime.container.podman.store.PodmanSetup;
 
 /** A container, in the same store where there is one, that an agent did not start. */
 interface Stranger {

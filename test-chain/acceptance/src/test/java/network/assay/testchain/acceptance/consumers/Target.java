@@ -29,7 +29,7 @@ import network.assay.oracle.inference.workload.EngineOptions;
 import network.assay.oracle.models.chat.Vocabulary;
 import network.assay.oracle.models.checkpoint.RenderingCodec;
 import network.assay.oracle.models.vllm.EnginePrompt;
-import network.assay.oracle.node.inference.HonestOracle;
+import network.assay.oracle.node.inference.audit.HonestOracle;
 import network.assay.oracle.verify.Finding;
 import tools.jackson.databind.json.JsonMapper;
 

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import network.assay.agent.runtime.container.ContainerHome;
+import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.contracts.service.LoopbackPorts;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.testchain.devnet.AssayHome;

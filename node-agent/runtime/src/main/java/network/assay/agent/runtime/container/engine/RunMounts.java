@@ -1,0 +1,145 @@
+package network.assay.agent.runtime.container.engine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import network.assay.agent.execute.container.ContainerSpec;
+import network.assay.agent.execute.container.NetworkRule;
+import network.assay.agent.runtime.container.host.ContainerUser;
+import network.assay.agent.runtime.container.host.Disk;
+import network.assay.agent.runtime.container.host.OptIns;
+import network.assay.agent.runtime.container.host.RunFolder;
+import network.assay.agent.runtime.container.network.OpenNetwork;
+import network.assay.agent.runtime.proxy.EgressPlan;
+import network.assay.contracts.protocol.ContainerFeature;
+import network.assay.contracts.protocol.cluster.internal.ClusterTerms;
+import network.assay.contracts.protocol.internal.ContainerSetup;
+import network.assay.contracts.protocol.internal.ContainerSetup.Mount;
+
+/** The volumes and the files in {@code /etc} of a run with a writable root or an open network. */
+public final class RunMounts {
+  private static final String HOSTNAME = "assay";
+
+  /** The files in the run's {@code etc} folder, by their path in a container. */
+  private static final List<String> FILES =
+      List.of("/etc/hosts", "/etc/resolv.conf", "/etc/hostname", "/run/.containerenv");
+
+  private RunMounts() {}
+
+  public static boolean hasOwnFiles(ContainerSpec spec) {
+    return spec.options().has(ContainerFeature.WRITABLE_ROOT)
+        || spec.options().has(ContainerFeature.OPEN_NETWORK);
+  }
+
+  /**
+   * Creates them on the run's disk, after a rental's volume has been restored.
+   *
+   * @return why that is impossible; empty if it worked
+   */
+  public static Optional<String> lay(ContainerSpec spec, RunFolder folder, OptIns optIns)
+      throws IOException {
+    if (!hasOwnFiles(spec)) {
+      return Optional.empty();
+    }
+    if (spec.cluster().isPresent() && spec.options().setup().node().isEmpty()) {
+      return Optional.of("its setup has no keys for its cluster");
+    }
+    Files.createDirectories(folder.etc());
+    boolean online = spec.options().has(ContainerFeature.OPEN_NETWORK);
+    write(folder, "hosts", hosts(spec));
+    write(
+        folder,
+        "resolv.conf",
+        optIns.network().filter(_ -> online).map(OpenNetwork::resolvConf).orElse(""));
+    write(folder, "hostname", hostname(spec) + "\n");
+    write(folder, ".containerenv", "");
+    for (Mount mount : spec.options().setup().allMounts().toList()) {
+      Path source = source(folder, mount);
+      if (mount.source() != ContainerSetup.Source.INPUT
+          && !Files.exists(source, LinkOption.NOFOLLOW_LINKS)) {
+        Disk.share(source, ContainerUser.OWNER);
+      }
+      // A restored snapshot could hold a link to any of the host's files.
+      if (Files.isSymbolicLink(source) || !Files.exists(source)) {
+        return Optional.of("the mount " + mount.name() + " is missing or a symbolic link");
+      }
+    }
+    return Optional.empty();
+  }
+
+  public static String hostname(ContainerSpec spec) {
+    return spec.cluster().map(terms -> ClusterTerms.name(terms.rank())).orElse(HOSTNAME);
+  }
+
+  /** All services share one network namespace, so every name means the loopback address. */
+  private static String hosts(ContainerSpec spec) {
+    ContainerSetup setup = spec.options().setup();
+    String names =
+        Stream.of(
+                Stream.of("localhost", HOSTNAME, setup.name()),
+                setup.services().stream().map(ContainerSetup.Service::name),
+                setup.options().values().stream().flatMap(options -> options.hosts().stream()))
+            .flatMap(each -> each)
+            .distinct()
+            .collect(Collectors.joining(" "));
+    String egress =
+        spec.network() instanceof NetworkRule.Egress rule ? EgressPlan.of(rule).hosts() : "";
+    return "127.0.0.1 "
+        + names
+        + "\n"
+        + egress
+        + spec.cluster().map(ClusterTerms::hosts).orElse("");
+  }
+
+  private static void write(RunFolder folder, String name, String text) throws IOException {
+    Disk.own(Files.writeString(folder.etc().resolve(name), text), ContainerUser.OWNER, "rw-r--r--");
+  }
+
+  private static Path source(RunFolder folder, Mount mount) {
+    Path parent =
+        switch (mount.source()) {
+          case VOLUME -> folder.volumes();
+          case INPUT -> folder.inputs();
+          // A service can replace a folder below /assay/out with a link, but not this one.
+          case OUTPUT -> folder.disk().resolve("results");
+        };
+    return parent.resolve(mount.name());
+  }
+
+  /** Moves the folders that are part of the result below {@code out}, once the job has ended. */
+  public static void gatherResults(ContainerSpec spec, RunFolder folder) throws IOException {
+    for (Mount mount : spec.options().setup().allMounts().toList()) {
+      Path source = source(folder, mount);
+      Path target = folder.out().resolve(mount.name());
+      if (mount.source() == ContainerSetup.Source.OUTPUT
+          && Files.exists(source)
+          && !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+        Files.move(source, target);
+      }
+    }
+  }
+
+  /** The options that mount them in one container. */
+  public static List<String> options(RunFolder folder, List<Mount> mounts) {
+    List<String> words = new ArrayList<>();
+    for (String file : FILES) {
+      if (mounts.stream().noneMatch(mount -> mount.target().equals(file))) {
+        Path source = folder.etc().resolve(Path.of(file).getFileName());
+        words.add("--volume=" + source + ":" + file);
+      }
+    }
+    for (Mount mount : mounts) {
+      boolean readOnly = mount.readOnly() || mount.source() == ContainerSetup.Source.INPUT;
+      words.add(
+          "--volume=%s:%s%s"
+              .formatted(source(folder, mount), mount.target(), readOnly ? ":ro" : ""));
+    }
+    return words;
+  }
+}

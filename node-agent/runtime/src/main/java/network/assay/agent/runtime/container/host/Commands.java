@@ -1,0 +1,151 @@
+package network.assay.agent.runtime.container.host;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.files.Utf8Paths;
+
+/** Runs programs of this machine, with a bound on time and on what they may say. */
+public final class Commands {
+  private static final int OUTPUT_MAX = 4 << 20;
+  private static final int SHOWN_MAX = 500;
+
+  /** The final x keeps a word's trailing line breaks. */
+  private static final String UNESCAPE =
+      "for w; do w=$(printf '%bx' \"$w\"); shift; set -- \"$@\" \"${w%x}\"; done; exec \"$@\"";
+
+  private Commands() {}
+
+  /**
+   * What a program answered.
+   *
+   * @param out all of stdout
+   * @param err the first 4 MiB of stderr
+   */
+  public record Answer(int exitCode, String out, String err) {
+    public boolean ok() {
+      return exitCode == 0;
+    }
+
+    /** The end of what it complained about, for a message. */
+    public String complaint() {
+      String all = (err.isBlank() ? out : err).strip();
+      return all.length() > SHOWN_MAX ? "…" + all.substring(all.length() - SHOWN_MAX) : all;
+    }
+  }
+
+  /**
+   * Runs it, and reads its output to the end. An exit code other than 0 is an answer, but partial
+   * output never is. A daemon that it starts must not keep its stdout or stderr.
+   */
+  public static Answer run(Map<String, String> env, Duration patience, List<String> command)
+      throws SandboxException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder(inUtf8(command));
+    builder.environment().putAll(env);
+    Process process;
+    try {
+      process = builder.redirectInput(ProcessBuilder.Redirect.from(NOTHING)).start();
+    } catch (IOException e) {
+      throw new SandboxException(command.getFirst() + " cannot be run: " + e.getMessage(), e);
+    }
+    long deadlineNs = System.nanoTime() + patience.toNanos();
+    Future<byte[]> out = collect(process.getInputStream());
+    Future<byte[]> err = collect(process.getErrorStream());
+    try {
+      if (!process.waitFor(patience)) {
+        throw new TimeoutException();
+      }
+      byte[] stdout = out.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      byte[] stderr = err.get(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+      if (stdout.length > OUTPUT_MAX) {
+        throw new SandboxException(shown(command) + " printed more than " + OUTPUT_MAX + " bytes.");
+      }
+      return new Answer(process.exitValue(), new String(stdout, UTF_8), new String(stderr, UTF_8));
+    } catch (TimeoutException e) {
+      throw new SandboxException(shown(command) + " timed out after " + patience + ".", e);
+    } catch (ExecutionException e) {
+      throw new SandboxException("Cannot read the output of " + shown(command) + ".", e);
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  /**
+   * The same command with its arguments in UTF-8. Java encodes them in the locale's character set,
+   * so in any other locale they are escaped here and restored by a shell.
+   */
+  public static List<String> inUtf8(List<String> command) {
+    if (UTF_8.name().equals(System.getProperty("sun.jnu.encoding"))
+        || command.stream().allMatch(Utf8Paths::isAscii)) {
+      return command;
+    }
+    List<String> words = new ArrayList<>(List.of("sh", "-c", UNESCAPE, "sh"));
+    for (String word : command) {
+      StringBuilder escaped = new StringBuilder();
+      for (byte b : word.getBytes(UTF_8)) {
+        escaped.append(b < 0 || b == '\\' ? "\\0" + Integer.toOctalString(b & 0xff) : (char) b);
+      }
+      words.add(escaped.toString());
+    }
+    return words;
+  }
+
+  /** Runs it and wants exit code 0. */
+  public static String must(Duration patience, String... command)
+      throws SandboxException, InterruptedException {
+    List<String> words = Arrays.asList(command);
+    Answer answer = run(Map.of(), patience, words);
+    if (!answer.ok()) {
+      throw new SandboxException(
+          shown(words) + " failed with " + answer.exitCode() + ": " + answer.complaint());
+    }
+    return answer.out();
+  }
+
+  static String shown(List<String> command) {
+    String all = String.join(" ", command);
+    return all.length() > SHOWN_MAX ? all.substring(0, SHOWN_MAX) + "…" : all;
+  }
+
+  /** Where a program lies, by PATH and the usual places for administrators. */
+  public static Optional<Path> find(String program) {
+    String path = System.getenv().getOrDefault("PATH", "") + ":/usr/local/sbin:/usr/sbin:/sbin";
+    return Arrays.stream(path.split(":", -1))
+        .filter(folder -> !folder.isEmpty())
+        .map(folder -> Path.of(folder, program))
+        .filter(Files::isExecutable)
+        .findFirst();
+  }
+
+  private static final java.io.File NOTHING = new java.io.File("/dev/null");
+
+  /** Reads to the end on a platform thread, because a virtual one may find no free carrier. */
+  private static Future<byte[]> collect(InputStream in) {
+    FutureTask<byte[]> task =
+        new FutureTask<>(() -> {
+          try (in) {
+            byte[] kept = in.readNBytes(OUTPUT_MAX + 1);
+            long _ = in.transferTo(OutputStream.nullOutputStream());
+            return kept;
+          }
+        });
+    Thread.ofPlatform().daemon().name("command-output").start(task);
+    return task;
+  }
+}

@@ -1,0 +1,169 @@
+package network.assay.agent.runtime.container.host;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import network.assay.agent.execute.container.ContainerLimits;
+import network.assay.agent.execute.container.SandboxException;
+import network.assay.agent.runtime.files.StateFiles;
+
+/**
+ * A run's disk: a file of exactly its size, taken from the host when the run begins, with a file
+ * system of its own, so that neither bytes nor inodes can be had beyond the limit. Where there are
+ * no loop devices it is a file system in memory, of the same bounds.
+ */
+public final class Disk {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final int INODES_RESERVED = 16;
+  private static final long METADATA_BYTES = 1 << 20;
+  private static final int INODE_BYTES = 256;
+
+  private Disk() {}
+
+  /** Makes and mounts it, with {@code out} and {@code tmp} that belong to {@code owner}. */
+  public static void mount(RunFolder folder, ContainerLimits limits, int owner)
+      throws SandboxException, InterruptedException, IOException {
+    if (isMounted(folder.disk())) {
+      return;
+    }
+    Files.createDirectories(folder.disk());
+    if (Files.exists(Path.of("/dev/loop-control"))) {
+      mountImage(folder, limits);
+    } else {
+      String options =
+          "size=%d,nr_inodes=%d,nosuid,nodev,mode=711"
+              .formatted(limits.diskBytes(), limits.filesMax() + INODES_RESERVED);
+      String _ =
+          Commands.must(
+              PATIENCE, "mount", "-t", "tmpfs", "-o", options, "assay", folder.disk().toString());
+    }
+    for (Path inner : List.of(folder.out(), folder.tmp())) {
+      share(inner, owner);
+    }
+  }
+
+  private static void mountImage(RunFolder folder, ContainerLimits limits)
+      throws SandboxException, InterruptedException, IOException {
+    Files.deleteIfExists(folder.diskImage());
+    String image = folder.diskImage().toString();
+    long inodes = limits.filesMax() + (long) INODES_RESERVED;
+    // Its own bookkeeping is on us: the limit is what the container may fill.
+    long bytes = limits.diskBytes() + METADATA_BYTES + inodes * INODE_BYTES;
+    // Taken now, so that no run fails later because the host is full.
+    String _ = Commands.must(PATIENCE, "fallocate", "-l", Long.toString(bytes), image);
+    String _ =
+        Commands.must(
+            PATIENCE,
+            program("mkfs.ext4"),
+            "-q",
+            "-F",
+            "-m",
+            "0",
+            "-O",
+            "^has_journal,^resize_inode",
+            "-E",
+            "nodiscard,lazy_itable_init=1,root_owner=0:0",
+            "-I",
+            Integer.toString(INODE_BYTES),
+            "-N",
+            Long.toString(inodes),
+            image);
+    String _ =
+        Commands.must(
+            PATIENCE, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
+  }
+
+  /**
+   * Mounts a disk again after a reboot, and returns whether it is mounted. It has no journal, so
+   * one that was not unmounted in order stays closed.
+   */
+  public static boolean remount(RunFolder folder)
+      throws SandboxException, InterruptedException, IOException {
+    String image = folder.diskImage().toString();
+    if (!isMounted(folder.disk())
+        && Commands.run(Map.of("LC_ALL", "C"), PATIENCE, List.of(program("dumpe2fs"), "-h", image))
+            .out()
+            .lines()
+            .anyMatch(line -> line.matches("Filesystem state: +clean"))) {
+      String _ =
+          Commands.must(
+              PATIENCE, "mount", "-o", "loop,nosuid,nodev", image, folder.disk().toString());
+    }
+    return isMounted(folder.disk());
+  }
+
+  private static String program(String name) {
+    return Commands.find(name).map(Path::toString).orElse(name);
+  }
+
+  public static boolean isMounted(Path folder) throws IOException {
+    if (!Files.exists(folder)) {
+      return false;
+    }
+    // The kernel writes a space in a mount point as an octal escape.
+    String real = folder.toRealPath().toString().replace(" ", "\\040");
+    try (var mounts = Files.lines(Path.of("/proc/self/mounts"))) {
+      return mounts.anyMatch(line -> line.split(" ", -1)[1].equals(real));
+    }
+  }
+
+  /** Whether no room is left, in bytes or in files. */
+  public static boolean isFull(RunFolder folder) throws SandboxException, InterruptedException {
+    Commands.Answer answer =
+        Commands.run(
+            Map.of(), PATIENCE, List.of("stat", "-f", "-c", "%a %S %d", folder.disk().toString()));
+    if (!answer.ok()) {
+      return false;
+    }
+    String[] parts = answer.out().strip().split(" ", -1);
+    long freeBytes = Long.parseLong(parts[0]) * Long.parseLong(parts[1]);
+    return freeBytes < FULL_BELOW_BYTES || Long.parseLong(parts[2]) == 0;
+  }
+
+  /** Notes a disk without free bytes, since the job may delete files before it ends. */
+  public static void noteIfFull(RunFolder folder) throws IOException {
+    File disk = folder.disk().toFile();
+    // ext4 refuses a large write while up to 2 MiB are still free.
+    if (disk.getUsableSpace() < Math.min(disk.getTotalSpace() / 32, 2 << 20)
+        && !Files.exists(folder.diskWasFull())) {
+      StateFiles.write(folder.diskWasFull(), "");
+    }
+  }
+
+  /** Creates a folder that belongs to the container's root, and that all its users can write. */
+  public static void share(Path folder, int owner) throws IOException {
+    Files.createDirectories(folder);
+    own(folder, owner, "rwxrwxrwx");
+  }
+
+  public static void own(Path path, int owner, String permissions) throws IOException {
+    Files.setAttribute(path, "unix:uid", owner);
+    Files.setAttribute(path, "unix:gid", owner);
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+  }
+
+  private static final long FULL_BELOW_BYTES = 16 * 1024;
+
+  public static void unmount(RunFolder folder) throws SandboxException, InterruptedException, IOException {
+    unmount(folder.disk());
+    Files.deleteIfExists(folder.disk());
+    Files.deleteIfExists(folder.diskImage());
+  }
+
+  /** Unmounts whatever is mounted at this path. */
+  public static void unmount(Path path) throws SandboxException, InterruptedException, IOException {
+    if (isMounted(path)
+        && !Commands.run(Map.of(), PATIENCE, List.of("umount", path.toString())).ok()) {
+      String _ = Commands.must(PATIENCE, "umount", "-l", path.toString());
+    }
+  }
+
+  public static void bind(Path source, Path target) throws SandboxException, InterruptedException {
+    String _ = Commands.must(PATIENCE, "mount", "--bind", source.toString(), target.toString());
+  }
+}
