@@ -7,7 +7,7 @@ import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.ChatServing;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 
 /**
  * Gives one auditor to all oracles that name the same server for a model, so its self-test runs

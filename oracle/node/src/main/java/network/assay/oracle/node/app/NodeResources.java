@@ -29,7 +29,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.Disputes;
 import network.assay.oracle.node.engine.OracleParts;
 import network.assay.oracle.node.evidence.Judge;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.keeper.Keeper;
 import network.assay.oracle.node.operate.AccountMonitor;
 import network.assay.oracle.node.operate.AppealMonitor;

@@ -8,7 +8,7 @@ import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.Disputes;
 import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.evidence.Retention;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.keeper.Keeper;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.operate.AccountMonitor;

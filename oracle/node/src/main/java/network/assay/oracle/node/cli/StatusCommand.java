@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import network.assay.contracts.service.Amounts;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.operate.Gas;
 import network.assay.oracle.node.operate.OperatorStatus;
 import picocli.CommandLine.Command;

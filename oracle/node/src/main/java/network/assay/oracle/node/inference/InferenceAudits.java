@@ -14,6 +14,14 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.inference.Payload;
 import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.node.chain.Chain;
+import network.assay.oracle.node.inference.engines.Auditors;
+import network.assay.oracle.node.inference.market.AuditContext;
+import network.assay.oracle.node.inference.market.Market;
+import network.assay.oracle.node.inference.market.MarketView;
+import network.assay.oracle.node.inference.market.Messages;
+import network.assay.oracle.node.inference.market.Peers;
+import network.assay.oracle.node.inference.questions.Questions;
+import network.assay.oracle.node.inference.questions.Routers;
 import network.assay.oracle.node.metrics.Metrics;
 import network.assay.oracle.node.peer.Servers;
 import network.assay.oracle.node.store.InferenceSchema;
@@ -21,9 +29,6 @@ import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /** The inference audits of one oracle: wires the parts, and decides nothing. */
 public final class InferenceAudits implements AutoCloseable {
-  /** The largest opening, with room for the rest of an accusation. A full window is smaller. */
-  public static final int MESSAGE_BYTES_MAX = Payload.BODY_BYTES_MAX + Answer.BYTES_MAX + 64 * 1024;
-
   /**
    * What the audits need besides the node's other parts.
    *
@@ -88,7 +93,7 @@ public final class InferenceAudits implements AutoCloseable {
     return new Servers.LargeServices(
         new AuditService(markets, questions),
         new PeerService(markets, questions),
-        MESSAGE_BYTES_MAX);
+        Messages.BYTES_MAX);
   }
 
   /** Starts whatever is due. It does not wait, so the chain follower may call it. */

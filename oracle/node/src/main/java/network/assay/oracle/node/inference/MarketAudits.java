@@ -8,6 +8,27 @@ import network.assay.contracts.protocol.inference.AuditReport;
 import network.assay.contracts.wire.Accusation;
 import network.assay.contracts.wire.AccusationAnswer;
 import network.assay.contracts.wire.WindowEntry;
+import network.assay.oracle.node.inference.audit.Ballot;
+import network.assay.oracle.node.inference.audit.Certifier;
+import network.assay.oracle.node.inference.audit.Debts;
+import network.assay.oracle.node.inference.audit.Enclaves;
+import network.assay.oracle.node.inference.audit.FollowedWindow;
+import network.assay.oracle.node.inference.audit.FollowedWindows;
+import network.assay.oracle.node.inference.audit.GasRations;
+import network.assay.oracle.node.inference.audit.OpeningIntake;
+import network.assay.oracle.node.inference.audit.Passes;
+import network.assay.oracle.node.inference.audit.SplitVotes;
+import network.assay.oracle.node.inference.audit.Voter;
+import network.assay.oracle.node.inference.audit.WindowAudit;
+import network.assay.oracle.node.inference.clearance.ClearanceVoter;
+import network.assay.oracle.node.inference.clearance.Clearances;
+import network.assay.oracle.node.inference.market.AuditContext;
+import network.assay.oracle.node.inference.market.Claim;
+import network.assay.oracle.node.inference.market.Openings;
+import network.assay.oracle.node.inference.market.Peers;
+import network.assay.oracle.node.inference.rerun.Reruns;
+import network.assay.oracle.node.inference.warnings.WarningVotes;
+import network.assay.oracle.node.inference.warnings.Warnings;
 import network.assay.oracle.verify.attest.job.HardwareRules;
 
 /** Wires the audits of one market. After an upgrade, an oracle serves two. */

@@ -16,6 +16,9 @@ import network.assay.contracts.wire.SignedStruct;
 import network.assay.contracts.wire.SignedWarning;
 import network.assay.contracts.wire.WindowReports;
 import network.assay.oracle.node.error.Refusal;
+import network.assay.oracle.node.inference.clearance.ClearanceVoter;
+import network.assay.oracle.node.inference.market.Messages;
+import network.assay.oracle.node.inference.questions.Questions;
 
 /** The OracleAudits service of the peer port. */
 final class PeerService extends OracleAuditsGrpc.OracleAuditsImplBase {

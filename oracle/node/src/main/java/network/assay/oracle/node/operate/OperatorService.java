@@ -24,7 +24,7 @@ import network.assay.oracle.node.engine.EngineState;
 import network.assay.oracle.node.error.OracleProblem;
 import network.assay.oracle.node.evidence.AppealEvidence;
 import network.assay.oracle.node.evidence.Cases.UnderWay;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.loop.EventLoop;
 import network.assay.oracle.node.operate.OperatorStatus.Role;
 import network.assay.oracle.node.peer.PeerLinks;

@@ -4,7 +4,7 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.Address;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.metrics.Metrics;
 
 /**

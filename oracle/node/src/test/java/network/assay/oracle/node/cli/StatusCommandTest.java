@@ -9,7 +9,7 @@ import java.util.Optional;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.Json;
-import network.assay.oracle.node.inference.ModelLoader;
+import network.assay.oracle.node.inference.engines.ModelLoader;
 import network.assay.oracle.node.operate.OperatorStatus;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;

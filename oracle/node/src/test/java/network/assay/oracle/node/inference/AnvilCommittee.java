@@ -68,13 +68,16 @@ import network.assay.oracle.node.engine.OracleEngine;
 import network.assay.oracle.node.engine.OracleParts;
 import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.market.DeployedMarket;
+import network.assay.oracle.node.inference.market.Market;
+import network.assay.oracle.node.inference.market.Opening;
 import network.assay.oracle.node.peer.PeerLinks;
 import network.assay.oracle.node.peer.PinnedTls;
 import network.assay.oracle.node.testing.AnvilJobs;
 import network.assay.oracle.report.Timings;
 
 /** Three real oracles on the real contracts. The test plays the fourth, and the provider. */
-final class AnvilCommittee {
+public final class AnvilCommittee {
   private static final BigInteger FUNDS = BigInteger.valueOf(1_000_000_000);
   private static final Bytes32 FOURTH_SEED = Keccak.hashUtf8("seed");
 
@@ -87,16 +90,16 @@ final class AnvilCommittee {
   private final List<ManagedChannel> ingresses = new ArrayList<>();
   private final List<OracleEngine> engines = new ArrayList<>();
   private final Map<Map.Entry<Integer, Bytes32>, Bytes32> seeds = new HashMap<>();
-  final List<FakeAuditor> auditors = Stream.generate(FakeAuditor::new).limit(3).toList();
-  final AnvilProcess anvil;
-  final InferenceCalls calls;
+  public final List<FakeAuditor> auditors = Stream.generate(FakeAuditor::new).limit(3).toList();
+  public final AnvilProcess anvil;
+  public final InferenceCalls calls;
   private final Path folder;
   private final AnvilJobs jobs;
   private final AssayContracts contracts;
   private final TransactionSender provider;
   private int intents;
 
-  AnvilCommittee(Path folder) throws Exception {
+  public AnvilCommittee(Path folder) throws Exception {
     this.folder = folder;
     anvil = closing(AnvilProcess.start("--block-time", "0.4"));
     List<Address> oracles = keys.stream().map(Secp256k1.PrivateKey::address).toList();
@@ -116,20 +119,20 @@ final class AnvilCommittee {
     startOracles();
   }
 
-  void stopOracles() {
+  public void stopOracles() {
     ingresses.forEach(ManagedChannel::shutdownNow);
     engines.forEach(OracleEngine::close);
     ingresses.clear();
     engines.clear();
   }
 
-  void restartLastOracle() throws IOException {
+  public void restartLastOracle() throws IOException {
     ingresses.removeLast().shutdownNow();
     engines.removeLast().close();
     startOracle(engines.size());
   }
 
-  void startOracles() throws IOException {
+  public void startOracles() throws IOException {
     for (int oracle : AuditCommittee.CERTIFIERS) {
       startOracle(oracle);
     }
@@ -140,7 +143,7 @@ final class AnvilCommittee {
     return resource;
   }
 
-  void close() throws Exception {
+  public void close() throws Exception {
     stopOracles();
     for (AutoCloseable resource : opened) {
       resource.close();
@@ -225,12 +228,12 @@ final class AnvilCommittee {
   }
 
   /** The provider is its own consumer. It first pays the debt of earlier tests. */
-  TestDevice openSession() throws Exception {
+  public TestDevice openSession() throws Exception {
     return openSession(1, 1_000_000);
   }
 
   /** The same with multiplied prices. */
-  TestDevice openSession(long scale, long budget) throws Exception {
+  public TestDevice openSession(long scale, long budget) throws Exception {
     TestDevice seller =
         new TestDevice(
             calls.domain(),
@@ -246,11 +249,11 @@ final class AnvilCommittee {
     return seller;
   }
 
-  Bytes32 commit(List<Integer> certifiers, List<Opening> served) throws Exception {
+  public Bytes32 commit(List<Integer> certifiers, List<Opening> served) throws Exception {
     return commit(certifiers, served, UnaryOperator.identity());
   }
 
-  Bytes32 commit(
+  public Bytes32 commit(
       List<Integer> certifiers, List<Opening> served, UnaryOperator<InferenceWindow> edit)
       throws Exception {
     List<WindowEntry> entries = served.stream().map(each -> each.claim().entry()).toList();
@@ -289,12 +292,12 @@ final class AnvilCommittee {
         .until(call, _ -> true);
   }
 
-  OracleAuditsGrpc.OracleAuditsBlockingStub ingress(int oracle) {
+  public OracleAuditsGrpc.OracleAuditsBlockingStub ingress(int oracle) {
     return OracleAuditsGrpc.newBlockingStub(ingresses.get(oracle));
   }
 
   /** An oracle's peer port, as the fourth member sees it. */
-  OracleAuditsGrpc.OracleAuditsBlockingStub fromTheFourth(int oracle) {
+  public OracleAuditsGrpc.OracleAuditsBlockingStub fromTheFourth(int oracle) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", peerPorts.get(oracle))
             .sslContext(Tls.clientTo(tls.get(oracle).pin(), tls.get(3)))
@@ -303,11 +306,11 @@ final class AnvilCommittee {
     return OracleAuditsGrpc.newBlockingStub(channel);
   }
 
-  AuditSampling sampling(Bytes32 window) {
+  public AuditSampling sampling(Bytes32 window) {
     return calls.sampling(window, calls.window(window));
   }
 
-  Bytes32 seed(int oracle, Bytes32 window) {
+  public Bytes32 seed(int oracle, Bytes32 window) {
     return seeds.computeIfAbsent(
         Map.entry(oracle, window),
         _ ->
@@ -319,14 +322,14 @@ final class AnvilCommittee {
   }
 
   /** What an agent does after its commit. */
-  void openSamples(Bytes32 window, List<Opening> served) {
+  public void openSamples(Bytes32 window, List<Opening> served) {
     long certifiers = calls.clearing().certifiers(window).bitmask();
     AuditCommittee.CERTIFIERS.stream()
         .filter(oracle -> (certifiers >> oracle & 1) == 1)
         .forEach(oracle -> open(oracle, window, seed(oracle, window), served));
   }
 
-  void openDemanded(Bytes32 window, List<Opening> served) {
+  public void openDemanded(Bytes32 window, List<Opening> served) {
     calls
         .demands(window)
         .forEach(demand ->
@@ -344,21 +347,21 @@ final class AnvilCommittee {
                     .open(each.message().toBuilder().setWindow(Wire.bytes(window)).build())));
   }
 
-  void demandAsTheFourth(Bytes32 window) throws Exception {
+  public void demandAsTheFourth(Bytes32 window) throws Exception {
     send(List.of(id -> calls.demand(id, window, sampling(window).seedHashes(), FOURTH_SEED)));
   }
 
   /** The same keys, in a new epoch. */
-  void rotate() throws Exception {
+  public void rotate() throws Exception {
     Committee seated = contracts.committee().committee(1);
     jobs.rotate(seated.keys(), seated.pins());
   }
 
-  boolean isCleared(Bytes32 window) {
+  public boolean isCleared(Bytes32 window) {
     return !calls.clearing().uncleared(provider.address()).contains(window);
   }
 
-  void passUntil(String what, Callable<Boolean> done) {
+  public void passUntil(String what, Callable<Boolean> done) {
     await(what)
         .pollInterval(Duration.ofMillis(400))
         .until(() -> {
@@ -368,13 +371,13 @@ final class AnvilCommittee {
   }
 
   /** Waits for the clearance, releases the window, and returns what the provider gets. */
-  BigInteger awaitPay(Bytes32 window) throws Exception {
+  public BigInteger awaitPay(Bytes32 window) throws Exception {
     passUntil("the clearance", () -> anvil.nowS() > calls.releasableAfter(window));
     return release(window);
   }
 
   /** Lets chain time pass in a few steps, so that the oracles see each part of it. */
-  void passSlowly(long seconds) {
+  public void passSlowly(long seconds) {
     long untilS = anvil.nowS() + seconds;
     await("the time")
         .pollInterval(Duration.ofMillis(600))
@@ -384,7 +387,7 @@ final class AnvilCommittee {
         });
   }
 
-  BigInteger release(Bytes32 window) throws Exception {
+  public BigInteger release(Bytes32 window) throws Exception {
     BigInteger before = contracts.money().credit(provider.address());
     send(List.of(id -> calls.release(id, window)));
     return contracts.money().credit(provider.address()).subtract(before);

@@ -37,6 +37,9 @@ import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.error.Refusal;
 import network.assay.oracle.node.evidence.SignedWords;
 import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.market.Messages;
+import network.assay.oracle.node.inference.market.Opening;
+import network.assay.oracle.node.inference.questions.Routers;
 import network.assay.oracle.node.store.OpeningStore;
 import network.assay.oracle.node.testing.TestCommittee;
 import network.assay.oracle.verify.attest.job.HardwareRules;
@@ -44,33 +47,33 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Four real oracles with TLS and SQLite files, on a fake market. Oracles 0 to 2 certify. */
-final class AuditCommittee implements AutoCloseable {
-  static final List<Integer> CERTIFIERS = List.of(0, 1, 2);
-  static final List<Integer> ALL = List.of(0, 1, 2, 3);
-  static final BigInteger FULL_RESERVE = TestDevice.AMOUNT.multiply(BigInteger.valueOf(100));
+public final class AuditCommittee implements AutoCloseable {
+  public static final List<Integer> CERTIFIERS = List.of(0, 1, 2);
+  public static final List<Integer> ALL = List.of(0, 1, 2, 3);
+  public static final BigInteger FULL_RESERVE = TestDevice.AMOUNT.multiply(BigInteger.valueOf(100));
 
-  final TestCommittee nodes;
-  final FakeMarket market;
-  final List<FakeAuditor> auditors = Stream.generate(FakeAuditor::new).limit(4).toList();
-  Optional<Routers> routers = Optional.empty();
+  public final TestCommittee nodes;
+  public final FakeMarket market;
+  public final List<FakeAuditor> auditors = Stream.generate(FakeAuditor::new).limit(4).toList();
+  public Optional<Routers> routers = Optional.empty();
 
   /** The oracles' own time, if it does not follow the chain's. */
-  volatile Optional<Instant> stoppedClock = Optional.empty();
+  public volatile Optional<Instant> stoppedClock = Optional.empty();
 
   private final Map<Integer, ManagedChannel> ingresses = new HashMap<>();
   private final List<ManagedChannel> channels = new ArrayList<>();
 
   /** A committed window. */
-  record Committed(WindowProposal proposal, Bytes32 id, AuditSampling sampling) {}
+  public record Committed(WindowProposal proposal, Bytes32 id, AuditSampling sampling) {}
 
-  AuditCommittee(Path folder) {
+  public AuditCommittee(Path folder) {
     nodes = new TestCommittee(folder, 4, 60_000);
     market = new FakeMarket(nodes.chain().view());
     market.providers.put(TestDevice.KEY.address(), TestDevice.PROVIDER);
     market.bonded.add(TestDevice.PROVIDER);
   }
 
-  void start(List<Integer> oracles, int confirmations, Optional<HardwareRules> hardware) {
+  public void start(List<Integer> oracles, int confirmations, Optional<HardwareRules> hardware) {
     InstantSource clock = () -> stoppedClock.orElseGet(() -> Instant.ofEpochSecond(market.nowS()));
     for (int oracle : oracles) {
       nodes.audit(
@@ -82,14 +85,14 @@ final class AuditCommittee implements AutoCloseable {
     }
   }
 
-  void restart(int oracle) {
+  public void restart(int oracle) {
     nodes.stop(oracle);
     Optional.ofNullable(ingresses.remove(oracle)).ifPresent(ManagedChannel::shutdownNow);
     var _ = nodes.start(oracle);
   }
 
   /** Ends all windows, so that the next test can reuse the connections. */
-  void reset(List<Integer> oracles) {
+  public void reset(List<Integer> oracles) {
     oracles.stream().filter(oracle -> !nodes.runs(oracle)).forEach(this::restart);
     pass(10 * FakeMarket.PARAMS.holdS());
     market.releaseAll();
@@ -102,12 +105,12 @@ final class AuditCommittee implements AutoCloseable {
     auditors.forEach(FakeAuditor::reset);
   }
 
-  static ConditionFactory await(String what) {
+  public static ConditionFactory await(String what) {
     return Awaitility.await(what).pollInterval(Duration.ofMillis(50)).atMost(Duration.ofMinutes(2));
   }
 
   /** The reason with which an oracle refuses a call. */
-  static String refusal(Runnable call) {
+  public static String refusal(Runnable call) {
     StatusRuntimeException refused = catchThrowableOfType(StatusRuntimeException.class, call::run);
     assertThat(refused).as("a refusal").isNotNull();
     Metadata trailers = Objects.requireNonNullElseGet(refused.getTrailers(), Metadata::new);
@@ -116,11 +119,11 @@ final class AuditCommittee implements AutoCloseable {
   }
 
   /** Opens a session of epoch 1 on chain. */
-  TestDevice device(long budget, long lifeS) {
+  public TestDevice device(long budget, long lifeS) {
     return device(FakeAuditor.MODEL, budget, lifeS);
   }
 
-  TestDevice device(Bytes32 model, long budget, long lifeS) {
+  public TestDevice device(Bytes32 model, long budget, long lifeS) {
     TestDevice device =
         new TestDevice(
             FakeMarket.DOMAIN,
@@ -133,18 +136,18 @@ final class AuditCommittee implements AutoCloseable {
     return device;
   }
 
-  ManagedChannel channel(int oracle) {
+  public ManagedChannel channel(int oracle) {
     return ingresses.computeIfAbsent(
         oracle,
         _ -> connect(nodes.ingressPort(oracle), Tls.anonymousClientTo(nodes.tls(oracle).pin())));
   }
 
-  OracleAuditsBlockingStub ingress(int oracle) {
+  public OracleAuditsBlockingStub ingress(int oracle) {
     return OracleAuditsGrpc.newBlockingStub(channel(oracle));
   }
 
   /** A connection to an oracle's peer port with the TLS key of oracle 3. */
-  OracleAuditsBlockingStub fromLiar(int oracle) {
+  public OracleAuditsBlockingStub fromLiar(int oracle) {
     return OracleAuditsGrpc.newBlockingStub(
         connect(nodes.peerPort(oracle), Tls.clientTo(nodes.tls(oracle).pin(), nodes.tls(3))));
   }
@@ -154,12 +157,12 @@ final class AuditCommittee implements AutoCloseable {
     return channels.getLast();
   }
 
-  List<Bytes32> certify(WindowProposal proposal) {
+  public List<Bytes32> certify(WindowProposal proposal) {
     return CERTIFIERS.stream().map(oracle -> certify(oracle, proposal)).toList();
   }
 
   /** Checks an oracle's acknowledgement and returns its seed hash. */
-  Bytes32 certify(int oracle, WindowProposal proposal) {
+  public Bytes32 certify(int oracle, WindowProposal proposal) {
     SignedWords signed = Wire.words(ingress(oracle).certify(proposal));
     WindowAck ack = WindowAck.fromWords(signed.words());
     assertThat(ack.window()).isEqualTo(TestDevice.id(proposal));
@@ -169,7 +172,7 @@ final class AuditCommittee implements AutoCloseable {
   }
 
   /** With an empty reserve, every certifier audits every response. */
-  Committed commit(BigInteger reserve, Opening... served) {
+  public Committed commit(BigInteger reserve, Opening... served) {
     WindowProposal proposal = TestDevice.propose(served);
     Committed window =
         new Committed(
@@ -181,7 +184,7 @@ final class AuditCommittee implements AutoCloseable {
   }
 
   /** Asks for an oracle's seed until the commitment is confirmed. */
-  Bytes32 reveal(int oracle, Committed window) {
+  public Bytes32 reveal(int oracle, Committed window) {
     WindowQuery query =
         WindowQuery.newBuilder()
             .setWindow(Wire.bytes(window.id()))
@@ -193,14 +196,14 @@ final class AuditCommittee implements AutoCloseable {
         .until(() -> Wire.bytes32(stub.reveal(query).getSeed()), seed -> !seed.isZero());
   }
 
-  void open(int oracle, Committed window, Opening served) {
+  public void open(int oracle, Committed window, Opening served) {
     var _ =
         ingress(oracle)
             .open(served.message().toBuilder().setWindow(Wire.bytes(window.id())).build());
   }
 
   /** What an agent does after its commit. */
-  void openSamples(List<Integer> oracles, Committed window, Opening... served) {
+  public void openSamples(List<Integer> oracles, Committed window, Opening... served) {
     for (int oracle : oracles) {
       Bytes32 seed = reveal(oracle, window);
       Stream.of(served)
@@ -210,14 +213,14 @@ final class AuditCommittee implements AutoCloseable {
     }
   }
 
-  AuditState state(int oracle, Opening served) {
+  public AuditState state(int oracle, Opening served) {
     return ingress(oracle)
         .getAudits(AuditQuery.newBuilder().addRequests(Wire.bytes(served.claim().id())).build())
         .getStates(0);
   }
 
   /** Waits for an oracle's signed result and returns its outcome. */
-  int outcome(int oracle, Opening served) {
+  public int outcome(int oracle, Opening served) {
     SignedWords signed =
         Wire.words(
             await("a result")
@@ -230,31 +233,31 @@ final class AuditCommittee implements AutoCloseable {
     return result.outcome();
   }
 
-  AuditFailure failure(Opening served) {
+  public AuditFailure failure(Opening served) {
     await("the failure on chain").until(() -> market.failures.containsKey(served.claim().id()));
     return Objects.requireNonNull(market.failures.get(served.claim().id()));
   }
 
-  int openingsHeld(int oracle) {
+  public int openingsHeld(int oracle) {
     return nodes.engine(oracle).inside().parts().store().inTransaction(OpeningStore::all).size();
   }
 
-  int backlog(int oracle) {
+  public int backlog(int oracle) {
     return nodes.engine(oracle).auditBacklog();
   }
 
-  void pass(long seconds) {
+  public void pass(long seconds) {
     nodes.chain().pass(seconds);
   }
 
   /** Moves to the last third of the hold, and waits for so many demands. */
-  void awaitDemands(Committed window, int count) {
+  public void awaitDemands(Committed window, int count) {
     pass(FakeMarket.PARAMS.holdS() * 7 / 10);
     await(count + " demands").until(() -> market.demands(window.id()).size() == count);
   }
 
   /** Waits long enough for several rounds of accusations. */
-  void passBlocks() {
+  public void passBlocks() {
     Chain chain = nodes.chain().view();
     long until = chain.head().block() + 12;
     await("further blocks").until(() -> chain.head().block() >= until);

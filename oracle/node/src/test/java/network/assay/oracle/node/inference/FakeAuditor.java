@@ -25,60 +25,62 @@ import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestCodec;
 import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.Usage;
+import network.assay.oracle.node.inference.engines.Auditors;
+import network.assay.oracle.node.inference.engines.SupervisedAuditor;
 import network.assay.oracle.verify.Finding;
 
 /** One oracle's only model. A response's output names the finding. */
-final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextTokens.Source {
-  static final Bytes32 MODEL = Keccak.hashUtf8("model");
-  static final long PROMPT_TAG = 77;
-  static final String HONEST = "honest";
-  static final String OTHER_WEIGHTS = "other weights";
-  static final String EIGHT_BITS = "eight bits";
+public final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextTokens.Source {
+  public static final Bytes32 MODEL = Keccak.hashUtf8("model");
+  public static final long PROMPT_TAG = 77;
+  public static final String HONEST = "honest";
+  public static final String OTHER_WEIGHTS = "other weights";
+  public static final String EIGHT_BITS = "eight bits";
 
   /** Rejected by an oracle that {@link #isStrict}, and less precise for the others. */
-  static final String SIX_BITS = "six bits";
+  public static final String SIX_BITS = "six bits";
 
-  static final String OTHER_TEXT = "other text";
-  static final String INFLATED_COUNTS = "inflated counts";
+  public static final String OTHER_TEXT = "other text";
+  public static final String INFLATED_COUNTS = "inflated counts";
 
   /** The requests that were re-run, in order. */
-  final List<Bytes32> reruns = new CopyOnWriteArrayList<>();
+  public final List<Bytes32> reruns = new CopyOnWriteArrayList<>();
 
-  final Map<Bytes32, SupervisedAuditor> otherModels = new ConcurrentHashMap<>();
-  volatile boolean loaded = true;
+  public final Map<Bytes32, SupervisedAuditor> otherModels = new ConcurrentHashMap<>();
+  public volatile boolean loaded = true;
 
   /** Whether every response crashes an engine that passes its test. */
-  volatile boolean crashes;
+  public volatile boolean crashes;
 
   /** Whether the engine is gone. */
-  volatile boolean down;
+  public volatile boolean down;
 
   private volatile SupervisedAuditor supervised =
       new SupervisedAuditor(this, InstantSource.system());
 
-  volatile boolean closed;
+  public volatile boolean closed;
 
   /** Whether this oracle wrongly rejects every response. */
-  volatile boolean rejectsAll;
+  public volatile boolean rejectsAll;
 
   /** Whether it derives another kind of failure than the others do. */
-  volatile boolean findsWrongCounts;
+  public volatile boolean findsWrongCounts;
 
-  volatile OptionalInt contextTokens = OptionalInt.empty();
+  public volatile OptionalInt contextTokens = OptionalInt.empty();
 
   /** Re-runs wait until this is open. */
-  volatile CountDownLatch gate = new CountDownLatch(0);
+  public volatile CountDownLatch gate = new CountDownLatch(0);
 
   /** Whether it stands for a reference server. */
-  volatile boolean measuresRatios;
+  public volatile boolean measuresRatios;
 
   /** Whether each request has another prompt. */
-  volatile boolean distinctPrompts;
+  public volatile boolean distinctPrompts;
 
-  volatile boolean isStrict;
+  public volatile boolean isStrict;
 
   /** The model that answers questions. */
-  volatile Function<Call, NextTokens> nextTokens =
+  public volatile Function<Call, NextTokens> nextTokens =
       _ -> {
         throw RequestRefused.invalid("model", "Only a chat model can answer a question.");
       };
@@ -88,7 +90,7 @@ final class FakeAuditor implements Auditor, RequestCodec, Auditors, NextTokens.S
     return nextTokens.apply(call);
   }
 
-  void reset() {
+  public void reset() {
     isStrict = false;
     contextTokens = OptionalInt.empty();
     measuresRatios = false;

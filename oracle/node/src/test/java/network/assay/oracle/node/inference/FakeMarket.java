@@ -25,44 +25,45 @@ import network.assay.contracts.protocol.inference.AuditSampling;
 import network.assay.contracts.protocol.inference.Cleared;
 import network.assay.oracle.node.chain.Chain;
 import network.assay.oracle.node.chain.ChainException;
+import network.assay.oracle.node.inference.market.Market;
 
 /** The 0.2.0 market's rules for commit, demand, fail and release, in memory. */
-final class FakeMarket implements Market {
+public final class FakeMarket implements Market {
   /** Long periods, so that only a test's own jumps in time reach a deadline. */
-  static final InferenceParams PARAMS =
+  public static final InferenceParams PARAMS =
       new InferenceParams(BigInteger.ONE, 60_000, 40_000, 80_000, 100_000, 1_000_000, 1, 100, 2);
 
-  static final Eip712Domain DOMAIN =
+  public static final Eip712Domain DOMAIN =
       Eip712Domain.assay(31_337, Address.of(Keccak.hashUtf8("inference").toArray(), 12));
 
-  final Map<Address, Address> providers = new ConcurrentHashMap<>();
-  final Set<Address> bonded = ConcurrentHashMap.newKeySet();
-  final Map<Bytes32, Long> sessionEpochs = new ConcurrentHashMap<>();
-  final Map<Bytes32, BigInteger> shortCharges = new ConcurrentHashMap<>();
-  final Map<Bytes32, AuditFailure> failures = new ConcurrentHashMap<>();
+  public final Map<Address, Address> providers = new ConcurrentHashMap<>();
+  public final Set<Address> bonded = ConcurrentHashMap.newKeySet();
+  public final Map<Bytes32, Long> sessionEpochs = new ConcurrentHashMap<>();
+  public final Map<Bytes32, BigInteger> shortCharges = new ConcurrentHashMap<>();
+  public final Map<Bytes32, AuditFailure> failures = new ConcurrentHashMap<>();
 
   /** The device, provider, session, window or request of each read. */
-  final List<Object> reads = Collections.synchronizedList(new ArrayList<>());
+  public final List<Object> reads = Collections.synchronizedList(new ArrayList<>());
 
-  final Set<Bytes32> searchedInLogs = ConcurrentHashMap.newKeySet();
+  public final Set<Bytes32> searchedInLogs = ConcurrentHashMap.newKeySet();
   private final Map<Bytes32, InferenceState.Window> windows = new ConcurrentHashMap<>();
   private final Map<Bytes32, List<Bytes32>> certificates = new ConcurrentHashMap<>();
   private final Map<Bytes32, List<InferenceState.Demand>> demands = new ConcurrentHashMap<>();
   private final Chain chain;
 
-  FakeMarket(Chain chain) {
+  public FakeMarket(Chain chain) {
     this.chain = chain;
   }
 
-  int readsOf(Bytes32 id) {
+  public int readsOf(Bytes32 id) {
     return Collections.frequency(List.copyOf(reads), id);
   }
 
-  long nowS() {
+  public long nowS() {
     return chain.head().timestampS();
   }
 
-  void commit(Bytes32 id, AuditSampling sampling) {
+  public void commit(Bytes32 id, AuditSampling sampling) {
     certificates.put(id, sampling.seedHashes());
     long nowS = nowS();
     windows.put(
@@ -76,7 +77,7 @@ final class FakeMarket implements Market {
             sampling.certificateHash()));
   }
 
-  synchronized void release(Bytes32 id) {
+  public synchronized void release(Bytes32 id) {
     require(nowS() > window(id).holdUntil(), "the hold has not ended");
     change(id, Phase.CLOSED, window(id).holdUntil());
   }

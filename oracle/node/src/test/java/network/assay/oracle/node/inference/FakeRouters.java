@@ -17,24 +17,25 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.QuorumSignatures;
 import network.assay.contracts.protocol.answers.ModelAnswer;
 import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.oracle.node.inference.questions.Routers;
 
 /** The routers in memory. They check the deadline, but no signatures. */
-final class FakeRouters implements Routers {
-  static final long TIMEOUT_S = 600;
+public final class FakeRouters implements Routers {
+  public static final long TIMEOUT_S = 600;
 
   /** In the order of their delivery. */
-  final Map<Bytes32, ModelAnswer> answers = Collections.synchronizedMap(new LinkedHashMap<>());
+  public final Map<Bytes32, ModelAnswer> answers = Collections.synchronizedMap(new LinkedHashMap<>());
 
-  final Set<Bytes32> refunded = ConcurrentHashMap.newKeySet();
-  volatile boolean hasSpareGas = true;
+  public final Set<Bytes32> refunded = ConcurrentHashMap.newKeySet();
+  public volatile boolean hasSpareGas = true;
   private final List<AnswerCalls.Asked> asked = new ArrayList<>();
   private final FakeMarket market;
 
-  FakeRouters(FakeMarket market) {
+  public FakeRouters(FakeMarket market) {
     this.market = market;
   }
 
-  synchronized Bytes32 ask(String asker, ModelQuestion question) {
+  public synchronized Bytes32 ask(String asker, ModelQuestion question) {
     Bytes32 id = Keccak.hashUtf8("question " + asked.size());
     Address wallet = TestDevice.key(asker).address();
     asked.add(

@@ -37,21 +37,23 @@ import network.assay.oracle.inference.conversation.internal.PrefixChain;
 import network.assay.oracle.inference.conversation.internal.TurnOutput;
 import network.assay.oracle.inference.workload.Sampler;
 import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.market.Claim;
+import network.assay.oracle.node.inference.market.Opening;
 
 /** A device with a consumer. It signs whatever a test tells it to. */
-final class TestDevice {
-  static final PrivateKey KEY = key("device");
-  static final PrivateKey SIGNER = key("signer");
-  static final Address PROVIDER = key("provider").address();
+public final class TestDevice {
+  public static final PrivateKey KEY = key("device");
+  public static final PrivateKey SIGNER = key("signer");
+  public static final Address PROVIDER = key("provider").address();
 
   /** The price of every response: 10 input tokens at 1 and 20 output tokens at 2 base units. */
-  static final BigInteger AMOUNT = BigInteger.valueOf(50);
+  public static final BigInteger AMOUNT = BigInteger.valueOf(50);
 
   private static final AtomicLong SALTS = new AtomicLong();
 
-  final InferenceSession session;
-  long issuedAt = 1;
-  InferenceParams params = FakeMarket.PARAMS;
+  public final InferenceSession session;
+  public long issuedAt = 1;
+  public InferenceParams params = FakeMarket.PARAMS;
 
   /** Multiplies the prices. */
   private final long scale;
@@ -59,7 +61,7 @@ final class TestDevice {
   private final PrivateKey key;
   private final Eip712Domain domain;
 
-  TestDevice(long budget, long expiry) {
+  public TestDevice(long budget, long expiry) {
     this(DOMAIN, SIGNER.address(), budget, expiry);
   }
 
@@ -72,7 +74,7 @@ final class TestDevice {
     this(KEY, domain, consumer, model, budget, expiry, scale);
   }
 
-  TestDevice(
+  public TestDevice(
       PrivateKey key,
       Eip712Domain domain,
       Address consumer,
@@ -97,19 +99,19 @@ final class TestDevice {
             SALTS.incrementAndGet());
   }
 
-  static PrivateKey key(String name) {
+  public static PrivateKey key(String name) {
     return PrivateKey.of(Keccak.hashUtf8(name).toArray());
   }
 
-  static SignedStruct signed(TypedStruct message, PrivateKey key) {
+  public static SignedStruct signed(TypedStruct message, PrivateKey key) {
     return Wire.struct(message, message.sign(DOMAIN, key));
   }
 
-  Opening serve(String output) {
+  public Opening serve(String output) {
     return serve(output, 0, new byte[] {1, 2, 3});
   }
 
-  Opening serve(String output, int flags, byte[] transcript) {
+  public Opening serve(String output, int flags, byte[] transcript) {
     return serve(
         payload(),
         output,
@@ -120,12 +122,12 @@ final class TestDevice {
   }
 
   /** A response to a question's request, with a salt as coordinators of release 0.4.0 have. */
-  Opening answer(byte[] body, String output, int... tokens) {
+  public Opening answer(byte[] body, String output, int... tokens) {
     return answer(
         new Payload(Keccak.hashUtf8("salt " + SALTS.incrementAndGet()), body), output, tokens);
   }
 
-  Opening answer(Payload payload, String output, int... tokens) {
+  public Opening answer(Payload payload, String output, int... tokens) {
     var transcript =
         new Transcript(
             new int[1],
@@ -142,7 +144,7 @@ final class TestDevice {
   }
 
   /** A turn whose 16 prompt tokens are all cached and free. The device bills so many as cached. */
-  Opening serveTurn(int cached) {
+  public Opening serveTurn(int cached) {
     Payload payload = payload();
     int[] prompt = new int[16];
     var earlier = new PrefixChain(prompt, Bytes32.ZERO);
@@ -211,7 +213,7 @@ final class TestDevice {
   }
 
   /** The same request with another signed bill. */
-  static WindowEntry billed(Opening served, long outputTokens, long amount, long auditFee) {
+  public static WindowEntry billed(Opening served, long outputTokens, long amount, long auditFee) {
     InferenceResponse was = served.claim().response();
     InferenceResponse response =
         new InferenceResponse(
@@ -226,11 +228,11 @@ final class TestDevice {
     return served.claim().entry().toBuilder().setResponse(signed(response, KEY)).build();
   }
 
-  static WindowProposal propose(Opening... served) {
+  public static WindowProposal propose(Opening... served) {
     return propose(1, Bytes32.ZERO, Stream.of(served).map(each -> each.claim().entry()).toList());
   }
 
-  static WindowProposal propose(long epoch, Bytes32 attestation, List<WindowEntry> entries) {
+  public static WindowProposal propose(long epoch, Bytes32 attestation, List<WindowEntry> entries) {
     Bytes32 model =
         entries.isEmpty() ? FakeAuditor.MODEL : Claim.of(entries.getFirst()).session().model();
     InferenceWindow window =
@@ -241,11 +243,11 @@ final class TestDevice {
         .build();
   }
 
-  static List<InferenceResponse> responses(List<WindowEntry> entries) {
+  public static List<InferenceResponse> responses(List<WindowEntry> entries) {
     return entries.stream().map(entry -> Claim.of(entry).response()).toList();
   }
 
-  static Bytes32 id(WindowProposal proposal) {
+  public static Bytes32 id(WindowProposal proposal) {
     return InferenceWindow.fromWords(proposal.getWindow().getWords().toByteArray()).digest(DOMAIN);
   }
 }

@@ -16,7 +16,7 @@ import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Auditor;
 import network.assay.oracle.inference.workload.Call;
 import network.assay.oracle.inference.workload.RequestCodec;
-import network.assay.oracle.node.inference.SupervisedAuditor;
+import network.assay.oracle.node.inference.engines.SupervisedAuditor;
 import network.assay.oracle.verify.Finding;
 import network.assay.testchain.bench.cheats.chain.InferenceLedger;
 import network.assay.testchain.bench.cheats.chain.Keys;

@@ -1,0 +1,353 @@
+package network.assay.oracle.node.inference.audit;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.AuditResult;
+import network.assay.contracts.protocol.inference.AuditSampling;
+import network.assay.contracts.wire.Accusation;
+import network.assay.oracle.node.chain.Chain;
+import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.market.AuditContext;
+import network.assay.oracle.node.inference.market.Claim;
+import network.assay.oracle.node.inference.market.Deadlines;
+import network.assay.oracle.node.inference.market.Messages;
+import network.assay.oracle.node.inference.market.Opening;
+import network.assay.oracle.node.inference.market.Openings;
+import network.assay.oracle.node.inference.rerun.Failures;
+import network.assay.oracle.node.inference.rerun.RerunQueue;
+import network.assay.oracle.node.inference.rerun.Reruns;
+import network.assay.oracle.node.inference.warnings.Strikes;
+import network.assay.oracle.node.inference.warnings.Warnings;
+import network.assay.oracle.node.store.OpeningStore.Held;
+import network.assay.oracle.node.store.OpeningStore.Verdict;
+import network.assay.oracle.node.store.WindowStore.Acknowledged;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Works through the duties of one seed in a committed window: re-runs, demand, accusations and
+ * {@code fail}. It stores nothing, because all of it follows from the chain and the stored
+ * openings. One thread at a time.
+ */
+public final class WindowAudit {
+  private static final Logger LOG = LoggerFactory.getLogger(WindowAudit.class);
+
+  /** Bounds the calls to peers and chain. Stalled ballots do not count, so they block no others. */
+  private static final int BALLOTS_MAX = 16;
+
+  /** Long enough for the previous oracle's transaction to be seen on chain. */
+  private static final Duration TURN = Duration.ofSeconds(6);
+
+  private static final long TURN_BLOCKS = 3;
+
+  /** The services that an audit uses. */
+  public record Tools(
+      AuditContext context,
+      Openings openings,
+      Reruns reruns,
+      Passes passes,
+      GasRations rations,
+      Warnings warnings,
+      Ballot.Voters voters) {}
+
+  private final Tools tools;
+  private final AuditContext context;
+  private final Bytes32 window;
+  private final Bytes32 seed;
+  private final Address provider;
+  private final AuditSampling sampling;
+  private final List<Bytes32> seedHashes;
+
+  /** Certifiers that take over a sample send its failures after its own certifier. */
+  private final int extraTurns;
+
+  private final Map<Bytes32, Duty> open = new LinkedHashMap<>();
+  private final Set<Bytes32> known = new HashSet<>();
+  private final Map<Bytes32, Ballot> ballots = new HashMap<>();
+  private final Map<Bytes32, Long> quorumBlocks = new HashMap<>();
+  private final Set<Bytes32> withheld = new HashSet<>();
+
+  /** Queued together, so that a worker finds all turns of a run. */
+  private final List<Claim> dueReruns = new ArrayList<>();
+
+  /** Since when this oracle has been ready to take the openings. */
+  private final long readySinceS;
+
+  private boolean demandSent;
+
+  WindowAudit(Tools tools, Acknowledged window, Bytes32 seed, AuditSampling sampling) {
+    this.tools = tools;
+    this.context = tools.context();
+    this.window = window.id();
+    this.provider = window.provider();
+    this.seed = seed;
+    this.sampling = sampling;
+    this.seedHashes = sampling.seedHashes();
+    this.readySinceS = context.view().nowS();
+    this.extraTurns =
+        seed.equals(window.seed())
+            ? 0
+            : 1 + seedHashes.indexOf(AuditSampling.seedHash(window.seed()));
+  }
+
+  void add(Duty duty) {
+    if (known.add(duty.leaf())) {
+      open.put(duty.leaf(), duty);
+    }
+  }
+
+  boolean isDone() {
+    return open.isEmpty();
+  }
+
+  boolean isVoting() {
+    return ballots.values().stream().anyMatch(Ballot::isRecent);
+  }
+
+  /** Does what is possible in this block. */
+  void advance(InferenceState.Window state) {
+    try {
+      for (Bytes32 leaf : List.copyOf(open.keySet())) {
+        if (advance(leaf, Objects.requireNonNull(open.get(leaf)), state)) {
+          open.remove(leaf);
+          ballots.remove(leaf);
+          quorumBlocks.remove(leaf);
+        }
+      }
+    } finally {
+      tools
+          .reruns()
+          .request(
+              dueReruns,
+              claim ->
+                  RerunQueue.Entry.selected(claim.response(), state.committedAt())
+                      .inRunOf(claim.request()));
+      dueReruns.clear();
+      demandIfDue(state); // A problem with one duty must not let the hold end.
+    }
+  }
+
+  /** Returns whether the duty is done. */
+  private boolean advance(Bytes32 leaf, Duty duty, InferenceState.Window state) {
+    Claim claim = duty.claim();
+
+    Verdict verdict = tools.openings().find(leaf).map(Held::verdict).orElse(null);
+    if (verdict == null) {
+      withheld.add(leaf);
+      return isOverdue(state)
+          && accuse(leaf, duty, failures(duty).ofWithheld(sampling, seed), state);
+    }
+    if (withheld.remove(leaf)) {
+      ballots.remove(leaf); // Its votes are out of date.
+    }
+    if (verdict.equals(Verdict.PENDING)) {
+      if (context.auditors().findWorking(claim.session().model()).isPresent()
+          && isPassedElsewhere(duty)) {
+        return true;
+      }
+      dueReruns.add(claim);
+      return false;
+    }
+    return failures(duty)
+        .ofVerdict(sampling, seed, verdict)
+        .map(failure ->
+            duty.selected()
+                ? lenient(duty, verdict, failure)
+                : failures(duty).ofComplaint(verdict.contradiction(), verdict.promptTag()))
+        .map(failure -> accuse(leaf, duty, failure, state))
+        .orElse(true);
+  }
+
+  private AuditFailure lenient(Duty duty, Verdict verdict, AuditFailure failure) {
+    Claim claim = duty.claim();
+    boolean sampled = sampling.samples(seed, claim.request(), claim.response());
+    return tools.warnings().judge(claim, verdict, sampled) == Strikes.Consequence.PENALTY
+        ? failure
+        : failures(duty).refundOnly();
+  }
+
+  /** Others' passes cover only the transcript, so the counts and the text are still checked. */
+  private boolean isPassedElsewhere(Duty duty) {
+    Claim claim = duty.claim();
+    return tools.passes().contains(claim.response())
+        && !sampling.samples(seed, claim.request(), claim.response())
+        && tools
+            .openings()
+            .load(duty.leaf())
+            .filter(
+                opening -> opening.check(context.auditor(claim.session().model()).codec()).holds())
+            .isPresent();
+  }
+
+  /** Whether the device has missed the deadline of this oracle's demand. */
+  private boolean isOverdue(InferenceState.Window state) {
+    long nowS = context.view().nowS();
+    return nowS >= context.view().deadlines().demandAtS(state)
+        && context
+            .view()
+            .demand(window, seed)
+            .filter(demand -> nowS > demand.answerUntil())
+            .isPresent();
+  }
+
+  private void demandIfDue(InferenceState.Window state) {
+    Deadlines deadlines = context.view().deadlines();
+    long nowS = context.view().nowS();
+    boolean clears = context.market().params().clears();
+    if (open.values().stream().noneMatch(duty -> duty.selected() || !clears)
+        || nowS < deadlines.demandAtS(state)
+        || (!clears && nowS >= deadlines.demandUntilS(state))
+        || !seedHashes.contains(AuditSampling.seedHash(seed))
+        || context.view().demand(window, seed).isPresent()) {
+      return;
+    }
+    // Without clearance any demand extends the hold, and only a missing opening needs this seed.
+    boolean missing =
+        open.keySet().stream().anyMatch(leaf -> tools.openings().find(leaf).isEmpty());
+    if (missing
+        || (clears ? needsOthers(state) : state.holdUntil() - nowS <= deadlines.marginS())) {
+      context.market().demand(window, seedHashes, seed);
+      // An oracle's own backlog or downtime must not count against the provider.
+      if (missing && nowS - readySinceS >= deadlines.openingS()) {
+        tools.rations().noteDemand(provider, window);
+      }
+      if (!demandSent) {
+        demandSent = true;
+        context.metrics().count("inference_demands");
+        LOG.info(
+            "Sent a demand for window {}, where {} audits are unfinished.", window, open.size());
+      }
+    }
+  }
+
+  /**
+   * A demand keeps this certifier from being skipped, and lets others take over. One that only
+   * waits for its own re-runs saves that gas until half the time before a skip has passed.
+   */
+  private boolean needsOthers(InferenceState.Window state) {
+    boolean onlyQueued =
+        open.values().stream()
+            .allMatch(duty ->
+                context.auditors().findWorking(duty.claim().session().model()).isPresent()
+                    && tools
+                        .openings()
+                        .find(duty.leaf())
+                        .filter(held -> held.verdict().equals(Verdict.PENDING))
+                        .isPresent());
+    long lateAtS =
+        context.view().deadlines().demandAtS(state) + context.market().params().voteS() / 2;
+    return !onlyQueued || context.view().nowS() >= lateAtS;
+  }
+
+  /** Returns whether the accusation is over. */
+  private boolean accuse(Bytes32 leaf, Duty duty, AuditFailure own, InferenceState.Window state) {
+    Verdict verdict = tools.openings().find(leaf).map(Held::verdict).orElse(Verdict.PENDING);
+    Optional<AuditFailure> agreed =
+        Optional.ofNullable(ballots.get(leaf)).flatMap(Ballot::quorum).map(Ballot.Quorum::failure);
+    // The others must count a strike even if its failure is never sent.
+    boolean needsVotes =
+        agreed.isEmpty()
+            && sampling.samples(seed, duty.claim().request(), duty.claim().response())
+            && tools.warnings().concerns(duty.claim(), verdict);
+    if (!needsVotes && !tools.rations().allows(provider, duty.claim().id())) {
+      AuditFailure failure = agreed.orElse(own);
+      // An insolvent provider's larger failures wait for the next day, and so does all its pay.
+      if (isSmall(duty, failure) || !context.view().isSolvent(provider)) {
+        return isSmall(duty, failure);
+      }
+    }
+    if (!ballots.containsKey(leaf)
+        && ballots.values().stream().filter(Ballot::isRecent).count() >= BALLOTS_MAX) {
+      return false;
+    }
+    // A cheat's own oracle can send the cheaper kind first. The market then still rounds it up.
+    int applied = context.market().failure(duty.claim().id());
+    if (applied != 0
+        && !(applied == AuditFailure.REQUESTED && own.kind() == AuditFailure.ROUNDED_UP)) {
+      return !needsVotes || !duty.claim().request().auditRequested() || showStrike(leaf, duty);
+    }
+    return vote(leaf, duty, verdict, state);
+  }
+
+  /**
+   * Those who voted on a requested audit have not seen that this seed also draws the response.
+   * Returns whether they have had their time.
+   */
+  private boolean showStrike(Bytes32 leaf, Duty duty) {
+    Ballot ballot = ballot(leaf, duty);
+    ballot.ask(accusation(leaf, duty), false);
+    return !ballot.isRecent();
+  }
+
+  private Ballot ballot(Bytes32 leaf, Duty duty) {
+    return ballots.computeIfAbsent(
+        leaf, _ -> new Ballot(context, tools.openings(), tools.voters(), window, duty));
+  }
+
+  /** Returns whether the committee has rejected the failure. */
+  private boolean vote(Bytes32 leaf, Duty duty, Verdict verdict, InferenceState.Window state) {
+    Ballot ballot = ballot(leaf, duty);
+    Optional<Ballot.Quorum> quorum = ballot.quorum();
+    boolean overdue = context.view().isVoteOverdue(state);
+    if (quorum.isPresent()) {
+      sendInTurn(leaf, duty, quorum.get(), state);
+    } else if (ballot.isLost(overdue)
+        || (overdue && !ballot.isRecent() && verdict.outcome() == AuditResult.INCONCLUSIVE)) {
+      LOG.warn("The committee does not confirm the failure of {}.", duty.claim().id());
+      return true;
+    } else {
+      ballot.ask(accusation(leaf, duty), overdue);
+    }
+    return false;
+  }
+
+  private boolean isSmall(Duty duty, AuditFailure failure) {
+    return failures(duty).isSmall(failure, sampling, duty.selected());
+  }
+
+  private Failures failures(Duty duty) {
+    return new Failures(context.market().params(), window, duty.claim());
+  }
+
+  private void sendInTurn(
+      Bytes32 leaf, Duty duty, Ballot.Quorum quorum, InferenceState.Window state) {
+    Chain.Head head = context.chain().head();
+    long waitedBlocks = head.block() - quorumBlocks.computeIfAbsent(leaf, _ -> head.block());
+    boolean urgent =
+        !context.market().params().clears()
+            && state.holdUntil() - head.timestampS() <= context.view().deadlines().marginS() / 2;
+    boolean rationed = isSmall(duty, quorum.failure()) || !context.view().isSolvent(provider);
+    if ((urgent
+            || waitedBlocks
+                >= (duty.turn() + extraTurns) * context.chain().blocksIn(TURN, TURN_BLOCKS))
+        && (!rationed || tools.rations().take(provider, quorum.failure()))) {
+      context.market().fail(duty.proof(), quorum.failure(), quorum.signatures());
+    }
+  }
+
+  private Accusation accusation(Bytes32 leaf, Duty duty) {
+    Accusation.Builder accusation =
+        Accusation.newBuilder()
+            .setWindow(ByteString.copyFrom(duty.proof().window().words()))
+            .setIndex(duty.proof().index())
+            .addAllPath(Messages.bytes(duty.proof().path()))
+            .setEntry(duty.claim().entry())
+            .setSeed(duty.selected() ? Wire.bytes(seed) : ByteString.EMPTY)
+            .addAllSeedHashes(Messages.bytes(seedHashes));
+    tools.openings().load(leaf).map(Opening::message).ifPresent(accusation::setOpening);
+    return accusation.build();
+  }
+}

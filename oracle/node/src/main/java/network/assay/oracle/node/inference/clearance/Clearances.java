@@ -1,0 +1,226 @@
+package network.assay.oracle.node.inference.clearance;
+
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.Signature;
+import network.assay.contracts.protocol.inference.AuditReport;
+import network.assay.contracts.protocol.inference.Cleared;
+import network.assay.contracts.protocol.inference.WindowUsage;
+import network.assay.contracts.wire.SignedStruct;
+import network.assay.contracts.wire.WindowReports;
+import network.assay.oracle.node.chain.Chain;
+import network.assay.oracle.node.evidence.Wire;
+import network.assay.oracle.node.inference.audit.FollowedWindows;
+import network.assay.oracle.node.inference.market.AuditContext;
+import network.assay.oracle.node.inference.market.Claim;
+import network.assay.oracle.node.inference.market.Messages;
+import network.assay.oracle.node.inference.market.Peers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Clears each provider's windows in this oracle's turns: collects the certifiers' reports, then a
+ * quorum's signatures, and sends them. It stores nothing, because the market lists what is left.
+ * Thread-safe.
+ */
+public final class Clearances {
+  private static final Logger LOG = LoggerFactory.getLogger(Clearances.class);
+
+  /** Long enough for the previous oracle's transaction to be seen on chain. */
+  private static final Duration TURN = Duration.ofSeconds(8);
+
+  private static final long TURN_BLOCKS = 4;
+
+  private static final BigInteger BPS = BigInteger.valueOf(10_000);
+  private static final long NEVER = Long.MAX_VALUE;
+
+  private final AuditContext context;
+  private final FollowedWindows windows;
+  private final ClearanceVoter voter;
+  private final Peers peers;
+  private final Map<Address, Long> dueS = new ConcurrentHashMap<>();
+
+  /** Waiting for a turn in this committee needs no reads of the chain. */
+  private final Map<Address, Committee> awaited = new ConcurrentHashMap<>();
+
+  private final Set<Address> running = ConcurrentHashMap.newKeySet();
+
+  public Clearances(AuditContext context, FollowedWindows windows, ClearanceVoter voter, Peers peers) {
+    this.context = context;
+    this.windows = windows;
+    this.voter = voter;
+    this.peers = peers;
+  }
+
+  /** Starts whatever is due. Does not wait. */
+  public void onHead(Chain.Head head) {
+    windows.takeConfirmed(this::schedule);
+    dueS.forEach((provider, atS) -> {
+      Committee committee = awaited.get(provider);
+      if (head.timestampS() >= atS
+          && (committee == null || isTurn(provider, committee, head))
+          && running.add(provider)) {
+        awaited.remove(provider);
+        dueS.remove(provider);
+        context.executor().execute(() -> step(provider, head));
+      }
+    });
+  }
+
+  private void schedule(Address provider, long atS) {
+    if (atS != NEVER) {
+      dueS.merge(provider, atS, Math::min);
+    }
+  }
+
+  private void step(Address provider, Chain.Head head) {
+    try {
+      schedule(provider, advance(provider, head));
+    } catch (RuntimeException e) {
+      LOG.warn(
+          "Clearing the windows of {} failed and will be retried: {}", provider, e.getMessage());
+      schedule(provider, 0);
+    } finally {
+      running.remove(provider);
+    }
+  }
+
+  /** Returns when the next step is due. */
+  private long advance(Address provider, Chain.Head head) {
+    if (!context.market().params().clears()) {
+      return NEVER;
+    }
+    List<Bytes32> ids = context.market().uncleared(provider);
+    if (ids.isEmpty()) {
+      return NEVER;
+    }
+    long nowS = context.view().nowS();
+    long worthwhileS = worthwhileAtS(ids);
+    if (nowS < worthwhileS) {
+      return worthwhileS;
+    }
+    long epoch = context.market().certifiers(ids.getFirst()).epoch();
+    if (context.isSeated(epoch)) {
+      Committee committee = context.chain().committee(epoch);
+      if (!isTurn(provider, committee, head)) {
+        awaited.put(provider, committee);
+        return 0;
+      }
+      clear(
+          provider,
+          committee,
+          ids.stream().takeWhile(id -> context.market().certifiers(id).epoch() == epoch).toList());
+    }
+    return nowS + context.view().deadlines().retryS();
+  }
+
+  /** Windows whose fees would not repay the gas wait for more, but only for voteS. */
+  private long worthwhileAtS(List<Bytes32> ids) {
+    InferenceParams params = context.market().params();
+    InferenceParams.Fees fees = params.feesOrDefaults();
+    long firstS = context.view().deadlines().demandAtS(context.view().window(ids.getFirst()));
+    if (ids.size() == Cleared.WINDOWS_MAX) {
+      return firstS;
+    }
+    BigInteger pay =
+        ids.stream()
+            .map(id -> context.view().window(id).pay())
+            .reduce(BigInteger.ZERO, BigInteger::add);
+    BigInteger fee =
+        pay.multiply(BigInteger.valueOf(fees.oracleBps())).divide(BPS).add(BigInteger.ONE);
+    return fee.compareTo(fees.penaltyMin()) >= 0 ? firstS : firstS + params.voteS();
+  }
+
+  private boolean isTurn(Address provider, Committee committee, Chain.Head head) {
+    // Oracles measure a fast chain's rate differently, but they agree on its time.
+    boolean isFast = context.chain().blocksIn(TURN, TURN_BLOCKS) > TURN_BLOCKS;
+    long number = isFast ? head.timestampS() / TURN.toSeconds() : head.block() / TURN_BLOCKS;
+    long turn = number + Byte.toUnsignedInt(provider.toArray()[0]);
+    return turn % committee.n() == committee.indexOf(context.key().address());
+  }
+
+  private void clear(Address provider, Committee committee, List<Bytes32> ids) {
+    WindowReports query = WindowReports.newBuilder().addAllWindows(Messages.bytes(ids)).build();
+    List<SignedStruct> reports =
+        askAll(committee, oracle -> reportsOf(oracle, query)).values().stream()
+            .flatMap(List::stream)
+            .toList();
+    Cleared cleared = new Cleared(finished(ids, reports));
+    if (cleared.windows().isEmpty()) {
+      return;
+    }
+    WindowReports request =
+        WindowReports.newBuilder()
+            .addAllWindows(Messages.bytes(ids.subList(0, cleared.windows().size())))
+            .addAllReports(reports)
+            .build();
+    Map<Integer, Signature> votes = askAll(committee, oracle -> voteOf(oracle, request, cleared));
+    if (votes.size() >= committee.quorum()
+        && context.market().uncleared(provider).contains(ids.getFirst())) {
+      context.market().clear(cleared, QuorumSignatures.pack(committee, votes));
+    }
+  }
+
+  /** The oldest windows that are finished. Takes over demanded samples that hold up any others. */
+  private List<WindowUsage> finished(List<Bytes32> ids, List<SignedStruct> reports) {
+    List<Optional<WindowUsage>> usages = new ArrayList<>();
+    for (Bytes32 id : ids) {
+      ClearanceVoter.Progress progress = voter.progress(id, reports);
+      windows.find(id).ifPresent(window -> progress.demanded().forEach(window::adopt));
+      usages.add(progress.usage());
+    }
+    return usages.stream().takeWhile(Optional::isPresent).map(Optional::orElseThrow).toList();
+  }
+
+  /** Rebuilds each report, so that a member cannot make the next request malformed or large. */
+  private List<SignedStruct> reportsOf(Address oracle, WindowReports query) {
+    return peers
+        .ask(oracle, () -> voter.report(query), stub -> stub.report(query))
+        .getReportsList()
+        .stream()
+        .limit(query.getWindowsCount())
+        .map(Wire::words)
+        .map(signed -> Wire.struct(AuditReport.fromWords(signed.words()), signed.signature()))
+        .toList();
+  }
+
+  private Signature voteOf(Address oracle, WindowReports request, Cleared cleared) {
+    SignedStruct vote = peers.ask(oracle, () -> voter.sign(request), stub -> stub.clear(request));
+    Claim.requireSignature(
+        cleared.digest(context.domain()), vote.getSignature(), oracle, "clearance");
+    return Wire.words(vote).signature();
+  }
+
+  /** The answers by member, without removed members and those that fail. */
+  private <T> Map<Integer, T> askAll(Committee committee, Function<Address, T> question) {
+    Map<Integer, T> answers = new ConcurrentHashMap<>();
+    try (ExecutorService calls = Executors.newVirtualThreadPerTaskExecutor()) {
+      committee.keys().stream()
+          .filter(oracle -> !context.chain().removedKeys().contains(oracle))
+          .forEach(oracle ->
+              calls.execute(() -> {
+                try {
+                  answers.put(committee.indexOf(oracle), question.apply(oracle));
+                } catch (RuntimeException e) {
+                  LOG.debug(
+                      "Oracle {} gave no answer about a clearance: {}", oracle, e.getMessage());
+                }
+              }));
+    }
+    return answers;
+  }
+}

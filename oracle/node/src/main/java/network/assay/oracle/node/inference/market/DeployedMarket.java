@@ -1,0 +1,195 @@
+package network.assay.oracle.node.inference.market;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import network.assay.contracts.client.assay.AssayContracts;
+import network.assay.contracts.client.assay.ClearingCalls;
+import network.assay.contracts.client.assay.DeviceCalls;
+import network.assay.contracts.client.assay.InferenceCalls;
+import network.assay.contracts.client.assay.InferenceParams;
+import network.assay.contracts.client.assay.InferenceState;
+import network.assay.contracts.client.send.TransactionSender;
+import network.assay.contracts.client.send.TxIntent;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Eip712Domain;
+import network.assay.contracts.protocol.QuorumSignatures;
+import network.assay.contracts.protocol.inference.AuditFailure;
+import network.assay.contracts.protocol.inference.Cleared;
+import network.assay.oracle.node.chain.ChainException;
+import network.assay.oracle.node.chain.GasAllowance;
+import org.springframework.util.function.SingletonSupplier;
+
+/** The InferenceMarket of a deployment. Transactions go through the node's journalled sender. */
+public final class DeployedMarket implements Market {
+  private static final int ATTEMPTS_MAX = 32;
+
+  /** Shares of the daily gas. The difference is for windows that are already certified. */
+  public static final int SPARE_PERCENT = 60;
+
+  private static final int SEND_PERCENT = 80;
+
+  private final AssayContracts contracts;
+  private final InferenceCalls calls;
+  private final TransactionSender sender;
+  private final IntFunction<GasAllowance> purse;
+  private final Supplier<InferenceParams> params;
+
+  public DeployedMarket(
+      AssayContracts contracts,
+      InferenceCalls calls,
+      TransactionSender sender,
+      IntFunction<GasAllowance> purse) {
+    this.contracts = contracts;
+    this.calls = calls;
+    this.sender = sender;
+    this.purse = purse;
+    this.params = SingletonSupplier.of(calls::params)::obtain;
+  }
+
+  @Override
+  public Eip712Domain domain() {
+    return calls.domain();
+  }
+
+  @Override
+  public InferenceParams params() {
+    return params.get();
+  }
+
+  @Override
+  public Optional<Address> provider(Address device) {
+    return Optional.of(contracts.devices().device(device))
+        .filter(DeviceCalls.Device::known)
+        .map(DeviceCalls.Device::provider);
+  }
+
+  @Override
+  public InferenceState.Account account(Address provider) {
+    return calls.account(provider);
+  }
+
+  @Override
+  public Map<Bytes32, BigInteger> charges(Bytes32 window, long committedAt) {
+    return calls.charges(window, committedAt);
+  }
+
+  @Override
+  public Bytes32 commitBlock(Bytes32 window, long committedAt) {
+    return calls.commitBlock(window, committedAt);
+  }
+
+  @Override
+  public BigInteger unsecuredDebt(Address provider) {
+    BigInteger owed =
+        calls.clearing().bond(provider).orElse(BigInteger.ZERO).min(account(provider).debt());
+    var stake = contracts.money().stake(provider);
+    return stake.staked().subtract(stake.unbonding()).compareTo(owed) < 0 ? owed : BigInteger.ZERO;
+  }
+
+  @Override
+  public void collectDebt(Address provider) {
+    String name = "inference-collect-" + provider.hex() + "-" + account(provider).debt();
+    send(name, id -> calls.clearing().collectDebt(id, provider));
+  }
+
+  @Override
+  public boolean hasGas() {
+    return purse.apply(SEND_PERCENT).closed().isEmpty();
+  }
+
+  @Override
+  public boolean hasSpareGas() {
+    return purse.apply(SPARE_PERCENT).closed().isEmpty();
+  }
+
+  @Override
+  public List<Bytes32> uncleared(Address provider) {
+    return calls.clearing().uncleared(provider);
+  }
+
+  @Override
+  public ClearingCalls.Certifiers certifiers(Bytes32 window) {
+    return calls.clearing().certifiers(window);
+  }
+
+  @Override
+  public void clear(Cleared cleared, QuorumSignatures quorum) {
+    send(
+        "inference-clear-" + cleared.windows().getFirst().window().hex(),
+        id -> calls.clearing().clear(id, cleared, quorum));
+  }
+
+  @Override
+  public InferenceState.Session session(Bytes32 session) {
+    return calls.session(session);
+  }
+
+  @Override
+  public InferenceState.Window window(Bytes32 window) {
+    return calls.window(window);
+  }
+
+  @Override
+  public List<InferenceState.Demand> demands(Bytes32 window) {
+    return calls.demands(window);
+  }
+
+  @Override
+  public int failure(Bytes32 request) {
+    return calls.failure(request);
+  }
+
+  @Override
+  public List<Bytes32> seedHashes(Bytes32 window, long committedAt) {
+    return calls.seedHashes(window, committedAt);
+  }
+
+  @Override
+  public void demand(Bytes32 window, List<Bytes32> seedHashes, Bytes32 seed) {
+    send("inference-demand-" + window.hex(), id -> calls.demand(id, window, seedHashes, seed));
+  }
+
+  @Override
+  public void fail(Proof proof, AuditFailure failure, QuorumSignatures quorum) {
+    send(
+        "inference-fail-" + failure.request().hex(),
+        id ->
+            calls.fail(
+                id,
+                proof.window(),
+                proof.response(),
+                proof.index(),
+                proof.path(),
+                failure,
+                quorum));
+  }
+
+  /** An attempt that was refused or reverted is followed by one with another id. */
+  private void send(String name, Function<String, TxIntent> intent) {
+    Optional<String> closed = purse.apply(SEND_PERCENT).closed();
+    if (closed.isPresent()) {
+      throw new ChainException(closed.get());
+    }
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      String id = name + "-" + attempt;
+      Optional<TransactionSender.Status> before = sender.status(id);
+      if (before.isEmpty()) {
+        sender.enqueue(intent.apply(id));
+        return;
+      }
+      switch (before.get().phase()) {
+        case QUEUED, SENT, MINED -> {
+          return;
+        }
+        case FINAL, REFUSED, DISPLACED -> {}
+      }
+    }
+    throw new ChainException("The chain refused " + name + " " + ATTEMPTS_MAX + " times.");
+  }
+}

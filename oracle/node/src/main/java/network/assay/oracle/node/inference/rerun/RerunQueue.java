@@ -1,0 +1,223 @@
+package network.assay.oracle.node.inference.rerun;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.contracts.protocol.inference.ConversationTurn;
+import network.assay.contracts.protocol.inference.InferenceRequest;
+import network.assay.contracts.protocol.inference.InferenceResponse;
+
+/**
+ * Orders re-runs so that a flood of responses, which a provider can buy from itself, starves no
+ * audit. Providers share the time equally. A provider's oldest committed window comes first, so
+ * nothing that it sends later can overtake a sample. Within a window, accused responses come first,
+ * and then those with the highest price per token. The waiting turns of a run are taken together.
+ *
+ * <p>It has at most one entry for each stored opening. Thread-safe.
+ */
+public final class RerunQueue {
+  private static final Comparator<Entry> URGENCY =
+      Comparator.comparingLong(Entry::committedAt)
+          .thenComparing(Entry::accused, Comparator.reverseOrder());
+  private static final Comparator<Entry> ORDER =
+      URGENCY
+          .thenComparing(Entry::pricePerToken, Comparator.reverseOrder())
+          .thenComparing(Entry::leaf);
+
+  /**
+   * A re-run.
+   *
+   * @param committedAt the chain time of its window's commit
+   * @param accused whether another oracle is waiting for it
+   * @param run shared by the turns of a conversation that were sampled together
+   */
+  public record Entry(
+      Bytes32 leaf,
+      long committedAt,
+      boolean accused,
+      double pricePerToken,
+      long tokens,
+      Bytes32 run) {
+    /** A requested audit that has no window yet. It costs nothing unless it is committed. */
+    public static Entry early(InferenceResponse response) {
+      return selected(response, Long.MAX_VALUE);
+    }
+
+    public static Entry selected(InferenceResponse response, long committedAt) {
+      return of(response, committedAt, false);
+    }
+
+    public static Entry accused(InferenceResponse response, long committedAt) {
+      return of(response, committedAt, true);
+    }
+
+    boolean isCommitted() {
+      return committedAt != Long.MAX_VALUE;
+    }
+
+    public Entry inRunOf(InferenceRequest request) {
+      Bytes32 shared =
+          request
+              .turn()
+              .map(turn ->
+                  Keccak.hash(Bytes.start().raw(request.session()).u64(turn.run()).toArray()))
+              .orElse(run);
+      return new Entry(leaf, committedAt, accused, pricePerToken, tokens, shared);
+    }
+
+    private static Entry of(InferenceResponse response, long committedAt, boolean accused) {
+      long tokens = Math.max(1, response.inputTokens() + response.outputTokens());
+      Bytes32 leaf = response.leaf();
+      return new Entry(
+          leaf,
+          committedAt,
+          accused,
+          response.amount().doubleValue() / (double) tokens,
+          tokens,
+          leaf);
+    }
+  }
+
+  /**
+   * The re-runs that are due. The longest is first, so that the others find their prompts cached.
+   */
+  public record Turn(Address provider, List<Bytes32> leaves) {}
+
+  private static final class Backlog {
+    final NavigableSet<Entry> waiting = new TreeSet<>(ORDER);
+    long usedNanos;
+    int running;
+
+    /** Of the running re-runs. */
+    long committedTokens;
+
+    long uncommittedTokens;
+
+    Backlog(long usedNanos) {
+      this.usedNanos = usedNanos;
+    }
+
+    boolean isIdle() {
+      return running == 0 && waiting.isEmpty();
+    }
+  }
+
+  private final Map<Address, Backlog> backlogs = new LinkedHashMap<>();
+  private final Map<Bytes32, Entry> unfinished = new HashMap<>();
+
+  /** The time used by the provider whose turn came last. A new provider starts here. */
+  private long levelNanos;
+
+  /** Of the running re-runs of all providers. */
+  private long uncommittedTokens;
+
+  /** Adds a re-run, or moves a waiting one forward if it is now committed or accused. */
+  public synchronized void add(Address provider, Entry entry) {
+    Backlog backlog = backlogs.computeIfAbsent(provider, _ -> new Backlog(levelNanos));
+    Entry known = unfinished.get(entry.leaf());
+    if (known == null || (URGENCY.compare(entry, known) < 0 && backlog.waiting.remove(known))) {
+      unfinished.put(entry.leaf(), entry);
+      backlog.waiting.add(entry);
+      notifyAll();
+    }
+  }
+
+  /** Waits for the next re-run. {@link #finish} must follow. */
+  public Turn take() throws InterruptedException {
+    return take(TokenLimits.NONE);
+  }
+
+  /** The same, but it passes over providers that have reached a limit. */
+  synchronized Turn take(TokenLimits limits) throws InterruptedException {
+    while (backlogs.values().stream().noneMatch(each -> canStart(each, limits))) {
+      backlogs.values().removeIf(Backlog::isIdle);
+      wait();
+    }
+    backlogs.values().removeIf(each -> each.isIdle() && each.usedNanos <= levelNanos);
+    Map.Entry<Address, Backlog> next =
+        Collections.min(
+            backlogs.entrySet().stream().filter(each -> canStart(each.getValue(), limits)).toList(),
+            Map.Entry.comparingByValue(
+                Comparator.comparingInt((Backlog each) -> each.running)
+                    .thenComparingLong(each -> each.usedNanos)));
+    next.getValue().running++;
+    levelNanos = next.getValue().usedNanos;
+    return new Turn(next.getKey(), takeRun(next.getValue(), limits));
+  }
+
+  private boolean canStart(Backlog backlog, TokenLimits limits) {
+    return !backlog.waiting.isEmpty() && hasRoom(backlog, backlog.waiting.getFirst(), limits);
+  }
+
+  private boolean hasRoom(Backlog backlog, Entry entry, TokenLimits limits) {
+    return entry.isCommitted()
+        ? backlog.committedTokens < limits.committed()
+        : backlog.uncommittedTokens < limits.uncommitted()
+            && uncommittedTokens < limits.uncommittedTotal();
+  }
+
+  private List<Bytes32> takeRun(Backlog backlog, TokenLimits limits) {
+    List<Entry> taken = new ArrayList<>();
+    for (Entry entry : firstRun(backlog.waiting)) {
+      if (hasRoom(backlog, entry, limits)) {
+        backlog.waiting.remove(entry);
+        count(backlog, entry, entry.tokens());
+        taken.add(entry);
+      }
+    }
+    return taken.stream()
+        .sorted(Comparator.comparingLong(Entry::tokens).reversed())
+        .map(Entry::leaf)
+        .toList();
+  }
+
+  private static List<Entry> firstRun(NavigableSet<Entry> waiting) {
+    Entry first = waiting.getFirst();
+    return waiting.stream()
+        .takeWhile(each -> each.committedAt() == first.committedAt())
+        .filter(each -> each.run().equals(first.run()))
+        .limit(ConversationTurn.RUN_TURNS_MAX)
+        .toList();
+  }
+
+  private void count(Backlog backlog, Entry entry, long tokens) {
+    if (entry.isCommitted()) {
+      backlog.committedTokens += tokens;
+    } else {
+      backlog.uncommittedTokens += tokens;
+      uncommittedTokens += tokens;
+    }
+  }
+
+  /** The entry of a re-run that was taken and is not finished. */
+  synchronized Entry running(Bytes32 leaf) {
+    return Objects.requireNonNull(unfinished.get(leaf));
+  }
+
+  public synchronized void finish(Turn turn, long tookNanos) {
+    Backlog backlog = Objects.requireNonNull(backlogs.get(turn.provider()));
+    for (Bytes32 leaf : turn.leaves()) {
+      Entry entry = Objects.requireNonNull(unfinished.remove(leaf));
+      count(backlog, entry, -entry.tokens());
+    }
+    backlog.usedNanos += tookNanos;
+    backlog.running--;
+    notifyAll();
+  }
+
+  /** The re-runs that wait or run. */
+  synchronized int size() {
+    return unfinished.size();
+  }
+}

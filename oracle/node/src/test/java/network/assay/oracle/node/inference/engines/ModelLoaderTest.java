@@ -1,0 +1,137 @@
+package network.assay.oracle.node.inference.engines;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import network.assay.contracts.client.HealthReading;
+import network.assay.contracts.protocol.Address;
+import network.assay.contracts.protocol.Bytes32;
+import network.assay.contracts.protocol.Keccak;
+import network.assay.oracle.inference.catalog.ListedModel;
+import network.assay.oracle.inference.manifest.Manifest;
+import network.assay.oracle.inference.manifest.ModelException;
+import network.assay.oracle.node.inference.FakeAuditor;
+import network.assay.oracle.node.inference.TestDevice;
+import network.assay.oracle.node.inference.engines.ModelLoader.Model;
+import network.assay.oracle.node.inference.engines.ModelLoader.State;
+import org.junit.jupiter.api.Test;
+
+class ModelLoaderTest {
+  private final List<ListedModel> catalog = new ArrayList<>();
+  private final List<String> opened = new ArrayList<>();
+  private final FakeAuditor auditor = new FakeAuditor();
+  private Runnable whileLoading = () -> {};
+
+  private ModelLoader loader(String... wanted) {
+    return new ModelLoader(
+        List.of(wanted),
+        () -> catalog,
+        (manifest, progress) -> {
+          opened.add(manifest.name());
+          progress.accept("half done");
+          whileLoading.run();
+          if (manifest.name().equals("broken")) {
+            throw new ModelException("A hash differs.");
+          }
+          return auditor;
+        });
+  }
+
+  private Bytes32 list(String name) {
+    Manifest.Source source = new Manifest.Source(name, "", List.of());
+    Manifest manifest =
+        new Manifest(name, "chat", "Q8_0", 1, source, Map.of(), Map.of(), Map.of(), Map.of());
+    catalog.add(new ListedModel(Keccak.hashUtf8(name), Address.ZERO, manifest));
+    return catalog.getLast().id();
+  }
+
+  @Test
+  void aModelThatIsListedLaterIsLoadedOnceAndStaysAfterItsRevocation() {
+    ModelLoader loader = loader("small");
+    loader.poll();
+    assertThat(loader.status())
+        .extracting(Model::name, Model::state)
+        .containsExactly(tuple("small", State.NOT_LISTED));
+
+    Bytes32 id = list("small");
+    List<HealthReading> seen = new ArrayList<>();
+    whileLoading = () -> seen.add(loader.health());
+    loader.poll();
+    loader.poll();
+    assertThat(seen).containsExactly(HealthReading.degraded("loading model small: half done"));
+    assertThat(loader.health().isUp()).isTrue();
+
+    catalog.clear();
+    loader.poll();
+    assertThat(loader.findWorking(id)).isPresent();
+    loader.close();
+    assertThat(auditor.closed).isTrue();
+  }
+
+  @Test
+  void healthAndStatusNameAnEngineThatFailsItsTest() {
+    Bytes32 id = list("small");
+    try (ModelLoader loader = loader("*")) {
+      loader.poll();
+      SupervisedAuditor supervised = loader.find(id).orElseThrow();
+      auditor.down = true;
+      assertThat(supervised.judge(new TestDevice(100, 1).serve(FakeAuditor.HONEST).signed()))
+          .isEmpty();
+      supervised.testIfDue();
+
+      assertThat(loader.findWorking(id)).isEmpty();
+      assertThat(loader.status()).extracting(Model::state).containsExactly(State.FAILED);
+      assertThat(loader.health().isUp()).isFalse();
+      assertThat(loader.health().reason()).contains("small", "audits wait", "Connection refused");
+    }
+  }
+
+  @Test
+  void afterARestartAModelIsExpectedUnlessItFailsToLoadAndOnlyAStarSelectsIt() {
+    Bytes32 id = list("broken");
+    try (ModelLoader all = loader("*");
+        ModelLoader named = loader("@network")) {
+      assertThat(all.isExpected(id)).isTrue();
+      all.poll();
+      named.poll();
+      assertThat(all.isExpected(id)).isFalse();
+      assertThat(named.isExpected(id)).isTrue();
+      assertThat(named.isExpected(Bytes32.ZERO)).isFalse();
+    }
+  }
+
+  @Test
+  void aBrokenModelIsRetriedLaterAndDegradesHealthOnlyIfItIsNamed() {
+    var _ = list("broken");
+    Bytes32 good = list("small");
+    try (ModelLoader all = loader("*");
+        ModelLoader named = loader("broken", "small")) {
+      all.poll();
+      all.poll();
+      assertThat(opened).containsExactly("broken", "small");
+      assertThat(all.loaded()).containsExactly(good);
+      assertThat(all.status()).extracting(Model::state).containsExactly(State.FAILED, State.READY);
+      assertThat(all.health().isUp()).isTrue();
+      IntStream.range(0, 60).forEach(_ -> all.poll());
+      assertThat(opened).containsExactly("broken", "small", "broken");
+
+      named.poll();
+      assertThat(named.health().reason()).contains("broken", "A hash differs.");
+    }
+  }
+
+  @Test
+  void statusNamesAModelWhoseQuestionsAreDeclined() {
+    var _ = list("large");
+    auditor.measuresRatios = true;
+    try (ModelLoader loader = loader("large")) {
+      loader.poll();
+      assertThat(loader.status().getFirst().state()).isEqualTo(State.READY);
+      assertThat(loader.status().getFirst().detail()).startsWith("declines questions");
+    }
+  }
+}
