@@ -52,7 +52,6 @@
     <lint>-Xlint:all,-processing,-serial,-requires-automatic,-classfile,-path</lint>
     <!-- A pure module sets this to `validate`; see the enforcer's execution `pure`. -->
     <pure.phase>none</pure.phase>
-    <pure.may.use>assay-protocol</pure.may.use>
     <!-- A module that ./assay starts sets this to `package`: its class path is then written for the launcher. -->
     <launcher.phase>none</launcher.phase>
     <test.excludedGroups>deep</test.excludedGroups>
@@ -75,6 +74,7 @@
         <groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot.version}</version><type>pom</type><scope>import</scope>
       </dependency>
+      <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>network.assay</groupId><artifactId>assay-bindings</artifactId><version>${project.version}</version></dependency>
@@ -199,14 +199,15 @@
                     <exclude>*:*:*:*:provided</exclude>
                   </excludes>
                   <includes>
-                    <include>network.assay:${pure.may.use}</include>
+                    <include>network.assay:assay-support</include>
+                    <include>network.assay:assay-protocol</include>
                     <include>org.bouncycastle</include>
                     <include>tools.jackson.core</include>
                     <include>com.fasterxml.jackson.core:jackson-annotations</include>
                     <include>org.jspecify:jspecify</include>
                     <include>com.google.errorprone:error_prone_annotations</include>
                   </includes>
-                  <message>A pure module may use assay-protocol, Bouncy Castle, Jackson and annotations, and nothing else.</message>
+                  <message>A pure module may use assay-support, assay-protocol, Bouncy Castle, Jackson and annotations, and nothing else.</message>
                 </bannedDependencies>
               </rules>
             </configuration>

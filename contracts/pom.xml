@@ -7,6 +7,7 @@
   <artifactId>assay-contracts</artifactId>
   <packaging>pom</packaging>
   <modules>
+    <module>support</module>
     <module>protocol</module>
     <module>wire</module>
     <module>bindings</module>

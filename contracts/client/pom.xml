@@ -8,6 +8,7 @@
   <description>Chain access: follower, sender, deployer, typed reads and writes</description>
   <properties><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-bindings</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>org.web3j</groupId><artifactId>core</artifactId></dependency>

@@ -8,9 +8,9 @@
   <description>What all parties must agree on, byte for byte: ids, amounts, states, EIP-712 types, Merkle trees, evidence bytes</description>
   <properties>
     <pure.phase>validate</pure.phase>
-    <pure.may.use>nothing-of-ours</pure.may.use>
   </properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
   </dependencies>

@@ -8,6 +8,7 @@
   <description>assay coordinator: API, persistence, job following</description>
   <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel><awssdk.version>2.59.7</awssdk.version><victools.version>5.0.0</victools.version></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId></dependency>
     <dependency><groupId>org.commonmark</groupId><artifactId>commonmark-ext-gfm-tables</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-match</artifactId></dependency>

@@ -8,6 +8,7 @@
   <description>Consumer SDK and command line: quote, sign, submit, follow, decrypt</description>
   <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId></dependency>

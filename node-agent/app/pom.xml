@@ -8,6 +8,7 @@
   <description>assay agent: journal, wiring</description>
   <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-execute</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-runtime</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-evidence</artifactId></dependency>

@@ -11,6 +11,7 @@
     <test.jitLevel>1</test.jitLevel>
   </properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@
   <description>Where work runs: the built-in workloads, and sandboxes for containers</description>
   <properties><fabric8.version>8.0.0</fabric8.version></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-execute</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-protocol</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-wire</artifactId></dependency>

@@ -8,6 +8,7 @@
   <description>Model files: download, conversion, tokenizers and reference runs</description>
   <properties><launcher.phase>package</launcher.phase></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-service</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>

@@ -8,6 +8,7 @@
   <description>assay verify, assay attest</description>
   <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-collateral</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-inference</artifactId></dependency>

@@ -8,6 +8,7 @@
   <description>Starts a chain, deploys, funds, runs every role: assay demo, assay devnet</description>
   <properties><launcher.phase>package</launcher.phase><test.jitLevel>1</test.jitLevel></properties>
   <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-support</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-oracle-node</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-coordinator-app</artifactId></dependency>
     <dependency><groupId>network.assay</groupId><artifactId>assay-consumer</artifactId></dependency>
