@@ -11,11 +11,13 @@
     <module>protocol</module>
     <module>wire</module>
     <module>bindings</module>
-    <module>test</module>
     <module>client</module>
     <module>service</module>
     <module>cli</module>
   </modules>
+  <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>test</scope></dependency>
+  </dependencies>
   <build>
     <plugins>
       <plugin>

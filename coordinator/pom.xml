@@ -12,6 +12,9 @@
     <module>app</module>
     <module>client</module>
   </modules>
+  <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>test</scope></dependency>
+  </dependencies>
   <build>
     <plugins>
       <plugin>

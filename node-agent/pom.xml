@@ -14,6 +14,9 @@
     <module>engines</module>
     <module>app</module>
   </modules>
+  <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>test</scope></dependency>
+  </dependencies>
   <build>
     <plugins>
       <plugin>

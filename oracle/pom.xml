@@ -17,6 +17,9 @@
     <module>node</module>
     <module>tools</module>
   </modules>
+  <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>test</scope></dependency>
+  </dependencies>
   <build>
     <plugins>
       <plugin>

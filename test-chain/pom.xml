@@ -7,9 +7,13 @@
   <artifactId>assay-test-chain</artifactId>
   <packaging>pom</packaging>
   <modules>
+    <module>fixtures</module>
     <module>devnet</module>
     <module>acceptance</module>
     <module>bench</module>
     <module>architecture</module>
   </modules>
+  <dependencies>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>test</scope></dependency>
+  </dependencies>
 </project>

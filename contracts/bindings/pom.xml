@@ -120,7 +120,6 @@
         <configuration>
           <showWarnings>false</showWarnings>
           <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>
         </configuration>
       </plugin>

@@ -15,19 +15,6 @@
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><scope>runtime</scope><optional>true</optional></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- A real development chain, as sources. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../client/src/fixtures/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -28,11 +28,6 @@
             <id>deprecated</id><phase>generate-sources</phase><goals><goal>add-source</goal></goals>
             <configuration><sources><source>src/deprecated/java</source></sources></configuration>
           </execution>
-          <execution>
-            <!-- A real development chain for the tests of every module that needs one; sources, not a test jar, so that no phase needs one built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/fixtures/java</source></sources></configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -1,5 +1,5 @@
-// Everything that judges the Solidity: `node script/check.mjs [changed|always|deep [PART...]]`. Called by the test runner
-// and by Maven (contracts/test).
+// Everything that judges the Solidity: `node script/check.mjs [changed|always|deep [PART...]]`.
+// The test runner calls it.
 //
 //   changed   unless the same files have passed on this machine; the default
 //   always    even then

@@ -31,6 +31,7 @@
     <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.8</version><scope>runtime</scope></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <resources>
@@ -68,10 +69,6 @@
           <execution>
             <id>deprecated</id><phase>generate-sources</phase><goals><goal>add-source</goal></goals>
             <configuration><sources><source>src/deprecated/java</source></sources></configuration>
-          </execution>
-          <execution>
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../../contracts/client/src/fixtures/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

@@ -8,19 +8,6 @@
   <description>Serving engines: llama.cpp, vLLM and ONNX Runtime</description>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-audit</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Tiny models, as sources. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../../oracle/models/src/fixtures/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -46,16 +46,6 @@
           <environmentVariables><LD_PRELOAD>${java.home}/lib/libjsig.so</LD_PRELOAD></environmentVariables>
         </configuration>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The simulated driver, for tests here and of the whole agent; sources, so that no phase needs a test jar built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/fixtures/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -64,16 +64,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The image of tests, and the engines' contract test; sources, so that no phase needs a test jar built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/fixtures/java</source><source>src/contract/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>

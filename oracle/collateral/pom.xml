@@ -15,6 +15,7 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId></dependency>
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -39,16 +40,6 @@
                 </bannedDependencies>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Seeded hostile input, as sources, so that no phase needs a test jar built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../verify/src/fixtures/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

@@ -17,18 +17,4 @@
     <!-- Only embedding models need it, so users of the SDK do not inherit it. -->
     <dependency><groupId>com.microsoft.onnxruntime</groupId><artifactId>${onnxruntime.artifact}</artifactId><optional>true</optional></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Tiny models, as sources. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../../oracle/models/src/fixtures/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -36,19 +36,7 @@
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId><version>1.8.0-alpha</version><scope>test</scope></dependency>
     <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>5.0.0</version><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Replicated work with its devices, and a real development chain, as sources. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../verify/src/fixtures/java</source><source>${project.basedir}/../../contracts/client/src/fixtures/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -15,6 +15,7 @@
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- Tests edit the model's graph to round as other hardware does. -->
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <profiles>
     <profile>
@@ -53,16 +54,6 @@
                 </bannedDependencies>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Ours, which assay bench measures with, too, and verify's, as sources, so that no phase needs a test jar built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>src/fixtures/java</source><source>${project.basedir}/../verify/src/fixtures/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

@@ -20,6 +20,8 @@
     <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>tools.jackson.dataformat</groupId><artifactId>jackson-dataformat-csv</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-verify</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
@@ -38,16 +40,6 @@
                 </bannedDependencies>
               </rules>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Our test authority and a development chain, as sources, so that no phase needs a test jar built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../verify/src/fixtures/java</source><source>${project.basedir}/../../contracts/client/src/fixtures/java</source></sources></configuration>
           </execution>
         </executions>
       </plugin>

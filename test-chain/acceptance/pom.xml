@@ -6,18 +6,17 @@
   <parent><groupId>network.assay</groupId><artifactId>assay-test-chain</artifactId><version>0.6.0-SNAPSHOT</version></parent>
   <artifactId>assay-acceptance</artifactId>
   <description>End-to-end stories over real processes</description>
-  <properties><test.jitLevel>1</test.jitLevel></properties>
+  <properties><test.jitLevel>1</test.jitLevel><clients.skip>false</clients.skip></properties>
   <dependencies>
     <dependency><groupId>network.assay</groupId><artifactId>assay-devnet</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-agent-app</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-runtime</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-models</artifactId><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <!-- Networks of their own, which mostly wait for a chain's time. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-        <configuration><forkCount>2</forkCount></configuration>
-      </plugin>
       <plugin>
         <!-- Public x402 and OpenAI clients from npm, for PaidRequestTest. -->
         <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
@@ -25,26 +24,11 @@
           <execution>
             <id>clients</id><phase>process-test-resources</phase><goals><goal>exec</goal></goals>
             <configuration>
+              <skip>${clients.skip}</skip>
               <executable>node</executable>
               <workingDirectory>${project.basedir}/clients</workingDirectory>
               <arguments><argument>install.mjs</argument></arguments>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- The inference provider, the test image, the engines' contract test and Await; sources, so that no phase needs a test jar built. -->
-            <id>fixtures</id><phase>generate-test-sources</phase><goals><goal>add-test-source</goal></goals>
-            <configuration><sources>
-              <source>${project.basedir}/../../node-agent/app/src/fixtures/java</source>
-              <source>${project.basedir}/../../node-agent/runtime/src/fixtures/java</source>
-              <source>${project.basedir}/../../node-agent/runtime/src/contract/java</source>
-              <source>${project.basedir}/../../contracts/client/src/fixtures/java</source>
-              <source>${project.basedir}/../../oracle/models/src/fixtures/java</source>
-            </sources></configuration>
           </execution>
         </executions>
       </plugin>

@@ -18,18 +18,13 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId></dependency>
     <!-- The chain client's fixtures, for their proxy with the limits of a free RPC plan. -->
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-runtime</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-replay</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-client</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>network.assay</groupId><artifactId>assay-fixtures</artifactId><scope>compile</scope></dependency>
   </dependencies>
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId><artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>fixtures</id><phase>generate-sources</phase><goals><goal>add-source</goal></goals>
-            <configuration><sources><source>${project.basedir}/../../node-agent/runtime/src/fixtures/java</source><source>${project.basedir}/../../oracle/replay/src/fixtures/java</source><source>${project.basedir}/../../contracts/client/src/fixtures/java</source></sources></configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
         <configuration>

@@ -24,6 +24,7 @@ is_current() (
     set -- "$@" "$built_from/pom.xml" "$built_from/../pom.xml"
     [ -d "$built_from/src/main" ] && set -- "$@" "$built_from/src/main"
     [ -d "$built_from/src/deprecated" ] && set -- "$@" "$built_from/src/deprecated"
+    case $jar in *-tests.jar) set -- "$@" "$built_from/src/fixtures" ;; esac
     [ -d "$built_from/web/src" ] && set -- "$@" "$built_from/web/src"
     if [ "$built_from" != "$home/contracts/bindings" ] || [ ! -d "$home/contracts/src" ]; then continue; fi
     [ -d "$home/contracts/out" ] && [ -d "$home/contracts/node_modules" ] || return 1
@@ -89,8 +90,8 @@ build() {
   fi
   if starts_network "$@"; then model_is_due=yes; fi
   case $1 in
-    package) run_maven -pl test-chain/devnet,test-chain/bench -Psbom ;;
-    bench) is_current || run_maven -pl test-chain/devnet,test-chain/bench ;;
+    package) run_maven -pl test-chain/devnet,test-chain/bench -DfixturesOnly -Psbom ;;
+    bench) is_current || run_maven -pl test-chain/devnet,test-chain/bench -DfixturesOnly ;;
     *) is_current || run_maven -pl test-chain/devnet ;;
   esac
   wait

@@ -1,7 +1,7 @@
 // The libraries of a release, as a Maven repository in an archive.
 import { rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { ROOT } from "../runner/paths.mjs";
+import { filesUnder, ROOT } from "../runner/paths.mjs";
 import { exec, tarOptions, VERSION } from "./support.mjs";
 
 export const LIBRARIES = `assay-${VERSION}-libraries`;
@@ -19,5 +19,7 @@ export function writeLibraries(maven, file) {
   rmSync(repository, { recursive: true, force: true });
   const options = ["-B", "-q", "-T1C", "-Dfast", "-Dmaven.test.skip=true", "-Prelease"];
   exec(maven, [...options, ...MODULES, `-DaltDeploymentRepository=release::file:${repository}`, "deploy"]);
+  // Only this project's tests use the fixture jars.
+  for (const path of filesUnder(repository)) if (path.includes("-tests.jar")) rmSync(join(repository, path));
   exec("tar", [...tarOptions(0), "-czf", file, "-C", dirname(repository), basename(repository)]);
 }

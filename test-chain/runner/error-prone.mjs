@@ -14,13 +14,11 @@ import { textOf } from "./hashes.mjs";
 import { argumentFile, buildFolder, classpathFile, isIncremental, JAVA_HOME, LARGE_PAGES } from "./modules.mjs";
 import { hasPassed, rememberPass } from "./passes.mjs";
 import { ROOT, RUNNER } from "./paths.mjs";
-import { sourceSet } from "./source-sets.mjs";
+import { pomProperty, sourceSet } from "./source-sets.mjs";
 
-const NULLAWAY = "-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true";
 const SOURCE_SETS = /** @type {const} */ ([
-  { goal: "compile", output: "classes", checks: `-Xep:ArrayRecordComponent:OFF ${NULLAWAY}` },
-  // Tests pass null on purpose.
-  { goal: "testCompile", output: "test-classes", checks: "-Xep:NullAway:OFF" },
+  { goal: "compile", output: "classes", checks: pomProperty("errorprone.main") },
+  { goal: "testCompile", output: "test-classes", checks: pomProperty("errorprone.tests") },
 ]);
 const JAVAC_OPTIONS = [
   ...["-Werror", "-proc:none", "-implicit:none", "-encoding", "UTF-8", "-XDcompilePolicy=simple"],
@@ -36,7 +34,7 @@ const readPath = (file) => readFileSync(file, "utf8").trim().split(":");
 const tools = readPath(join(buildFolder(""), "error-prone.classpath"));
 
 /**
- * The sources that the build compiled, with shared fixtures and without generated code.
+ * The sources that the build compiled, without generated code.
  *
  * @param {string} module
  * @param {typeof SOURCE_SETS[number]} set

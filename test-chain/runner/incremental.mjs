@@ -9,9 +9,9 @@ import { join } from "node:path";
 import { compile } from "./compiler.mjs";
 import { textOf } from "./hashes.mjs";
 import { mavenInputHash } from "./maven-inputs.mjs";
-import { BINDINGS, buildFolder, modulePaths } from "./modules.mjs";
+import { BINDINGS, buildFolder, classpathFile, modulePaths } from "./modules.mjs";
 import { filesUnder, ROOT } from "./paths.mjs";
-import { dependenciesOf, inBuildOrder, sourceSet } from "./source-sets.mjs";
+import { dependenciesOf, inBuildOrder, modulesUsedBy, sourceSet } from "./source-sets.mjs";
 
 const [scope, maven, ...mavenOptions] = process.argv.slice(2);
 const modules = scope.split(",");
@@ -44,14 +44,28 @@ function removeMavenOutput(module) {
   }
 }
 
+/**
+ * In place of a fixture jar, Maven names the other module's tests and their resources. Only its fixtures are needed.
+ *
+ * @param {string} file A class path.
+ */
+function narrowToFixtures(file) {
+  writeFileSync(file, textOf(file).replaceAll("/incremental/test-classes", "/incremental/fixture-classes"));
+}
+
 function prepare() {
   // A changed POM may add a dependency on any module.
   for (const module of modulePaths()) if (!isPrepared(module)) removeMavenOutput(module);
   const args = [...mavenOptions, "--quiet", "-Pincremental", "-pl", scope, "-am", "test-compile"];
   if (spawnSync(maven, args, { cwd: ROOT, stdio: "inherit" }).status !== 0) process.exit(1);
+  modulePaths().map(classpathFile).filter(existsSync).forEach(narrowToFixtures);
   for (const module of inBuildOrder(modules)) writeFileSync(stampFile(module), inputHash);
 }
 
 if (!modules.every(isPrepared) || !inBuildOrder(modules).every(isPrepared)) prepare();
-const mainSets = inBuildOrder(modules).map((module) => sourceSet(module, "classes"));
+const withFixtures = inBuildOrder(modules).flatMap((module) => modulesUsedBy(module, "fixture-classes"));
+const mainSets = inBuildOrder(modules).flatMap((module) => [
+  sourceSet(module, "classes"),
+  ...(withFixtures.includes(module) ? [sourceSet(module, "fixture-classes")] : []),
+]);
 process.exitCode = compile([...mainSets, ...modules.map((module) => sourceSet(module, "test-classes"))]) ? 0 : 1;

@@ -1,6 +1,7 @@
 // Finds the tests that `./assay test CLASS[#METHOD]` names, in the sources, so that a wrong name needs no build.
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { modulePaths } from "./modules.mjs";
 import { filesUnder } from "./paths.mjs";
 import { sourceFolders } from "./source-sets.mjs";
 
@@ -20,7 +21,7 @@ const TEST_METHOD =
  * @param {(module: string) => string[]} foldersOf
  * @returns {Module[]}
  */
-export function findNamed(names, modules, foldersOf = (module) => sourceFolders(module, "test-classes")) {
+export function findNamed(names, modules, foldersOf = testFolders) {
   /** @type {Map<TestClass, string[]>} */
   const methods = new Map();
   for (const name of names) {
@@ -33,6 +34,16 @@ export function findNamed(names, modules, foldersOf = (module) => sourceFolders(
   const ifNamed = (each) => (methods.has(each) ? [{ ...each, methods: methods.get(each) }] : []);
   const narrowed = modules.map(({ path, classes }) => ({ path, classes: classes.flatMap(ifNamed) }));
   return narrowed.filter(({ classes }) => classes.length > 0);
+}
+
+/**
+ * A test class may inherit its methods from another module's fixtures.
+ *
+ * @param {string} module
+ */
+function testFolders(module) {
+  const fixtures = modulePaths().flatMap((other) => sourceFolders(other, "fixture-classes"));
+  return [...sourceFolders(module, "test-classes"), ...fixtures];
 }
 
 /**

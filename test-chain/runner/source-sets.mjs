@@ -5,7 +5,7 @@ import { buildFolder, classpathFile } from "./modules.mjs";
 import { filesUnder, ROOT } from "./paths.mjs";
 
 /**
- * @typedef {"classes" | "test-classes"} SetName
+ * @typedef {"classes" | "fixture-classes" | "test-classes"} SetName
  * @typedef {object} SourceSet
  * @property {string} output The class folder.
  * @property {string[]} options
@@ -15,6 +15,7 @@ import { filesUnder, ROOT } from "./paths.mjs";
 
 const SETS = {
   classes: { folder: "src/main/java", goal: "add-source" },
+  "fixture-classes": { folder: "src/fixtures/java", goal: undefined },
   "test-classes": { folder: "src/test/java", goal: "add-test-source" },
 };
 
@@ -29,6 +30,7 @@ const pomOf = (module) => readFileSync(join(ROOT, module, "pom.xml"), "utf8");
  */
 export function sourceFolders(module, name) {
   const { folder, goal } = SETS[name];
+  if (goal === undefined) return [resolve(ROOT, module, folder)];
   const executions = (pomOf("") + pomOf(module)).split("<execution>").filter((it) => it.includes(`<goal>${goal}<`));
   const added = executions.flatMap((it) => [...it.matchAll(/<source>(.+?)<\/source>/g)].map(([, path]) => path));
   return [folder, ...added].map((path) => resolve(ROOT, module, expand(path, module)));
@@ -50,6 +52,11 @@ function expand(text, module) {
     if (value === undefined) throw new Error(`${module}/pom.xml uses ${whole}, which the test runner cannot expand.`);
     return expand(value, module);
   });
+}
+
+/** @param {string} name A property of the root POM. */
+export function pomProperty(name) {
+  return expand(`\${${name}}`, "");
 }
 
 /** @param {string} module */
@@ -84,6 +91,17 @@ export function sourceSet(module, name) {
 }
 
 /**
+ * The modules that have this source set on a module's class path.
+ *
+ * @param {string} module
+ * @param {SetName} name
+ */
+export function modulesUsedBy(module, name) {
+  const own = dependenciesOf(module).filter((entry) => entry.startsWith(`${ROOT}/`) && entry.endsWith(`/${name}`));
+  return own.map((entry) => relative(ROOT, entry).split("/target/")[0]);
+}
+
+/**
  * The modules and all that they depend on, each after its dependencies.
  *
  * @param {string[]} modules
@@ -92,8 +110,7 @@ export function sourceSet(module, name) {
 export function inBuildOrder(modules, ordered = new Set()) {
   for (const module of modules) {
     if (ordered.has(module)) continue;
-    const own = dependenciesOf(module).filter((entry) => entry.startsWith(`${ROOT}/`) && entry.endsWith("/classes"));
-    inBuildOrder(own.map((entry) => relative(ROOT, entry).split("/target/")[0]), ordered);
+    inBuildOrder([...modulesUsedBy(module, "classes"), ...modulesUsedBy(module, "fixture-classes")], ordered);
     ordered.add(module);
   }
   return [...ordered];

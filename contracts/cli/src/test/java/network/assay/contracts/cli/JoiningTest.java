@@ -27,7 +27,7 @@ import network.assay.contracts.service.KeyFiles;
 import network.assay.contracts.service.network.CheckedNetwork;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 
 /** A {@link KilledCoordinator} that runs. */
 record CoordinatorProcess(Process process, int http, int grpc, Bytes32 pin) {

@@ -2,7 +2,7 @@ package network.assay.coordinator.app;
 
 import static network.assay.coordinator.app.TestNetwork.CONSUMER;
 import static network.assay.coordinator.app.TestNetwork.await;
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

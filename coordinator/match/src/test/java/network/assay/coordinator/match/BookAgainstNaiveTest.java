@@ -1,6 +1,6 @@
 package network.assay.coordinator.match;
 
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;

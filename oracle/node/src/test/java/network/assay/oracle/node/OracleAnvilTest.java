@@ -77,7 +77,7 @@ import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.report.QuorumReport;
 import network.assay.oracle.verify.Assessment;
 import network.assay.oracle.verify.EvidenceVerifier;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -3,7 +3,7 @@ package network.assay.testchain.acceptance;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static network.assay.testchain.acceptance.Steps.until;
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,10 +32,12 @@ final class Modules {
           "node-agent", "agent",
           "test-chain", "testchain");
 
+  private static final Pattern TEST_CODE = Pattern.compile(".*(/(test|fixture)-classes/|-tests\\.jar!).*");
+
   static final Path ROOT = repositoryRoot();
   static final JavaClasses CLASSES =
       new ClassFileImporter()
-          .withImportOption(location -> !location.contains("/test-classes/"))
+          .withImportOption(location -> !location.matches(TEST_CODE))
           .importPackages("network.assay");
 
   private static final Map<String, String> MODULE_OF_CLASS = new HashMap<>();
@@ -55,14 +58,9 @@ final class Modules {
     return found;
   }
 
-  /**
-   * The classes of each module, by the folder or jar that they were read from; without the test
-   * fixtures of other modules that benches compile in.
-   */
+  /** The classes of each module, by the folder or jar that they were read from. */
   static Map<String, Set<JavaClass>> classesByModule() {
-    Set<String> fixtures = fixtures();
     return CLASSES.stream()
-        .filter(type -> !fixtures.contains(type.getName().replaceFirst("\\$.*", "")))
         .collect(
             Collectors.groupingBy(
                 Modules::moduleOf,
@@ -96,32 +94,6 @@ final class Modules {
 
   private static int byName(JavaClass left, JavaClass right) {
     return left.getName().compareTo(right.getName());
-  }
-
-  /** Names of the classes in src/fixtures of any module. */
-  private static Set<String> fixtures() {
-    Set<String> names = new TreeSet<>();
-    for (String group : GROUP_PACKAGES.keySet()) {
-      for (Path module : list(ROOT.resolve(group))) {
-        Path sources = module.resolve("src/fixtures/java");
-        if (Files.isDirectory(sources)) {
-          names.addAll(classNames(sources));
-        }
-      }
-    }
-    return names;
-  }
-
-  private static Set<String> classNames(Path sources) {
-    try (Stream<Path> files = Files.walk(sources)) {
-      return files
-          .map(file -> sources.relativize(file).toString())
-          .filter(file -> file.endsWith(".java"))
-          .map(file -> file.substring(0, file.length() - ".java".length()).replace('/', '.'))
-          .collect(Collectors.toSet());
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
   }
 
   private static boolean hasMainCode(Path module) {

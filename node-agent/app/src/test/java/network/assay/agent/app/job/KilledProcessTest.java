@@ -34,7 +34,7 @@ import network.assay.contracts.service.NodeCertificate;
 import network.assay.oracle.replay.ModelRegistry;
 import network.assay.oracle.replay.OnnxModelRunner;
 import network.assay.oracle.verify.Domains;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -38,7 +38,7 @@ import network.assay.oracle.models.chat.Vocabulary;
 import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.oracle.verify.Finding;
-import network.assay.testing.TestScale;
+import network.assay.testchain.fixtures.TestScale;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

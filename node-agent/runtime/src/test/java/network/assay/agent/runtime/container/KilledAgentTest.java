@@ -18,7 +18,7 @@ import network.assay.agent.execute.container.RunId;
 import network.assay.agent.execute.container.Sandbox;
 import network.assay.agent.runtime.container.host.ContainerHome;
 import network.assay.agent.runtime.container.host.RunFolder;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;

@@ -9,7 +9,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.oracle.node.store.CommitteeStore;
 import network.assay.oracle.node.store.Schema;
 import network.assay.oracle.node.store.SharedStore;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 
 /**
  * A process that signs for one height after the other out of a shared store, and can be paused

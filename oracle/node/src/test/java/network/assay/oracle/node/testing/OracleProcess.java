@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import network.assay.oracle.node.OracleCommand;
-import network.assay.testing.TestJvm;
+import network.assay.testchain.fixtures.TestJvm;
 
 /** One oracle in a process of its own, as its operator runs it, that can be killed. */
 public final class OracleProcess implements AutoCloseable {

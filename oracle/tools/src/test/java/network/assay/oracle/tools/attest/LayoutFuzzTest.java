@@ -1,7 +1,7 @@
 package network.assay.oracle.tools.attest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;

@@ -22,7 +22,7 @@ import network.assay.contracts.protocol.inference.AuditFailure;
 import network.assay.contracts.protocol.inference.TokenPrices;
 import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
-import network.assay.testing.TestScale;
+import network.assay.testchain.fixtures.TestScale;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;

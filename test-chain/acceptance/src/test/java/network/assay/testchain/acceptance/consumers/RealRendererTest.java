@@ -34,7 +34,7 @@ import network.assay.oracle.models.vllm.Renderer;
 import network.assay.oracle.models.vllm.RendererInstallation;
 import network.assay.oracle.models.vllm.RendererSetup;
 import network.assay.oracle.models.vllm.VllmProcess;
-import network.assay.testing.TestScale;
+import network.assay.testchain.fixtures.TestScale;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,6 +1,6 @@
 package network.assay.oracle.verify.attest.eventlog;
 
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

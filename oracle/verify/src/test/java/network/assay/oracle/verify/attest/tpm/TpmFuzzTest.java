@@ -1,6 +1,6 @@
 package network.assay.oracle.verify.attest.tpm;
 
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package network.assay.testchain.bench.cheats.faults;
 
 import static network.assay.testchain.bench.cheats.faults.DisputeSimulation.Ending.CHEAT_SLASHED;
 import static network.assay.testchain.bench.cheats.faults.DisputeSimulation.Ending.HONEST_WORK_STAYS_PAID;
-import static network.assay.testing.TestScale.scaled;
+import static network.assay.testchain.fixtures.TestScale.scaled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumMap;
