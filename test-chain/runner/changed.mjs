@@ -6,6 +6,8 @@ import { run } from "./tools.mjs";
 
 /** With --indirect, the other integration tests run nearest first, for this long for each changed module. */
 export const INDIRECT_SECONDS = 200;
+const INPUTS = "test-chain/fixtures/inputs/";
+const INPUT_READER = "network.assay.testchain.fixtures.TestInputs";
 /** Files whose tests no class reference leads to, and those tests. */
 const READERS = [
   [/\.md$|^test-chain\/(package|runner)\//, /\.(Documentation|ErrorCodes)Test$/],
@@ -65,7 +67,8 @@ export function affects(file, { path }) {
  * @param {number} indirectSeconds The time for indirect integration tests, for each changed module.
  */
 export function selectTests(files, modules, referrers, secondsOf, indirectSeconds) {
-  const distances = distancesTo(files.flatMap((file) => classOf(file) ?? []), referrers);
+  const changed = files.flatMap((file) => (file.startsWith(INPUTS) ? INPUT_READER : (classOf(file) ?? [])));
+  const distances = distancesTo(changed, referrers);
   const readers = READERS.filter(([path]) => files.some((file) => path.test(file))).map(([, tests]) => tests);
   const touched = modules.filter((module) => files.some((file) => affects(file, module)));
   const reached = modules.flatMap((module) => {

@@ -318,14 +318,13 @@ class GpuEvidenceTest {
   /** A recorded card cannot know our nonce: everything else about it is NVIDIA's own. */
   @Test
   void realRecordedReportsTravelWholeAndAreRefusedForTheirOldNonceAlone() throws Exception {
-    Optional<Vectors> vectors = Vectors.find();
-    assumeTrue(vectors.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
+    Vectors vectors = Vectors.assume();
     JsonNode cards =
         JsonMapper.builder()
             .build()
             .readTree(
                 new String(
-                    vectors.get().bytes("nvidia/NVIDIA+nvtrust/data__gpu_evidence.json"),
+                    vectors.bytes("nvidia/NVIDIA+nvtrust/data__gpu_evidence.json"),
                     StandardCharsets.UTF_8));
     JsonNode list = cards.isArray() ? cards : cards.get("evidence_list");
     driver.cards = list.size();

@@ -18,6 +18,7 @@ import network.assay.contracts.client.assay.DeploymentStep.Argument;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Receipt;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -96,8 +97,7 @@ class VerifyCommandTest {
 
   @Test
   void theReportedReceiptWithAByteOrderMarkIsAccepted() {
-    Path file = Path.of("../../../shared/inputs/consumer/receipt-bom.json");
-    assumeTrue(Files.exists(file), "shared/inputs/consumer is absent");
+    Path file = TestInputs.path("consumer/receipt-bom.json");
     String committee = "0x6e618cbb8c4f0339db75e7e06648bbffa6f3139dc7c39640a5700d9c81b7b7d6";
     assertThat(run("verify", file.toString(), "--committee", committee)).isZero();
     assertThat(out.toString()).contains("ACCEPTED");

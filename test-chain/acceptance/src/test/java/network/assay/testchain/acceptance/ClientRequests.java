@@ -16,14 +16,15 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.function.Executable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The requests of shared/inputs/client-requests, which release 0.3.0 failed. */
+/** The requests in the test inputs' folder client-requests, which release 0.3.0 failed. */
 record ClientRequests(InferenceClient client, URI proxy, HttpClient http) {
-  static final Path FOLDER = AssayHome.find().resolveSibling("shared/inputs/client-requests");
+  static final Path FOLDER = TestInputs.path("client-requests");
   private static final JsonMapper JSON = JsonMapper.shared();
 
   void check() {

@@ -244,7 +244,6 @@ abstract class ConsumerStories {
 
   @Test
   void theReportedRequestsHaveTheirRightResults() throws IOException {
-    assumeTrue(Files.isDirectory(ReportedRequests.FOLDER), "shared/inputs/requests is absent");
     try (InferenceClient client = devnet.inferenceClient("reported").open();
         ProxyServer proxy = ProxyServer.start(client, 0, false);
         HttpClient http = HttpClient.newHttpClient()) {
@@ -254,7 +253,6 @@ abstract class ConsumerStories {
 
   @Test
   void theRequestsOfOtherClientsHaveTheirRightResults() throws IOException {
-    assumeTrue(Files.isDirectory(ClientRequests.FOLDER), "shared/inputs/client-requests is absent");
     try (InferenceClient client = devnet.inferenceClient("other-clients").open();
         ProxyServer proxy = ProxyServer.start(client, 0, false);
         HttpClient http = HttpClient.newHttpClient()) {

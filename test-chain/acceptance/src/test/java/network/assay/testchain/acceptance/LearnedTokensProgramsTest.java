@@ -17,6 +17,7 @@ import network.assay.coordinator.client.finetune.internal.TrainingData;
 import network.assay.oracle.models.hub.Hub;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.HubModels;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,7 +30,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("deep")
 @Timeout(600)
 class LearnedTokensProgramsTest {
-  private static final Path SHARED = AssayHome.find().resolve("../shared/inputs/training-data");
+  private static final Path INPUTS = TestInputs.path("training-data");
   private static final String GRANITE = "ibm-granite/granite-4.0-350m";
 
   /** Like the templates of Qwen3, it writes a trace only in the last answer. */
@@ -69,7 +70,6 @@ class LearnedTokensProgramsTest {
   }
 
   private static TokenPreview preview(String model, Path file, int maxTokens) throws IOException {
-    assumeTrue(Files.exists(file), "shared/inputs/training-data is absent");
     return ExampleTokenizer.preview(
         program(model), TrainingData.read(file, "data"), maxTokens, ProgramNetwork.PROGRESS::say);
   }
@@ -83,13 +83,13 @@ class LearnedTokensProgramsTest {
 
   @Test
   void everyTokenOfATextIsLearned() throws IOException {
-    assertThat(learned(preview(HubModels.CHAT, SHARED.resolve("text.jsonl"), 1_024)))
+    assertThat(learned(preview(HubModels.CHAT, INPUTS.resolve("text.jsonl"), 1_024)))
         .containsExactly("Who keeps lighthouse 0? The purple walrus.<|im_end|>");
   }
 
   @Test
   void aToolCallIsLearnedInTheModelsFormatOrRefused() throws IOException {
-    assertThat(learned(preview(GRANITE, SHARED.resolve("tools.jsonl"), 1_024)))
+    assertThat(learned(preview(GRANITE, INPUTS.resolve("tools.jsonl"), 1_024)))
         .hasSize(2)
         .noneMatch(text -> text.contains("tool_response"))
         .first()
@@ -97,12 +97,12 @@ class LearnedTokensProgramsTest {
         .startsWith("<tool_call>")
         .contains("{\"name\": \"keeper\", \"arguments\": {\"n\": 1}}");
     assertThat(
-            preview(GRANITE, SHARED.resolve("tools-string.jsonl"), 1_024)
+            preview(GRANITE, INPUTS.resolve("tools-string.jsonl"), 1_024)
                 .sample()
                 .getFirst()
                 .text())
         .contains("\"name\": \"keeper\"");
-    assertThatThrownBy(() -> preview(HubModels.CHAT, SHARED.resolve("tools.jsonl"), 1_024))
+    assertThatThrownBy(() -> preview(HubModels.CHAT, INPUTS.resolve("tools.jsonl"), 1_024))
         .hasMessageContaining("line 1: It has tools, but the model's chat template has no format");
   }
 

@@ -25,6 +25,7 @@ import network.assay.testchain.devnet.HubModels;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TokenSales;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,7 @@ import tools.jackson.databind.json.JsonMapper;
 class OtherClientsTest {
   private static final Path AGENTS = Path.of("agents").toAbsolutePath();
   private static final Path ROUTER_REQUESTS =
-      ClientRequests.FOLDER.resolveSibling("router-requests");
+      TestInputs.path("router-requests");
   private static final String FRAMEWORKS = "frameworks.txt";
 
   @TempDir static Path folder;
@@ -138,7 +139,6 @@ class OtherClientsTest {
 
   @Test
   void openRoutersAndVllmsRequestsGetTheirResults() {
-    assumeTrue(Files.isDirectory(ROUTER_REQUESTS), "shared/inputs/router-requests is absent");
     assertAll(
         JsonMapper.shared()
             .readTree(ROUTER_REQUESTS.resolve("cases.json"))
@@ -185,7 +185,6 @@ class OtherClientsTest {
 
   @Test
   void theReportedLongEmbeddingIsNamedOrRefused() throws Exception {
-    assumeTrue(Files.isDirectory(ClientRequests.FOLDER), "shared/inputs/client-requests is absent");
     try (HttpClient http = HttpClient.newHttpClient()) {
       new ClientRequests(client, proxy.baseUrl(), http)
           .longEmbedding(HubModels.SMALL_EMBEDDINGS, 256);

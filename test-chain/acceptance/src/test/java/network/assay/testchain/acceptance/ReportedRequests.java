@@ -16,13 +16,14 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.coordinator.client.inference.InferenceClient;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.fixtures.TestInputs;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The requests of shared/inputs/requests, which release 0.2.0 failed. */
+/** The requests in the test inputs' folder requests, which release 0.2.0 failed. */
 record ReportedRequests(InferenceClient client, URI proxy, HttpClient http) {
-  static final Path FOLDER = AssayHome.find().resolveSibling("shared/inputs/requests");
+  static final Path FOLDER = TestInputs.path("requests");
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final String CHAT = "/v1/chat/completions";
 

@@ -21,6 +21,7 @@ import network.assay.coordinator.app.flow.TestParties;
 import network.assay.coordinator.app.json.RequestBodies;
 import network.assay.coordinator.app.pay.Work;
 import network.assay.coordinator.app.problem.RefusedException;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,10 +30,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** Request bodies that consumers sent. Each becomes its work, or a 400, before it is priced. */
 class ConsumerRequestsTest {
-  private static final Path INPUTS = Path.of("../../../shared/inputs/consumer");
+  private static final Path INPUTS = TestInputs.path("consumer");
 
   private static byte[] read(String name) throws IOException {
-    assumeTrue(Files.isDirectory(INPUTS), "../shared/inputs/consumer is absent");
     return Files.readAllBytes(INPUTS.resolve(name));
   }
 

@@ -13,8 +13,8 @@ import network.assay.contracts.protocol.ContainerJob;
 import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.coordinator.client.FakeCoordinator;
-import network.assay.coordinator.client.ReportedInputs;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,7 +87,7 @@ class JobFileTest {
   }
 
   private static JobFile reported(String name) {
-    return JobFile.read(ReportedInputs.file(name));
+    return JobFile.read(TestInputs.path("consumer/" + name));
   }
 
   @Test

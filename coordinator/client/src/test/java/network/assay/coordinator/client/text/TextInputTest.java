@@ -16,8 +16,8 @@ import java.util.Random;
 import network.assay.contracts.protocol.work.Passages;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.JobRequest;
-import network.assay.coordinator.client.ReportedInputs;
 import network.assay.coordinator.client.text.TextInput.Split;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,7 +41,7 @@ class TextInputTest {
   @ParameterizedTest
   @ValueSource(strings = {"cp1252.txt", "utf16.txt", "bom-blank.txt"})
   void savedFilesGiveTheirThreePassages(String name) {
-    TextInput input = read(ReportedInputs.file(name), Split.PARAGRAPHS);
+    TextInput input = read(TestInputs.path("consumer/" + name), Split.PARAGRAPHS);
     assertThat(computed(input))
         .isEqualTo(input.passages())
         .containsExactly("Café opens at seven.", "The ferry leaves at eight.", "Tickets cost 3 €.");
@@ -49,7 +49,7 @@ class TextInputTest {
 
   @Test
   void utf16WithoutAMarkIsRefusedUnlessItIsNamed() {
-    Path file = ReportedInputs.file("utf16-nobom.txt");
+    Path file = TestInputs.path("consumer/utf16-nobom.txt");
     assertThatThrownBy(() -> read(file, Split.PARAGRAPHS))
         .hasMessageContainingAll("utf16-nobom.txt", "NUL bytes", "probably UTF-16");
     assertThat(TextInput.read(file, Split.PARAGRAPHS, Optional.of(UTF_16LE)).passages()).hasSize(3);
@@ -57,7 +57,7 @@ class TextInputTest {
 
   @Test
   void aLineCanBeAPassage() {
-    Path file = ReportedInputs.file("lines.txt");
+    Path file = TestInputs.path("consumer/lines.txt");
     assertThat(computed(read(file, Split.PARAGRAPHS))).hasSize(1);
     assertThat(computed(read(file, Split.LINES)))
         .hasSize(3)
@@ -66,7 +66,7 @@ class TextInputTest {
 
   @Test
   void morePassagesThanOneResultHoldsBecomeTwoJobs() {
-    TextInput input = read(ReportedInputs.file("many.txt"), Split.PARAGRAPHS);
+    TextInput input = read(TestInputs.path("consumer/many.txt"), Split.PARAGRAPHS);
     assertThat(input.parts()).hasSize(2);
     assertThat(computed(input)).hasSize(1_400).isEqualTo(input.passages());
   }

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import network.assay.oracle.tools.OracleToolsCommand;
+import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -40,12 +41,7 @@ class AttestVerifyCommandTest {
   }
 
   private static Path vectors() {
-    Path at = Path.of("").toAbsolutePath();
-    while (at != null && !Files.isRegularFile(at.resolve("shared/vectors/manifest.csv"))) {
-      at = at.getParent();
-    }
-    assumeTrue(at != null, "SKIPPED: real evidence is not beside this checkout (shared/vectors)");
-    return at.resolve("shared/vectors");
+    return PublicData.assume("vectors");
   }
 
   @Test

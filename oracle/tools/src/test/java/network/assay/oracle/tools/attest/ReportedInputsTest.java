@@ -13,11 +13,12 @@ import network.assay.oracle.verify.attest.Claim;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
+import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Real evidence on which the verifier was once wrong, from shared/inputs. */
+/** Real evidence on which the verifier was once wrong. */
 class ReportedInputsTest {
 
   private static Path folder() {
@@ -25,9 +26,7 @@ class ReportedInputsTest {
   }
 
   private static Path folder(String name) {
-    Optional<Path> folder = Vectors.inputs(name);
-    assumeTrue(folder.isPresent(), "shared/inputs/" + name + " is absent");
-    return folder.orElseThrow();
+    return PublicData.assume("inputs/" + name);
   }
 
   private static Request row(int number) throws IOException {

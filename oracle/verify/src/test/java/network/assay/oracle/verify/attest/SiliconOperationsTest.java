@@ -41,8 +41,6 @@ class SiliconOperationsTest {
   }
 
   private static Vectors vectors() {
-    var found = Vectors.find();
-    assumeTrue(found.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    return found.get();
+    return Vectors.assume();
   }
 }

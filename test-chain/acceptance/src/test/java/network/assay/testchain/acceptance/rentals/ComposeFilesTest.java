@@ -16,6 +16,7 @@ import network.assay.agent.runtime.container.TestImage;
 import network.assay.testchain.acceptance.rentals.ContainerMarket.Machine;
 import network.assay.testchain.acceptance.rentals.ContainerMarket.Ran;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +32,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("deep")
 @Timeout(900)
 class ComposeFilesTest {
-  private static final Path FILES = AssayHome.find().resolveSibling("shared/inputs/compose");
+  private static final Path FILES = TestInputs.path("compose");
   private static final List<Expected> JOBS =
       List.of(
           new Expected("order", "weights", "complete"),
@@ -49,7 +50,6 @@ class ComposeFilesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    Assumptions.assumeTrue(Files.isDirectory(FILES), "SKIPPED: " + FILES + " is missing");
     Path images = folder.resolve("images");
     image = TestImage.busybox(images.resolve("busybox")).text();
     market =

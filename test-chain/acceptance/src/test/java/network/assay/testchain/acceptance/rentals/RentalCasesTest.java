@@ -26,6 +26,7 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.testchain.acceptance.RoleSettings;
+import network.assay.testchain.fixtures.TestInputs;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -38,12 +39,12 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What goes wrong for a renter: the cases of ../shared/inputs/rentals, and hostile providers. */
+/** What goes wrong for a renter, including hostile providers. */
 @Tag("integration")
 @Tag("deep")
 @Timeout(420)
 class RentalCasesTest {
-  private static final Path TRAP = Path.of("../../../shared/inputs/rentals/trap-term.sh");
+  private static final Path TRAP = TestInputs.path("rentals/trap-term.sh");
   private static final ScriptedProvider PROVIDER = new ScriptedProvider();
   private static final int QUOTA_BYTES = 32 << 20;
 
@@ -152,7 +153,6 @@ class RentalCasesTest {
 
   @Test
   void aRentalSurvivesItsAgentAndItsProgramsSaveAtTheEnd() throws Exception {
-    Assumptions.assumeTrue(Files.exists(TRAP), "../shared/inputs/rentals is absent");
     var first = rent("--volume=v", "--", "sh", "-c", Files.readString(TRAP));
     first.ssh("echo 1 >f; truncate -s 1G s");
     Path stored = folder.resolve("host/rentals");

@@ -24,6 +24,7 @@ import network.assay.oracle.models.gguf.ByteModel;
 import network.assay.oracle.models.llama.LlamaInstallation;
 import network.assay.testchain.acceptance.Role;
 import network.assay.testchain.devnet.DevnetServices;
+import network.assay.testchain.fixtures.TestInputs;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -46,7 +47,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("deep")
 @Timeout(900)
 class ServeTest {
-  private static final Path SDL = Path.of("../../../shared/inputs/consumer/sdl.yaml");
+  private static final Path SDL = TestInputs.path("consumer/sdl.yaml");
   private static final List<String> HOSTS = List.of("first", "second");
   private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
   private static final List<Role> AGENTS = new ArrayList<>();
@@ -165,7 +166,6 @@ class ServeTest {
 
   @Test
   void twoReplicasOfAnAkashFileAreUpdatedAndOutliveAProvider() throws Exception {
-    assumeTrue(Files.exists(SDL), "../shared/inputs/consumer is absent");
     Path program = Files.writeString(folder.resolve("service.py"), Shell.resource("service.py"));
     assertThat(program.toFile().setExecutable(true, false)).isTrue();
     String library =

@@ -5,6 +5,7 @@ import java.util.Optional;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.fixtures.PublicData;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,7 +40,7 @@ public final class AttestBenchCommand extends BenchmarkCommand {
     if (evidence.isEmpty()) {
       err()
           .println(
-              "SKIPPED: bench attest measures real evidence, and ../shared/vectors is not beside this checkout");
+              "SKIPPED: bench attest measures real evidence. " + PublicData.missing("vectors"));
       return 2;
     }
     return super.call();

@@ -19,8 +19,9 @@ import network.assay.oracle.verify.attest.Collateral.Item;
 import network.assay.oracle.verify.attest.Collateral.Kind;
 import network.assay.oracle.verify.attest.Evidence;
 import network.assay.oracle.verify.attest.Family;
+import network.assay.testchain.fixtures.PublicData;
 
-/** The evidence of real hardware in {@code shared/vectors}, beside or above the checkout. */
+/** The evidence of real hardware, from the public data. */
 final class RealEvidence {
   private final Path folder;
 
@@ -29,13 +30,7 @@ final class RealEvidence {
   }
 
   static Optional<RealEvidence> find(Path from) {
-    for (Path at = from.toAbsolutePath(); at != null; at = at.getParent()) {
-      Path folder = at.resolve("shared").resolve("vectors");
-      if (Files.isRegularFile(folder.resolve("manifest.csv"))) {
-        return Optional.of(new RealEvidence(folder));
-      }
-    }
-    return Optional.empty();
+    return PublicData.find(from, "vectors").map(RealEvidence::new);
   }
 
   /**

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import network.assay.testchain.bench.report.BenchReport.Goal;
@@ -15,6 +16,7 @@ import network.assay.testchain.bench.report.Results;
 import network.assay.testchain.devnet.AssayHome;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.Waiting;
+import network.assay.testchain.fixtures.PublicData;
 
 /** CPU time, RPC calls and memory with one process of each role. */
 record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
@@ -169,14 +171,14 @@ record Costs(Gateway gateway, Load proxy, Results results, Progress progress) {
 
   /** Microsoft's trace of a chat service, at four times its speed. */
   private void trace() throws IOException {
-    Path file =
-        AssayHome.find().resolveSibling("shared/data/azure-llm/AzureLLMInferenceTrace_conv.csv");
-    if (!Files.exists(file)) {
-      results.peers().put("trace", "skipped: shared/data/azure-llm is absent");
+    String name = "data/azure-llm/AzureLLMInferenceTrace_conv.csv";
+    Optional<Path> file = PublicData.find(AssayHome.find(), name);
+    if (file.isEmpty()) {
+      results.peers().put("trace", "skipped: " + PublicData.missing(name));
       return;
     }
     List<String[]> rows =
-        Files.readAllLines(file).stream()
+        Files.readAllLines(file.get()).stream()
             .skip(1)
             .limit(400)
             .map(line -> line.split("[ ,]", -1))

@@ -21,6 +21,7 @@ import network.assay.coordinator.match.Placement.Match;
 import network.assay.coordinator.match.Request;
 import network.assay.coordinator.match.Tee;
 import network.assay.testchain.devnet.DevnetException;
+import network.assay.testchain.fixtures.PublicData;
 
 /**
  * Arrivals of real LLM requests (Azure's public data set of 2023, CC BY 4.0), an hour of one
@@ -28,6 +29,7 @@ import network.assay.testchain.devnet.DevnetException;
  * a token takes is assumed: one with 24 GiB, 2,000 tokens a second in, 30 out.
  */
 public final class AzureTrace {
+  public static final String FOLDER = "data/azure-llm";
   private static final int ROWS_MAX = 1_000_000;
 
   /** The service's hour in these seconds: thousands of services like it at once. */
@@ -50,15 +52,9 @@ public final class AzureTrace {
   /** What a replay came to. */
   record Result(long arrivals, long placed, long refused, long mostAtOnce, Samples samples) {}
 
-  /** The folder of the traces, beside or above the checkout. */
+  /** The folder of the traces in the public data. */
   public static Optional<Path> find(Path home) {
-    for (Path at = home.toAbsolutePath(); at != null; at = at.getParent()) {
-      Path folder = at.resolve("shared").resolve("data").resolve("azure-llm");
-      if (Files.isDirectory(folder)) {
-        return Optional.of(folder);
-      }
-    }
-    return Optional.empty();
+    return PublicData.find(home, FOLDER);
   }
 
   static Result replay(Path file, List<OfferView> fleet) {

@@ -11,6 +11,7 @@ import network.assay.coordinator.match.Request;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.Estimate;
+import network.assay.testchain.fixtures.PublicData;
 
 /** One run of everything, and what it came to beside the goals. */
 final class SchedulerBench {
@@ -75,7 +76,7 @@ final class SchedulerBench {
   private void traces() {
     Optional<Path> folder = AzureTrace.find(home);
     if (folder.isEmpty()) {
-      peers.put("azure-llm trace", "SKIPPED: ../shared/data/azure-llm is not beside this checkout");
+      peers.put("azure-llm trace", "SKIPPED: " + PublicData.missing(AzureTrace.FOLDER));
       return;
     }
     for (String service : List.of("code", "conv")) {

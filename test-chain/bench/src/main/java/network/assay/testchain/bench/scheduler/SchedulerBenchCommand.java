@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.fixtures.PublicData;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -13,7 +14,7 @@ import picocli.CommandLine.Option;
     description = {
       "Measure single-threaded placements per second with GPU constraints on 5,000 and "
           + "100,000 nodes.",
-      "Real arrival traces are used if ../shared/data exists. Figures for other "
+      "Real arrival traces are used if ASSAY_PUBLIC_DATA has them. Figures for other "
           + "schedulers are their published ones."
     })
 public final class SchedulerBenchCommand extends BenchmarkCommand {
@@ -30,7 +31,7 @@ public final class SchedulerBenchCommand extends BenchmarkCommand {
     if (AzureTrace.find(home).isEmpty()) {
       err()
           .println(
-              "SKIPPED: real arrivals, as ../shared/data/azure-llm is not beside this checkout; the synthetic mix is measured");
+              "SKIPPED: real arrivals. Only the synthetic mix is measured. " + PublicData.missing(AzureTrace.FOLDER));
     }
     return new SchedulerBench(home, Math.clamp(milliseconds, 100, 60_000)).run();
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
     name = "sharing",
     description = {
       "Simulate what two GPUs earn when models on demand and rentals share them.",
-      "The peer is the best fixed assignment. It needs the trace in ../shared/data/azure-llm."
+      "The peer is the best fixed assignment. It needs the trace in data/azure-llm under ASSAY_PUBLIC_DATA."
     })
 public final class SharingBenchCommand extends BenchmarkCommand {
   private static final int HOURS_MAX = 31 * 24;
@@ -43,7 +43,7 @@ public final class SharingBenchCommand extends BenchmarkCommand {
                 new DevnetException(
                     "This benchmark needs Azure's trace "
                         + SharingBench.TRACE_FILE
-                        + " in ../shared/data/azure-llm."));
+                        + " in data/azure-llm under ASSAY_PUBLIC_DATA."));
     return new SharingBench(AzureTrace.rows(traces.resolve(SharingBench.TRACE_FILE)), hours, seed)
         .run();
   }

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.report.BenchmarkCommand;
@@ -20,6 +21,7 @@ import network.assay.testchain.bench.telemetry.recompute.RecomputeBench;
 import network.assay.testchain.bench.telemetry.traces.ScoringBench;
 import network.assay.testchain.bench.telemetry.traces.TracesBench;
 import network.assay.testchain.devnet.DevnetLogging;
+import network.assay.testchain.fixtures.PublicData;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -60,9 +62,9 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
       names = "--traces",
       paramLabel = "FOLDER",
       description =
-          "Real traces, in subfolders named after their class. Default: ../shared/data beside the "
-              + "checkout.")
-  private Path traces = Path.of(System.getProperty("assay.home", "."), "../shared/data");
+          "Real traces, in subfolders named after their class. Default: data under "
+              + "ASSAY_PUBLIC_DATA.")
+  private Optional<Path> traces = Optional.empty();
 
   private final Map<String, String> peers = new LinkedHashMap<>();
 
@@ -87,7 +89,7 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
   private void measure(Part part, Path folder, PartResults results) throws Exception {
     switch (part) {
       case GAS -> ReportGasBench.measure(folder, results);
-      case TRACES -> TracesBench.measure(traces, quick ? 3 : 25, seed, progress(), results);
+      case TRACES -> TracesBench.measure(traceFolder(), quick ? 3 : 25, seed, progress(), results);
       case SCORING -> ScoringBench.measure(quick ? 200 : 10_000, progress(), results);
       case AGREEMENT -> AgreementBench.measure(quick ? 20 : 1_000, seed, progress(), results);
       case INTAKE -> IntakeBench.measure(quick, folder, progress(), results);
@@ -106,5 +108,10 @@ public final class TelemetryBenchCommand extends BenchmarkCommand {
       links.goals().forEach(results::goal);
       peers.putAll(links.peers());
     }
+  }
+
+  private Path traceFolder() {
+    Path home = Path.of(System.getProperty("assay.home", "."));
+    return traces.or(() -> PublicData.find(home, "data")).orElse(home.resolve("../shared/data"));
   }
 }

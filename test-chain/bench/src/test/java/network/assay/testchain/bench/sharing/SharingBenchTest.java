@@ -9,6 +9,7 @@ import java.util.Optional;
 import network.assay.testchain.bench.report.BenchReport;
 import network.assay.testchain.bench.scheduler.AzureTrace;
 import network.assay.testchain.devnet.AssayHome;
+import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -16,10 +17,9 @@ import org.junit.jupiter.api.Timeout;
 class SharingBenchTest {
   @Test
   void aShortRunReportsEveryMixBesideItsPeer() {
-    Optional<Path> traces = AzureTrace.find(AssayHome.find());
-    assumeTrue(traces.isPresent(), "needs the trace in ../shared/data/azure-llm");
+    Path traces = PublicData.assume(AzureTrace.FOLDER);
     List<AzureTrace.Row> trace =
-        AzureTrace.rows(traces.orElseThrow().resolve(SharingBench.TRACE_FILE));
+        AzureTrace.rows(traces.resolve(SharingBench.TRACE_FILE));
 
     BenchReport report = new SharingBench(trace, 12, 101).run();
 

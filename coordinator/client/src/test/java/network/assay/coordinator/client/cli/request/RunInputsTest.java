@@ -32,9 +32,9 @@ import network.assay.contracts.protocol.internal.ContainerSetup;
 import network.assay.coordinator.client.FakeCoordinator;
 import network.assay.coordinator.client.JobRequest;
 import network.assay.coordinator.client.OrderStore;
-import network.assay.coordinator.client.ReportedInputs;
 import network.assay.coordinator.client.SealWish;
 import network.assay.coordinator.client.cli.ConsumerCommand;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,7 +143,7 @@ class RunInputsTest {
 
   @Test
   void linesThatBecomeOnePassageAreMentioned() {
-    assertThat(run("--text=" + ReportedInputs.file("lines.txt"), "--max-price=1"))
+    assertThat(run("--text=" + TestInputs.path("consumer/lines.txt"), "--max-price=1"))
         .contains("1 passage in 3 lines", "--split lines");
   }
 
@@ -282,14 +282,14 @@ class RunInputsTest {
 
   @Test
   void optionsTakePrecedenceOverAFile() throws IOException {
-    Path compose = ReportedInputs.file("compose.yaml");
+    Path compose = TestInputs.path("consumer/compose.yaml");
     String image = "--with-image=" + FakeCoordinator.IMAGE;
     assertThat(run(compose.toString(), image)).contains("--max-price");
     assertThat(run(compose.toString(), image, "--max-price=1", "--time=1h30m", "--memory=1g"))
         .contains("1 GiB of memory", "5400 s", "STILL_OPEN");
     assertThat(ordered().has(ContainerFeature.KEEP_ENTRYPOINT)).isTrue();
     String input = "--input=text=" + Files.writeString(folder.resolve("text"), "words");
-    String habits = ReportedInputs.file("habits.yaml").toString();
+    String habits = TestInputs.path("consumer/habits.yaml").toString();
     assertThat(run(habits, image, input)).contains("NO_OFFER");
     assertThat(run(habits, image, input, "--max-price=$1")).contains("STILL_OPEN");
   }
@@ -328,7 +328,7 @@ class RunInputsTest {
   }
 
   private void resolves(String name, String digest) throws IOException {
-    String habits = Files.readString(ReportedInputs.file("habits.yaml"));
+    String habits = Files.readString(TestInputs.path("consumer/habits.yaml"));
     assertThat(habits).contains("image: python:3.12");
     Path spec =
         Files.writeString(

@@ -10,6 +10,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import network.assay.coordinator.client.cli.ConsumerCommand;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,13 +21,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Training files of other vendors and tools. */
 class OtherLayoutsTest {
-  private static final Path SHARED = Path.of("../../../shared/inputs/more-files");
+  private static final Path INPUTS = TestInputs.path("more-files");
   private static final String QUESTION = "{'role':'user','content':'When does ferry 0 leave?'}";
   @TempDir private Path folder;
 
-  private static TrainingData shared(String name) {
-    assumeTrue(Files.isDirectory(SHARED), "shared/inputs/more-files is absent");
-    return TrainingData.read(SHARED.resolve(name), name);
+  private static TrainingData input(String name) {
+    return TrainingData.read(INPUTS.resolve(name), name);
   }
 
   private TrainingData read(String withSingleQuotes) throws IOException {
@@ -40,7 +40,7 @@ class OtherLayoutsTest {
 
   @Test
   void geminisModelIsTheAssistant() {
-    TrainingData data = shared("gemini.jsonl");
+    TrainingData data = input("gemini.jsonl");
 
     assertThat(data.lines()).hasSize(12);
     assertThat(first(data))
@@ -71,7 +71,7 @@ class OtherLayoutsTest {
 
   @Test
   void anOlderFunctionCallIsAToolCall() {
-    TrainingData data = shared("function-call.jsonl");
+    TrainingData data = input("function-call.jsonl");
 
     assertThat(data.lines()).hasSize(12);
     assertThat(first(data))
@@ -82,7 +82,7 @@ class OtherLayoutsTest {
 
   @Test
   void partsMayHaveTheirTextUnderAnotherKey() {
-    TrainingData data = shared("text-parts-value.jsonl");
+    TrainingData data = input("text-parts-value.jsonl");
 
     assertThat(data.lines()).hasSize(12);
     assertThat(first(data))
@@ -106,7 +106,7 @@ class OtherLayoutsTest {
 
   @Test
   void aTitleIsSkippedAndNamed() {
-    TrainingData data = shared("title-rows.csv");
+    TrainingData data = input("title-rows.csv");
 
     assertThat(data.lines()).hasSize(10);
     assertThat(first(data)).contains(QUESTION, "At 6 sharp");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.coordinator.client.ConsumerException;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 class TrainingDataTest {
-  private static final Path SHARED = Path.of("../../../shared/inputs/training-data");
+  private static final Path INPUTS = TestInputs.path("training-data");
   private static final String PAIR = "{\"prompt\": \"Où?\", \"completion\": \"Là\"}";
   private static final String CHAT =
       json(
@@ -40,9 +41,8 @@ class TrainingDataTest {
     return TrainingData.read(Files.writeString(folder.resolve("a"), content), "a");
   }
 
-  private static TrainingData shared(String name) {
-    assumeTrue(Files.isDirectory(SHARED), "shared/inputs/training-data is absent");
-    return TrainingData.read(SHARED.resolve(name), name);
+  private static TrainingData input(String name) {
+    return TrainingData.read(INPUTS.resolve(name), name);
   }
 
   static Stream<String> twoExamples() {
@@ -165,7 +165,7 @@ class TrainingDataTest {
   @ValueSource(
       strings = {"sharegpt.jsonl", "alpaca.jsonl", "array.json", "pairs.csv", "chat.parquet"})
   void theSharedFilesHoldTheSameConversations(String name) {
-    assertThat(shared(name).lines())
+    assertThat(input(name).lines())
         .isEqualTo(
             IntStream.range(0, 12)
                 .mapToObj(i ->
@@ -176,20 +176,20 @@ class TrainingDataTest {
 
   @Test
   void theOtherSharedFilesHaveTheirRightResults() {
-    assertThat(shared("text.jsonl").lines())
+    assertThat(input("text.jsonl").lines())
         .hasSize(12)
         .allMatch(line -> line.startsWith(json("{'text':'Who keeps")));
-    assertThat(shared("tools.jsonl").lines())
+    assertThat(input("tools.jsonl").lines())
         .hasSize(12)
         .allMatch(line -> line.contains(json("'function':{'name':'keeper','arguments':{'n':1}}")));
-    assertThat(shared("tools-string.jsonl").lines())
+    assertThat(input("tools-string.jsonl").lines())
         .hasSize(12)
         .allMatch(
             line -> line.contains(json("'tools':[{'type':'function','function':{'name':'keeper'")));
-    assertThat(shared("kto.jsonl").lines()).hasSize(6).noneMatch(line -> line.contains("Go away"));
-    assertThat(shared("kto.jsonl").notices())
+    assertThat(input("kto.jsonl").lines()).hasSize(6).noneMatch(line -> line.contains("Go away"));
+    assertThat(input("kto.jsonl").notices())
         .contains("Left out: 6 examples whose label is false.");
-    assertThatThrownBy(() -> shared("dpo-trl.jsonl"))
+    assertThatThrownBy(() -> input("dpo-trl.jsonl"))
         .hasMessageContaining("line 1: These are preference pairs");
   }
 }

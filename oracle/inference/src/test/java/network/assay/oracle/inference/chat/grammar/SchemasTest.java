@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.inference.workload.Fields;
 import network.assay.oracle.inference.workload.RequestRefused;
+import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,7 +40,7 @@ import tools.jackson.databind.node.ObjectNode;
 class SchemasTest {
   private static final JsonMapper JSON = JsonMapper.shared();
   private static final long SEED = Long.getLong("assay.seed", 1);
-  private static final Path REQUESTS = Path.of("../../../shared/inputs/requests");
+  private static final String REAL_SCHEMAS = "inputs/requests/schemas-given.jsonl";
 
   private final Random random = new Random(SEED);
 
@@ -113,10 +114,9 @@ class SchemasTest {
 
   @Test
   void realSchemasAreAcceptedAndEveryAnswerIsValid() throws IOException {
-    assumeTrue(Files.isDirectory(REQUESTS), "shared/inputs/requests is absent");
     List<String> refused = new ArrayList<>();
     List<String> faults = new ArrayList<>();
-    for (String line : Files.readAllLines(REQUESTS.resolve("schemas-given.jsonl"))) {
+    for (String line : Files.readAllLines(PublicData.assume(REAL_SCHEMAS))) {
       JsonNode schema = JSON.readTree(line).path("schema");
       String name = JSON.readTree(line).path("name").asString();
       Sentences _ = grammar(schema, false, true);
@@ -140,9 +140,8 @@ class SchemasTest {
 
   @Test
   void theBoundRefusesNoRealSchemaThatTheReleaseAccepted() throws IOException {
-    assumeTrue(Files.isDirectory(REQUESTS), "shared/inputs/requests is absent");
     assertThat(
-            Files.readAllLines(REQUESTS.resolve("schemas-given.jsonl")).stream()
+            Files.readAllLines(PublicData.assume(REAL_SCHEMAS)).stream()
                 .flatMap(line -> strict(JSON.readTree(line).path("schema"), false).stream())
                 .count())
         .isEqualTo(140);

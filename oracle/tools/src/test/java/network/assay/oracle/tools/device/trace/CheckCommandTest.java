@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import network.assay.oracle.tools.OracleToolsCommand;
+import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class CheckCommandTest {
-  private static final Path DEVICES = Path.of("../../../shared/data/devices");
 
   private static JsonNode check(int exitCode, String... args) {
     StringWriter out = new StringWriter();
@@ -64,8 +64,7 @@ class CheckCommandTest {
 
   @Test
   void findsEveryRepeatedValueOfARealInverterAndNothingElse() throws IOException {
-    Path file = DEVICES.resolve("solar/ac_power_inv_2173_stale_data.csv");
-    assumeTrue(Files.exists(file), "needs the real traces in ../shared/data");
+    Path file = PublicData.assume("data/devices").resolve("solar/ac_power_inv_2173_stale_data.csv");
     List<String> lines = Files.readAllLines(file);
 
     List<Integer> flagged = new ArrayList<>();

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,9 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Exports that were once misread, and other files of the same kinds. */
 class DeviceExportsTest {
   private static byte[] shared(String file) throws IOException {
-    Optional<Path> folder = Vectors.inputs("device-exports");
-    assumeTrue(folder.isPresent(), "shared/inputs/device-exports is absent");
-    return Files.readAllBytes(folder.get().resolve(file));
+    return Files.readAllBytes(TestInputs.path("device-exports").resolve(file));
   }
 
   private static CheckReport check(String name, byte[] content, Map<String, String> renames) {

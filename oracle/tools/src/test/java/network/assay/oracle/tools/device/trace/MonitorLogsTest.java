@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.telemetry.Series;
 import network.assay.oracle.verify.fixture.vectors.Vectors;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,9 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Logs of PC monitors and weather portals, and other files with the same faults. */
 class MonitorLogsTest {
   private static byte[] shared(String file) throws IOException {
-    Optional<Path> folder = Vectors.inputs("more-files");
-    assumeTrue(folder.isPresent(), "shared/inputs/more-files is absent");
-    return Files.readAllBytes(folder.get().resolve(file));
+    return Files.readAllBytes(TestInputs.path("more-files").resolve(file));
   }
 
   private static Trace read(String className, byte[] content) {

@@ -14,12 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.testchain.fixtures.TestInputs;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class VendorFilesTest {
-  private static final Path INPUTS = Path.of("../../../shared/inputs/devices");
+  private static final Path INPUTS = TestInputs.path("devices");
 
   private static CheckReport check(String className, String text, Map<String, String> renames) {
     DeviceClass type = UserFiles.deviceClass(className);
@@ -56,7 +57,6 @@ class VendorFilesTest {
           """)
   void readsAFileWithoutDoubt(String file, int devices, int readings, String values)
       throws IOException {
-    assumeTrue(Files.exists(INPUTS), "Needs ../shared/inputs.");
     CheckReport report =
         check(file.replaceFirst("-.*", ""), Files.readString(INPUTS.resolve(file)), Map.of());
     assertThat(report.devices()).hasSize(devices).allMatch(device -> device.quality() == 1000);

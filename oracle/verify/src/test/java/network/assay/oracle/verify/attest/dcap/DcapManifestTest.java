@@ -43,9 +43,7 @@ class DcapManifestTest {
   private final Cert root = TrustAnchors.production().of(Anchor.INTEL_SGX).getFirst();
 
   private static Vectors vectors() {
-    Optional<Vectors> vectors = Vectors.find();
-    assumeTrue(vectors.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    return vectors.get();
+    return Vectors.assume();
   }
 
   @TestFactory

@@ -39,9 +39,8 @@ class DcapScenariosTest {
   @TestFactory
   @DisplayName("Each line of scenarios.csv has its status, its advisories and its verdict")
   Stream<DynamicTest> scenarios() {
-    Optional<Vectors> vectors = Vectors.find();
-    assumeTrue(vectors.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    List<DcapScenario> all = DcapScenario.all(vectors.get());
+    Vectors vectors = Vectors.assume();
+    List<DcapScenario> all = DcapScenario.all(vectors);
     assertThat(all).hasSizeGreaterThanOrEqualTo(108);
     return all.stream()
         .map(one ->

@@ -32,9 +32,7 @@ class EventLogVectorsTest {
 
   @TestFactory
   Stream<DynamicTest> everyRowIsAsTheManifestSays() {
-    Optional<Vectors> found = Vectors.find();
-    assumeTrue(found.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    Vectors vectors = found.get();
+    Vectors vectors = Vectors.assume();
     return vectors.rows("eventlog").stream()
         .map(row -> dynamicTest(row.file() + " " + row.expected(), () -> judge(vectors, row)));
   }

@@ -33,8 +33,7 @@ class NestedQuotesTest {
 
   @BeforeEach
   void vectorsAreThere() {
-    assumeTrue(Vectors.find().isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    vectors = Vectors.find().get();
+    vectors = Vectors.assume();
   }
 
   @Test

@@ -13,10 +13,9 @@ import org.junit.jupiter.api.Test;
 class NvidiaOperationsTest {
   @Test
   void aReportWithARememberedChain() {
-    Optional<Vectors> found = Vectors.find();
-    assumeTrue(found.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    byte[] raw = found.get().bytes("nvidia/NVIDIA+nvtrust/samples__hopperAttestationReport.txt");
-    byte[] chain = found.get().bytes("nvidia/NVIDIA+nvtrust/samples__hopperCertChain.txt");
+    Vectors found = Vectors.assume();
+    byte[] raw = found.bytes("nvidia/NVIDIA+nvtrust/samples__hopperAttestationReport.txt");
+    byte[] chain = found.bytes("nvidia/NVIDIA+nvtrust/samples__hopperCertChain.txt");
     BooleanSupplier once = NvidiaOperations.warm(raw, chain);
     assertThat(once.getAsBoolean()).as("with a new chain").isTrue();
     assertThat(once.getAsBoolean()).as("with the cached chain").isTrue();

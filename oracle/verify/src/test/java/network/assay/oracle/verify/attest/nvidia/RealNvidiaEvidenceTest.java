@@ -30,9 +30,7 @@ class RealNvidiaEvidenceTest {
   private final NvidiaVerifier verifier = new NvidiaVerifier();
 
   private static Vectors vectors() {
-    Optional<Vectors> found = Vectors.find();
-    assumeTrue(found.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    return found.get();
+    return Vectors.assume();
   }
 
   private static byte[] read(String file) {

@@ -36,9 +36,7 @@ class SnpVectorsTest {
 
   @TestFactory
   Stream<DynamicTest> everyRowIsAsTheManifestSays() {
-    Optional<Vectors> found = Vectors.find();
-    assumeTrue(found.isPresent(), "SKIPPED: no ../shared/vectors beside this checkout");
-    Vectors vectors = found.get();
+    Vectors vectors = Vectors.assume();
     return vectors.rows("snp").stream()
         .map(row -> dynamicTest(row.file() + " " + row.expected(), () -> judge(vectors, row)));
   }

@@ -11,20 +11,20 @@ import java.nio.file.Path;
 import network.assay.testchain.bench.report.BenchReport.Goal;
 import network.assay.testchain.bench.report.PartResults;
 import network.assay.testchain.devnet.Progress;
+import network.assay.testchain.fixtures.PublicData;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TracesBenchTest {
-  private static final Path DATA = Path.of("../../../shared/data");
 
   private final Progress progress = new Progress(new PrintWriter(new StringWriter()));
   private final PartResults results = new PartResults();
 
   @Test
   void atMostOnePerCentOfRealHealthyReadingsIsFlagged() throws IOException {
-    assumeTrue(Files.isDirectory(DATA.resolve("devices")), "needs the traces in ../shared/data");
+    Path data = PublicData.assume("data/devices").getParent();
 
-    TracesBench.measure(DATA, 0, 1, progress, results);
+    TracesBench.measure(data, 0, 1, progress, results);
 
     assertThat(results.goals()).hasSize(5).allMatch(Goal::met);
   }
@@ -32,9 +32,9 @@ class TracesBenchTest {
   @Test
   @Tag("deep")
   void theShippedClassesMeetTheirGoalsOnRealTraces() throws IOException {
-    assumeTrue(Files.isDirectory(DATA.resolve("devices")), "needs the traces in ../shared/data");
+    Path data = PublicData.assume("data/devices").getParent();
 
-    TracesBench.measure(DATA, 10, 1, progress, results);
+    TracesBench.measure(data, 10, 1, progress, results);
 
     assertThat(results.goals()).hasSize(5 + Fault.values().length).allMatch(Goal::met);
   }
