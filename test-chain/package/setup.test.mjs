@@ -113,6 +113,16 @@ test("a named unit test installs neither PostgreSQL nor llama.cpp", (t) => {
   assert.doesNotMatch(output + fresh.calls(), /postgres|llama/i);
 });
 
+test("the core tests install what the demo does, and no optional package", (t) => {
+  const fresh = machine(t, { managers: ["brew"] });
+  fresh.file("checkout/test-chain/runner/install-packages.sh", "echo installs optional packages");
+  const { output } = fresh.assay(["test", "--core"]);
+  assert.match(output, /portable PostgreSQL.*installs llama.cpp.*node runs main.mjs/s);
+  assert.doesNotMatch(output, /optional packages/);
+  assert.doesNotMatch(fresh.calls(), /postgres|python/);
+  assert.match(fresh.assay(["test", "--rest"]).output, /optional packages/);
+});
+
 test("one build serves every command", (t) => {
   const fresh = machine(t, { managers: ["brew"] });
   assert.match(fresh.assay(["devnet", "up"]).output, /building/);

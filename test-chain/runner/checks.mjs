@@ -8,19 +8,22 @@ import { Step } from "./step.mjs";
 /** @import { Module } from "./modules.mjs" */
 
 export const CORES = Math.min(availableParallelism(), 6);
-const MAVEN = [process.env.ASSAY_MVN ?? "mvn", "-B", "-Dstyle.color=never", "--fail-at-end"];
+export const MAVEN = [process.env.ASSAY_MVN ?? "mvn", "-B", "-Dstyle.color=never", "--fail-at-end"];
 const MAVEN_ENV = { MAVEN_OPTS: process.env.MAVEN_OPTS ?? "-XX:+UseParallelGC -XX:TieredStopAtLevel=1 -Xms1g" };
 const NODE = process.execPath;
 
 /**
  * @param {string[]} paths The modules to build with their dependencies; empty for all.
- * @param {boolean} isDeep
+ * @param {import("./tiers.mjs").Tier} tier
  * @param {number} slots
  */
-export function buildStep(paths, isDeep, slots) {
+export function buildStep(paths, tier, slots) {
   const scope = paths.length === 0 ? [] : ["-pl", paths.join(","), "-am"];
+  const profile = tier.isDeep ? ["-Pdeep"] : [];
+  // Only acceptance tests outside the core use the npm clients.
+  const clients = ["core", "quick"].includes(tier.name) ? ["-Dclients.skip"] : [];
   // One thread more than there are cores, because some modules wait for downloads.
-  const goal = [`-T${CORES + 1}`, "-DskipTests", ...(isDeep ? ["-Pdeep"] : []), ...scope, "package"];
+  const goal = [`-T${CORES + 1}`, "-DskipTests", ...profile, ...clients, ...scope, "package"];
   return new Step("build", [...MAVEN, ...goal], { slots, cpuBound: false, env: MAVEN_ENV });
 }
 

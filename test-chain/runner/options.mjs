@@ -4,15 +4,17 @@ import { PARTS } from "./parts.mjs";
 import { SHARDS } from "./shards.mjs";
 
 const CHAINS = ["anvil", "besu"];
-const MODES = /** @type {const} */ (["quick", "changed", "deep", "part", "lint"]);
+const MODES = /** @type {const} */ (["core", "rest", "quick", "changed", "deep", "part", "lint"]);
 
 /** @param {Record<string, {about: string}>} table */
 const linesOf = (table) => Object.entries(table).map(([name, { about }]) => `  ${name.padEnd(18)}${about}`).join("\n");
 
 export const USAGE = `Usage: ./assay test [CLASS[#METHOD]... | --deep [SHARD]] [--scale X] [--chain NAME]
-       ./assay test --changed [BASE] [--indirect] | --quick [MODULE] | --part NAME | --lint
+       ./assay test --core | --rest | --changed [BASE] [--indirect] | --quick [MODULE] | --part NAME | --lint
 
   (no option)       build, lint, and run the Solidity, unit, integration and acceptance tests
+  --core            build, and run the Java unit tests and one network with a paid job, a paid chat and a cheat
+  --rest            run the default tests and checks that --core leaves out
   CLASS[#METHOD]    build and run a test class, such as ChainsTest, or one method; a deep test runs if it is named
   --changed [BASE]  check what differs from the commit BASE (default: HEAD), and run its unit and direct tests
   --indirect        with --changed, also run the nearest integration tests that reach the change indirectly
@@ -22,6 +24,7 @@ export const USAGE = `Usage: ./assay test [CLASS[#METHOD]... | --deep [SHARD]] [
   --part NAME       run one part of the default tests, as a CI job does
   --lint            lint and type-check JavaScript, TypeScript, Python and shell files
   --chain NAME      run only the acceptance tests, or the named tests, on anvil or besu (skipped without Besu)
+  --coverage        also report which Java lines the tests ran
 
 Shards:
 ${linesOf(SHARDS)}
@@ -29,7 +32,9 @@ ${linesOf(SHARDS)}
 Parts:
 ${linesOf(PARTS)}
 
-ASSAY_TEST_JOBS sets how many test processes run at once. Logs are in target/test-run.`;
+ASSAY_TEST_JOBS sets how many test processes run at once.
+ASSAY_PUBLIC_DATA names the folder of public data; see CONTRIBUTING.md.
+Logs are in target/test-run, and JUnit XML in target/test-reports.`;
 
 /**
  * @typedef {object} Options
@@ -37,6 +42,7 @@ ASSAY_TEST_JOBS sets how many test processes run at once. Logs are in target/tes
  * @property {string} [argument] The base, the module, the shards or the part.
  * @property {string[]} [names] The named tests.
  * @property {boolean} [indirect]
+ * @property {boolean} [coverage]
  * @property {string} [chain]
  * @property {number} scale
  */
@@ -50,24 +56,27 @@ ASSAY_TEST_JOBS sets how many test processes run at once. Logs are in target/tes
 export function parseOptions(args) {
   const [flag, text] = /** @type {const} */ ([{ type: "boolean" }, { type: "string" }]);
   const help = { ...flag, short: "h" };
-  const modes = { quick: flag, changed: flag, deep: flag, part: flag, lint: flag };
-  const options = { ...modes, indirect: flag, chain: text, scale: text, help };
+  const modes = { core: flag, rest: flag, quick: flag, changed: flag, deep: flag, part: flag, lint: flag };
+  const options = { ...modes, indirect: flag, coverage: flag, chain: text, scale: text, help };
   const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
   if (values.help) return { mode: "help", scale: 1 };
   const chosen = MODES.filter((name) => values[name]);
   if (chosen.length > 1) throw new Error(`--${chosen[0]} cannot be combined with --${chosen[1]}.`);
   const mode = chosen.at(0) ?? (positionals.length > 0 ? "named" : "default");
-  const { chain, indirect } = values;
+  const { chain, indirect, coverage } = values;
   if (chain !== undefined && !CHAINS.includes(chain)) throw new Error(`--chain needs one of: ${CHAINS.join(", ")}.`);
   if (chain && chosen.length > 0 && mode !== "deep") throw new Error(`--chain cannot be combined with --${mode}.`);
+  if (coverage && mode === "lint") throw new Error("--coverage cannot be combined with --lint.");
   if (indirect && mode !== "changed") throw new Error("--indirect needs --changed.");
   if (values.scale !== undefined && mode !== "deep" && mode !== "named") {
     throw new Error("--scale needs --deep or a test's name.");
   }
   const scale = Number(values.scale ?? 1);
   if (!(scale > 0 && scale <= 100)) throw new Error("--scale needs a number above 0 and at most 100, such as 0.01.");
-  if (mode === "named") return { mode, names: positionals, chain, scale };
-  return { mode, argument: argumentOf(mode, positionals), chain, scale, ...(indirect && { indirect }) };
+  /** @type {Options} */
+  const common = { mode, chain, scale, ...(coverage && { coverage }) };
+  if (mode === "named") return { ...common, names: positionals };
+  return { ...common, argument: argumentOf(mode, positionals), ...(indirect && { indirect }) };
 }
 
 /**
@@ -75,7 +84,7 @@ export function parseOptions(args) {
  * @param {string[]} positionals
  */
 function argumentOf(mode, positionals) {
-  if (positionals.length > (mode === "lint" ? 0 : 1)) {
+  if (positionals.length > (["core", "rest", "lint"].includes(mode) ? 0 : 1)) {
     throw new Error(`The argument "${positionals.at(-1)}" is not expected.`);
   }
   const argument = positionals.at(0);

@@ -8,6 +8,8 @@ export const RUNNER = dirname(fileURLToPath(import.meta.url));
 export const ROOT = join(RUNNER, "..", "..");
 /** Logs and results of the latest run. */
 export const OUTPUT = join(ROOT, "target", "test-run");
+/** JUnit XML of the latest run. */
+export const REPORTS = join(ROOT, "target", "test-reports");
 /** Shared by all checkouts of this user. */
 export const CACHE = join(process.env.XDG_CACHE_HOME || join(homedir(), ".cache"), "assay");
 

@@ -30,11 +30,12 @@ import { Tier } from "./tiers.mjs";
  */
 export function planFor({ mode, argument, names, indirect, chain, scale }) {
   if (mode === "named") return namedPlan(findNamed(names ?? [], findModules()));
+  if (mode === "core") return corePlan();
   if (mode === "part") return partPlan(argument ?? "");
   if (mode === "changed") return changedPlan(changedFiles(argument ?? "HEAD"), indirect ? INDIRECT_SECONDS : 0);
   const folder = chain ? "test-chain/acceptance" : mode === "quick" ? argument : undefined;
   if (mode === "deep" && argument !== undefined) return shardPlan(argument.split(","), folder, scale);
-  const tier = new Tier(mode === "quick" || mode === "deep" ? mode : "default");
+  const tier = new Tier(mode === "quick" || mode === "rest" || mode === "deep" ? mode : "default");
   const modules = modulesUnder(folder);
   return {
     tier,
@@ -47,6 +48,24 @@ export function planFor({ mode, argument, names, indirect, chain, scale }) {
       }
       return { steps, suites, notes: tier.isDeep ? [`The deep tests ran at scale ${scale}.`] : [] };
     },
+  };
+}
+
+/** @returns {Plan} */
+function corePlan() {
+  const [tier, rest, modules] = [new Tier("core"), new Tier("rest"), findModules()];
+  const classes = modules.flatMap((module) => module.classes);
+  const integration = classes.filter((each) => rest.includes(each)).length;
+  const deep = classes.filter((each) => each.hasDeepTests).length;
+  const leftOut = [
+    "Left out:",
+    `  ${integration} integration test classes, forge's Solidity tests, Error Prone, and the linters: ./assay test --rest`,
+    `  the deep tests in ${deep} classes: ./assay test --deep`,
+  ];
+  return {
+    tier,
+    scope: [],
+    choose: () => ({ steps: [], suites: suitesOf(modules, tier, () => true), notes: [leftOut.join("\n")] }),
   };
 }
 

@@ -1,7 +1,7 @@
 // Reads the result files of TestWorker and formats the summary.
 
 /**
- * @typedef {{outcome: string, name: string, reason: string}} Result
+ * @typedef {{outcome: string, name: string, reason: string, method?: string, seconds?: number}} Result
  * @typedef {{results: Result[], seconds: number | undefined, cpuSeconds: number}} ClassResult
  *   `seconds` is set once the class has finished.
  */
@@ -20,7 +20,9 @@ export function parseClassResult(label, text) {
   const end = rows.find(([kind]) => kind === "finished");
   const results = rows
     .filter((row) => row !== end)
-    .map(([outcome, test, reason = ""]) => ({ outcome, name: test ? `${label}.${test}` : label, reason }));
+    .map(([outcome, method, reason = "", millis = "0"]) => {
+      return { outcome, name: method ? `${label}.${method}` : label, method, reason, seconds: Number(millis) / 1000 };
+    });
   if (end) return { results, seconds: Number(end[1]) / 1000, cpuSeconds: Number(end[2]) / 1000 };
   const reason = text === undefined ? "The class was not run." : "The JVM ended or timed out while it ran this class.";
   return { results: [...results, { outcome: "failed", name: label, reason }], seconds: undefined, cpuSeconds: 0 };
@@ -66,12 +68,25 @@ export function parseForgeLog(log) {
 }
 
 /**
+ * One entry for each reason, so that a missing folder takes one line and not a hundred.
+ *
+ * @param {Result[]} skips
+ */
+function groupedByReason(skips) {
+  return [...new Set(skips.map(({ reason }) => reason))].map((reason) => {
+    const [first, ...others] = skips.filter((skip) => skip.reason === reason);
+    return others.length === 0 ? first : { ...first, name: `${first.name} and ${others.length} more` };
+  });
+}
+
+/**
  * @param {Result[]} results
- * @param {Map<string, number>} secondsByClass
+ * @param {Map<string, number>} cpuSecondsByClass
  * @param {Map<string, number>} cpuSecondsByPart By module and step.
+ * @param {string[]} notes
  * @returns {string}
  */
-export function summary(results, secondsByClass, cpuSecondsByPart) {
+export function summary(results, cpuSecondsByClass, cpuSecondsByPart, notes = []) {
   /** @param {string} outcome */
   const having = (outcome) => results.filter((result) => result.outcome === outcome);
   /** @param {Result} result */
@@ -83,10 +98,11 @@ export function summary(results, secondsByClass, cpuSecondsByPart) {
     [...times].sort((a, b) => b[1] - a[1]).map(([name, seconds]) => `${seconds.toFixed(1).padStart(8)} s  ${name}`);
   const cpuMinutes = [...cpuSecondsByPart.values()].reduce((sum, seconds) => sum + seconds, 0) / 60;
   return [
-    ...section("Skipped:", having("skipped").map(describe)),
-    ...section("Failed:", having("failed").map(describe)),
-    ...section("Slowest test classes:", ranked(secondsByClass).slice(0, 10)),
+    ...section("Test classes with the most CPU time:", ranked(cpuSecondsByClass).slice(0, 10)),
     ...section(`CPU time, with child processes (${cpuMinutes.toFixed(1)} minutes):`, ranked(cpuSecondsByPart)),
+    ...section("Skipped:", groupedByReason(having("skipped")).map(describe)),
+    ...section("Failed:", having("failed").map(describe)),
+    ...notes.map((note) => `${note}\n`),
     ["passed", "failed", "skipped"].map((outcome) => `${having(outcome).length} ${outcome}`).join(", "),
   ].join("\n");
 }

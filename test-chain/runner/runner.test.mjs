@@ -6,9 +6,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { junitXml } from "./junit-xml.mjs";
 import { findModules, testEnvironment } from "./modules.mjs";
 import { parseClassResult, parseForgeLog, parseTimes, summary } from "./results.mjs";
 import { defaultSlots, next } from "./scheduler.mjs";
+import { checkSkip } from "./skips.mjs";
 import { triage } from "./triage.mjs";
 
 const outcomes = (results) => results.map(({ outcome, name }) => `${outcome} ${name}`);
@@ -19,16 +21,41 @@ test("a class that did not start or did not finish is a failure", () => {
   assert.deepEqual(outcomes(parseClassResult("A", "passed\tone()\t\n").results), ["passed A.one()", "failed A"]);
 });
 
-test("the summary gives reasons, the ten slowest classes and the totals", () => {
+test("the summary gives reasons, the ten most expensive classes and the totals", () => {
   const file = "passed\ta\t\nskipped\t\tno GPU\nfailed\tc\tboom\nfinished\t1500\t30000\n";
   const { results, seconds, cpuSeconds } = parseClassResult("A", file);
   const others = Array.from({ length: 10 }, (_, index) => [`Other${index}`, index / 10]);
   const cpu = new Map(Object.entries({ one: cpuSeconds, build: parseTimes("0m0.00s 0m0,50s\n1m20.000s 0m9.5s\n") }));
-  const text = summary(results, new Map([...others, ["A", seconds]]), cpu);
+  const text = summary(results, new Map([...others, ["A", seconds]]), cpu, ["Left out: B"]);
   assert.match(text, /\(2\.0 minutes\):\n +90\.0 s {2}build\n +30\.0 s {2}one\n/);
-  assert.match(text, /Skipped:\n {2}A: no GPU\n\nFailed:\n {2}A\.c: boom\n\nSlowest test classes:\n +1\.5 s {2}A\n/);
+  assert.match(text, /Skipped:\n {2}A: no GPU\n\nFailed:\n {2}A\.c: boom\n\nLeft out: B\n/);
+  assert.match(text, /most CPU time:\n +1\.5 s {2}A\n/);
   assert.doesNotMatch(text, /Other0/);
   assert.match(text, /\n1 passed, 1 failed, 1 skipped$/);
+});
+
+test("skips with the same reason share a line, and all are counted", () => {
+  const { results } = parseClassResult("A", "skipped\ta\tno GPU\nskipped\tb\tno GPU\nfinished\t1\t1\n");
+  assert.match(summary(results, new Map(), new Map()), /A\.a and 1 more: no GPU\n\n0 passed, 0 failed, 2 skipped$/);
+});
+
+test("only CI fails on a skip, and only if its reason is not listed", () => {
+  const outcomeOf = (reason, ci) => checkSkip({ outcome: "skipped", name: "A", reason }, ci).outcome;
+  assert.equal(outcomeOf("Install the package caddy.", "true"), "failed");
+  assert.equal(outcomeOf("", "true"), "failed");
+  assert.equal(outcomeOf("Assumption failed: It runs with --chain besu.", "true"), "skipped");
+  assert.equal(outcomeOf("Install the package caddy.", ""), "skipped");
+  assert.equal(outcomeOf("Install the package caddy.", "false"), "skipped");
+});
+
+test("JUnit XML has each outcome, the times, and reasons as text", () => {
+  const file = 'passed\ta()\t\t250\nskipped\tb()\tno GPU\t0\nfailed\tc()\t<"&\x1b>\t1\nfinished\t1500\t3000\n';
+  const xml = junitXml({ name: "x.A", ...parseClassResult("A", file) });
+  assert.match(xml, /<testsuite name="x.A" tests="3" failures="1" errors="0" skipped="1" time="1.5">/);
+  assert.match(xml, /<property name="cpuSeconds" value="3"\/>/);
+  assert.match(xml, /<testcase classname="x.A" name="a\(\)" time="0.25"><\/testcase>/);
+  assert.match(xml, /<skipped message="no GPU"\/>/);
+  assert.match(xml, /<failure message="&#60;&#34;&#38; &#62;"\/>/);
 });
 
 test("each forge test counts once", () => {

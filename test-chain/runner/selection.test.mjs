@@ -13,6 +13,7 @@ import { ROOT } from "./paths.mjs";
 import { planFor } from "./plans.mjs";
 import { distancesTo, readReferrers } from "./references.mjs";
 import { SHARDS, shardOf } from "./shards.mjs";
+import { sourceFolders } from "./source-sets.mjs";
 
 function folderWith(context, files) {
   const root = mkdtempSync(join(tmpdir(), "assay-runner-"));
@@ -45,6 +46,8 @@ test("a wrong command line is refused with its cause", () => {
     ["--indirect", /needs --changed/],
     ["--part orakel", /--part needs one of: checks, /],
     ["--part", /--part needs one of/],
+    ["--core oracle", /"oracle" is not expected/],
+    ["--lint --coverage", /cannot be combined/],
     ["--fast", /--fast/],
   ]) {
     assert.throws(() => parseOptions(line.split(" ")), cause);
@@ -177,6 +180,23 @@ test("the parts together run every check and test class of the default tier once
   const parts = Object.keys(PARTS).map((name) => workOf("--part", name));
   assert.deepEqual(parts.flat().sort(), workOf().sort());
   assert.ok(parts.every((work) => work.length > 0));
+});
+
+test("--core and --rest together run every check and test class of the default tier once", () => {
+  assert.deepEqual([...workOf("--core"), ...workOf("--rest")].sort(), workOf().sort());
+});
+
+test("--core runs every unit test and the demo's network, and nothing else", () => {
+  const unit = workOf("--quick").filter((work) => !work.startsWith("Error Prone"));
+  const network = "test-chain/acceptance network.assay.testchain.acceptance.DemoTest";
+  assert.deepEqual(workOf("--core").sort(), [...unit, network].sort());
+});
+
+test("no source folder belongs to two modules", () => {
+  for (const { path } of findModules()) {
+    const folders = [...sourceFolders(path, "classes"), ...sourceFolders(path, "test-classes")];
+    assert.deepEqual(folders.filter((folder) => !folder.startsWith(join(ROOT, path, "/"))), []);
+  }
 });
 
 test("the workflow's matrix has every part, and passes it to the runner", () => {

@@ -76,6 +76,10 @@ export class Step {
     return [...this.output().matchAll(/^NOTE: (.*)/gm)].map(([, note]) => `${this.name}: ${note}`);
   }
 
+  reports() {
+    return [{ name: this.name, results: this.results(), seconds: undefined, cpuSeconds: this.cpuSeconds() }];
+  }
+
   /**
    * Its failure, the parts that it skipped, and the forge tests that it ran.
    *

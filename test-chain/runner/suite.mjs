@@ -53,6 +53,8 @@ export class Suite {
   partialSkips = [];
   /** @type {ClassArchive | undefined} */
   archive;
+  /** @type {string[]} Further options of the worker JVMs. */
+  jvmOptions = [];
 
   /**
    * @param {Module} module
@@ -67,7 +69,9 @@ export class Suite {
       .filter((each) => tier.includes(each) && isWanted(each))
       .map((each) => ({ ...each, estimateS: tier.secondsOf(each) }));
     const isNamed = classes.some(({ methods }) => methods !== undefined);
-    this.isWhole = !isNamed && this.classes.length >= classes.filter(({ tags }) => !tags.includes("deep")).length;
+    const hasAll = this.classes.length >= classes.filter(({ tags }) => !tags.includes("deep")).length;
+    // Integration tests load nearly every library class that unit tests do.
+    this.isWhole = tier.name === "rest" || (hasAll && !isNamed);
     this.cpuBound = this.classes.filter(({ tags }) => tags.includes("integration")).length < this.classes.length / 4;
     this.folder = join(OUTPUT, path.replaceAll("/", "-"));
     this.resultFolder = join(this.folder, "results");
@@ -133,7 +137,7 @@ export class Suite {
     const classpath = [...libraries, ...own, ...modules, workerJar(libraries)].join(":");
     const tags = this.tier.tagExpression;
     const jit = `-XX:TieredStopAtLevel=${this.hashesCheckpoints() ? 4 : jitLevel(this.path)}`;
-    const options = [...JVM_OPTIONS, jit, this.archive.jvmOption(), "-cp", classpath];
+    const options = [...JVM_OPTIONS, ...this.jvmOptions, jit, this.archive.jvmOption(), "-cp", classpath];
     const selectors = new Map(this.classes.map(({ name, methods = [] }) => [name, [name, ...methods].join("#")]));
     const groups = this.groups().map(({ names }) => names.map((name) => selectors.get(name)).join());
     const args = [...options, "TestWorker", this.resultFolder, tags, ...groups];
@@ -163,12 +167,17 @@ export class Suite {
     });
   }
 
-  results() {
+  /** One for each class, and one for what concerns the module as a whole. */
+  reports() {
+    const own = { name: this.path, results: this.moduleResults(), seconds: undefined, cpuSeconds: 0 };
+    return this.workersStarted === 0 ? [own] : [...this.classResults(), own];
+  }
+
+  moduleResults() {
     /** @param {string} reason */
     const failure = (reason) => ({ outcome: "failed", name: this.path, reason });
     if (this.workersStarted === 0) return [failure(`It was not built, so ${this.classes.length} classes did not run.`)];
     return [
-      ...this.classResults().flatMap(({ results }) => results),
       ...this.partialSkips,
       ...this.crashes.map((log) => failure(`A test JVM exited abnormally. See ${relative(ROOT, log)}.`)),
     ];
@@ -179,7 +188,8 @@ export class Suite {
   }
 
   printOutcome() {
-    const failed = this.results().filter(({ outcome }) => outcome === "failed").length;
+    const results = this.reports().flatMap((report) => report.results);
+    const failed = results.filter(({ outcome }) => outcome === "failed").length;
     const seconds = this.classResults().reduce((sum, each) => sum + (each.seconds ?? 0), 0);
     const outcome = failed === 0 ? "passed" : `FAILED (${failed})`;
     progress(`${this.path} ${outcome}: ${this.classes.length} classes in ${Math.round(seconds)} s`);

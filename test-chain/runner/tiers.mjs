@@ -7,25 +7,39 @@ import { CACHE, RUNNER } from "./paths.mjs";
 
 /** Rough seconds of the longest classes. They set the order until this machine has measured its own. */
 const SLOW = JSON.parse(readFileSync(join(RUNNER, "slow-classes.json"), "utf8"));
-const EXCLUDED_TAGS = { quick: ["integration", "deep"], default: ["deep"], deep: [], shard: [], named: [] };
-const CLASS_LIMIT_S = { quick: 600, default: 1800, deep: 5400, shard: 5400, named: 5400 };
+const DEFAULT = { excludedTags: ["deep"], classLimitS: 1800 };
+const DEEP = { excludedTags: [], classLimitS: 5400 };
+const TIERS = {
+  quick: { excludedTags: ["integration", "deep"], classLimitS: 600 },
+  core: DEFAULT,
+  rest: DEFAULT,
+  default: DEFAULT,
+  deep: DEEP,
+  shard: DEEP,
+  named: DEEP,
+};
 
 export class Tier {
-  /** @param {keyof typeof EXCLUDED_TAGS} name A shard has only deep tests. */
+  /** @param {keyof typeof TIERS} name A shard has only deep tests. */
   constructor(name) {
+    this.name = name;
     /** @type {string[]} */
-    this.excludedTags = EXCLUDED_TAGS[name];
+    this.excludedTags = TIERS[name].excludedTags;
     this.isDeep = !this.excludedTags.includes("deep");
-    this.classLimitS = CLASS_LIMIT_S[name] * Math.max(1, Number(process.env.ASSAY_TEST_SCALE ?? 1));
+    this.classLimitS = TIERS[name].classLimitS * Math.max(1, Number(process.env.ASSAY_TEST_SCALE ?? 1));
     const others = this.excludedTags.map((tag) => `!${tag}`).join(" & ") || "any() | none()";
     this.tagExpression = name === "shard" ? "deep" : others;
-    this.file = join(CACHE, `test-durations-${name}-${process.env.ASSAY_TEST_CHAIN}.json`);
+    const durations = TIERS[name] === DEFAULT ? "default" : name;
+    this.file = join(CACHE, `test-durations-${durations}-${process.env.ASSAY_TEST_CHAIN}.json`);
     this.measured = this.readDurations();
   }
 
   /** @param {TestClass} testClass */
   includes({ tags }) {
-    return !tags.some((tag) => this.excludedTags.includes(tag));
+    if (tags.some((tag) => this.excludedTags.includes(tag))) return false;
+    const isCore = tags.includes("core") || !tags.includes("integration");
+    if (this.name === "core") return isCore;
+    return this.name !== "rest" || !isCore;
   }
 
   /** @param {TestClass} testClass */

@@ -17,6 +17,11 @@ runs:
       run: |
         trap 'sudo chown -R "$USER" . "$XDG_CACHE_HOME"' EXIT
         sudo --preserve-env env PATH="$PATH" .ci/run ${SHARD:+--deep "$SHARD"} ${PART:+--part "$PART"}
+    - if: always()
+      uses: actions/upload-artifact@v4
+      with:
+        name: junit-${{ inputs.shard || inputs.part || 'default' }}
+        path: target/test-reports
     - if: failure()
       uses: actions/upload-artifact@v4
       with:

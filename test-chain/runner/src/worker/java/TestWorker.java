@@ -23,9 +23,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * Runs test classes of one module: {@code TestWorker RESULT_FOLDER TAG_EXPRESSION CLASS...}.
  *
  * <p>Several workers can share one list of classes. A worker claims a class by creating its result
- * file. The file has one tab-separated line for each test (outcome, name, reason) and ends with
- * {@code finished} and the milliseconds of wall and CPU time, so a crash shows as a file without
- * that line. Classes that are joined by commas go to the worker that claims the first.
+ * file. The file has one tab-separated line for each test (outcome, name, reason, milliseconds). It
+ * ends with {@code finished} and the milliseconds of wall and CPU time, so a crash shows as a file
+ * without that line. Classes that are joined by commas go to the worker that claims the first.
  *
  * <p>{@code CLASS#one#two} selects methods, whatever their tags. The method {@code *} stands for
  * the class's tests that are not deep, or for all of them if it has only deep tests.
@@ -37,6 +37,7 @@ public final class TestWorker implements TestExecutionListener {
   private static long reportedCpuMs;
 
   private final PrintStream results;
+  private long testStartNs = System.nanoTime();
 
   private TestWorker(PrintStream results) {
     this.results = results;
@@ -103,7 +104,13 @@ public final class TestWorker implements TestExecutionListener {
   }
 
   @Override
+  public void executionStarted(TestIdentifier test) {
+    testStartNs = System.nanoTime();
+  }
+
+  @Override
   public void executionSkipped(TestIdentifier test, String reason) {
+    testStartNs = System.nanoTime();
     write("skipped", nameOf(test), reason);
   }
 
@@ -132,7 +139,8 @@ public final class TestWorker implements TestExecutionListener {
   }
 
   private void write(String outcome, String test, String reason) {
-    results.println(String.join("\t", outcome, oneLine(test), oneLine(reason)));
+    String millis = Long.toString((System.nanoTime() - testStartNs) / 1_000_000);
+    results.println(String.join("\t", outcome, oneLine(test), oneLine(reason), millis));
   }
 
   private static String oneLine(String text) {

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The alert rules and the dashboard in docs/monitoring. */
+@Tag("integration")
 public class MonitoringFilesTest {
   private static final Path FOLDER = Path.of("../../docs/monitoring");
 

@@ -17,6 +17,7 @@ import network.assay.testchain.devnet.Devnet;
 import network.assay.testchain.devnet.Progress;
 import network.assay.testchain.devnet.ProviderSetup;
 import network.assay.testchain.devnet.TestChain;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that the roles list first is killed while jobs are being sold. Sales go on, and each job is paid
  * once or refunded.
  */
+@Tag("integration")
 class BesuValidatorsTest {
   private static final int VALIDATORS = 4;
 

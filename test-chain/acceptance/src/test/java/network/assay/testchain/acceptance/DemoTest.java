@@ -2,6 +2,7 @@ package network.assay.testchain.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -26,6 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
  * is sampled, and the silent one's job is done elsewhere.
  */
 @Tag("integration")
+@Tag("core")
 class DemoTest {
   @Test
   @Timeout(1_200)
@@ -81,5 +83,17 @@ class DemoTest {
               report.deployment());
       assertThat(code).as(out.toString()).isZero();
     }
+    checkChats(report.chats());
+  }
+
+  private static void checkChats(List<DemoReport.ChatRow> chats) {
+    assumeFalse(chats.isEmpty(), "The jobs passed, but the chats need the model hub and llama.cpp.");
+    assertThat(chats)
+        .allMatch(chat -> Long.parseLong(chat.paid()) > 0)
+        .extracting(
+            DemoReport.ChatRow::providerName,
+            DemoReport.ChatRow::audit,
+            chat -> Long.parseLong(chat.refunded()) > 0)
+        .containsExactly(tuple("honest", "passed", false), tuple("cheat", "failed", true));
   }
 }

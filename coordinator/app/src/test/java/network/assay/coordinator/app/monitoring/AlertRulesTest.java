@@ -8,9 +8,11 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the alert rules on sample series. {@code OperationsTest} checks their metric names. */
+@Tag("integration")
 class AlertRulesTest {
   @Test
   void prometheusAcceptsTheRulesAndFiresThemAsExpected() throws Exception {

@@ -40,12 +40,14 @@ import network.assay.contracts.protocol.service.internal.ServiceTerms;
 import network.assay.contracts.service.NodeCertificate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Stock Caddy and curl in front of the gate and the relay. */
 @Timeout(120)
+@Tag("integration")
 class ServiceHostingTest {
   private static final String CADDY =
       System.getenv().getOrDefault("ASSAY_TEST_CADDY", "/usr/bin/caddy");

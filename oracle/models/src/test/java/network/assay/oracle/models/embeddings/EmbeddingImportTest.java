@@ -23,6 +23,7 @@ import network.assay.oracle.inference.workload.Answer;
 import network.assay.oracle.inference.workload.Usage;
 import network.assay.oracle.models.embeddings.convert.Settings;
 import network.assay.oracle.models.hub.Hub;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+@Tag("integration")
 class EmbeddingImportTest {
   private static final String E5 = "intfloat/e5-small-v2";
 

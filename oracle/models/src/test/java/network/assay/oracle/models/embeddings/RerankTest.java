@@ -25,6 +25,7 @@ import network.assay.oracle.inference.workload.RequestRefused;
 import network.assay.oracle.inference.workload.ResponseFormat;
 import network.assay.oracle.models.store.ModelImport;
 import network.assay.oracle.models.store.ModelStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
+@Tag("integration")
 class RerankTest {
   private static final String MODEL = "cross-encoder/ms-marco-MiniLM-L6-v2";
   private static final String QUERY = "When does the [SEP] ferry leave?";

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.StreamSupport;
 import network.assay.testchain.devnet.AssayHome;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Renders the chart with its example values. KubernetesTest runs it. */
+@Tag("integration")
 class HelmChartTest {
   static final Path CHART = AssayHome.find().resolve("docs/helm/assay");
   static final Path EXAMPLE = CHART.resolveSibling("example-values.yaml");
