@@ -53,7 +53,7 @@ function machine(t, { managers = [], uid = 1000, sudo = false, oldDebian = false
   const checkout = join(root, "my checkout");
   for (const file of SCRIPTS) copy(join(ROOT, file), join(checkout, file));
   script(join(checkout, "oracle/inference/install-llama.sh"), "echo installs llama.cpp");
-  script(join(checkout, "test-chain/runner/install-packages.sh"), "");
+  script(join(checkout, "test-chain/runner/install-packages.sh"), "echo installs optional packages");
   for (const [file, body] of Object.entries(JDK)) script(join(root, "stock/jdk", file), body);
   const stock = { "maven/bin/mvn": MAVEN, "node/bin/node": node(22), "node/bin/npm": "", "postgres/bin/postgres": "" };
   for (const [file, body] of Object.entries(stock)) script(join(root, "stock", file), body);
@@ -115,7 +115,6 @@ test("a named unit test installs neither PostgreSQL nor llama.cpp", (t) => {
 
 test("the core tests install what the demo does, and no optional package", (t) => {
   const fresh = machine(t, { managers: ["brew"] });
-  fresh.file("checkout/test-chain/runner/install-packages.sh", "echo installs optional packages");
   const { output } = fresh.assay(["test", "--core"]);
   assert.match(output, /portable PostgreSQL.*installs llama.cpp.*node runs main.mjs/s);
   assert.doesNotMatch(output, /optional packages/);
