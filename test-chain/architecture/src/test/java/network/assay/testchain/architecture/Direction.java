@@ -11,6 +11,9 @@ import java.util.TreeSet;
  * fails the test, so that making a room is a decision. There is no list of exceptions.
  */
 final class Direction {
+  /** Every module may use this one. */
+  static final String SUPPORT = "contracts/support";
+
   private static final String PROTOCOL = "contracts/protocol";
   private static final String WIRE = "contracts/wire";
   private static final String BINDINGS = "contracts/bindings";
@@ -40,6 +43,7 @@ final class Direction {
 
   private static final Map<String, Set<String>> MAY_USE =
       Map.ofEntries(
+          entry(SUPPORT, Set.of()),
           entry(PROTOCOL, Set.of()),
           entry(WIRE, Set.of(PROTOCOL)),
           entry(BINDINGS, Set.of(PROTOCOL)),
@@ -75,6 +79,7 @@ final class Direction {
 
   static boolean allows(String from, String to) {
     return from.equals(to)
+        || to.equals(SUPPORT)
         || isTestChain(from)
         || MAY_USE.getOrDefault(from, Set.of()).contains(to);
   }

@@ -21,6 +21,7 @@ class RulesTest {
   @ValueSource(
       strings = {
         "uses java.nio.file.Files",
+        "uses network.assay.contracts.support.AtomicWriter",
         "uses java.net.Socket",
         "java.security.SecureRandom.<init>()",
         "java.time.Instant.now()",
@@ -43,6 +44,7 @@ class RulesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "contracts/support, contracts/protocol",
     "contracts/protocol, contracts/wire",
     "contracts/client, contracts/wire",
     "oracle/verify, contracts/client",
@@ -61,6 +63,7 @@ class RulesTest {
 
   @ParameterizedTest
   @CsvSource({
+    "oracle/verify, contracts/support",
     "contracts/wire, contracts/protocol",
     "oracle/node, oracle/report",
     "node-agent/app, oracle/replay",

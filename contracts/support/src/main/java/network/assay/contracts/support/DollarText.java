@@ -1,0 +1,88 @@
+package network.assay.contracts.support;
+
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Parses amounts such as {@code $5}, {@code 0.50}, {@code 0,50} and {@code 1e3} to base units. */
+public final class DollarText {
+  /** The unit of a number that consists only of digits. */
+  public enum Bare {
+    DOLLARS,
+    BASE_UNITS
+  }
+
+  private static final int DECIMALS = 6;
+  private static final int CHARS_MAX = 100;
+  private static final int SHOWN_CHARS_MAX = 40;
+
+  /** Dollars with this many digits still fit into a uint256 of base units. */
+  private static final int DIGITS_MAX = 71;
+
+  private static final Pattern DIGITS = Pattern.compile("[0-9]+");
+  private static final Pattern DECIMAL_COMMA = Pattern.compile("[0-9]*,[0-9]*");
+  private static final Pattern AMBIGUOUS_COMMA = Pattern.compile("[1-9][0-9]{0,2},[0-9]{3}");
+
+  private DollarText() {}
+
+  /** Like {@link #parse(String, Bare, int)}, for any amount that a token can represent. */
+  public static BigInteger parse(String text, Bare bare) {
+    return parse(text, bare, DIGITS_MAX);
+  }
+
+  /**
+   * Returns the exact amount in base units, which is never negative.
+   *
+   * @param digitsMax the most digits that the whole dollars may have
+   * @throws IllegalArgumentException with a message for the person who wrote the text
+   */
+  public static BigInteger parse(String text, Bare bare, int digitsMax) {
+    String typed = text.strip();
+    BigDecimal number = number(typed).orElseThrow(() -> malformed(typed));
+    boolean inBaseUnits = bare == Bare.BASE_UNITS && DIGITS.matcher(typed).matches();
+    BigDecimal dollars = inBaseUnits ? number.movePointLeft(DECIMALS) : number;
+    if (dollars.signum() < 0 || dollars.stripTrailingZeros().scale() > DECIMALS) {
+      throw malformed(typed);
+    }
+    if (dollars.compareTo(BigDecimal.TEN.pow(digitsMax)) >= 0) {
+      throw new IllegalArgumentException(
+          "The amount must have at most %s digits before the point, but is \"%s\"."
+              .formatted(digitsMax, shown(typed)));
+    }
+    return dollars.movePointRight(DECIMALS).toBigIntegerExact();
+  }
+
+  /** Bounds the length and the exponent, because arithmetic on 1e99999999 takes minutes. */
+  private static Optional<BigDecimal> number(String typed) {
+    if (typed.length() > CHARS_MAX) {
+      return Optional.empty();
+    }
+    String plain = withDecimalPoint(typed.startsWith("$") ? typed.substring(1) : typed);
+    try {
+      return Optional.of(new BigDecimal(plain))
+          .filter(number -> number.scale() >= -CHARS_MAX && number.scale() <= CHARS_MAX);
+    } catch (NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static String withDecimalPoint(String number) {
+    if (AMBIGUOUS_COMMA.matcher(number).matches()) {
+      throw new IllegalArgumentException(
+          "The amount %s is ambiguous. Write %s, or %s if the comma marks decimals."
+              .formatted(number, number.replace(",", ""), number.replace(',', '.')));
+    }
+    return DECIMAL_COMMA.matcher(number).matches() ? number.replace(',', '.') : number;
+  }
+
+  private static IllegalArgumentException malformed(String typed) {
+    return new IllegalArgumentException(
+        "The amount must be in dollars with at most %s decimals, such as 0.50 or 5000, but is \"%s\"."
+            .formatted(DECIMALS, shown(typed)));
+  }
+
+  private static String shown(String typed) {
+    return PrintableText.of(typed.substring(0, Math.min(typed.length(), SHOWN_CHARS_MAX)), "?");
+  }
+}
