@@ -7,14 +7,12 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
@@ -63,21 +61,6 @@ public final class CacheFiles {
     } finally {
       threads.unlock();
     }
-  }
-
-  /** Flushes a finished file to disk and then gives it its final name in one step. */
-  public static void publish(Path finished, Path target) throws IOException {
-    try (FileChannel channel = FileChannel.open(finished, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
-    createParent(target);
-    Files.move(finished, target, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  /** Replaces a small file in one step. */
-  public static void write(Path target, byte[] content) throws IOException {
-    Path temporary = createParent(target).resolve("." + UUID.randomUUID() + ".tmp");
-    publish(Files.write(temporary, content), target);
   }
 
   /** Creates the folder that holds the file, and returns it. */

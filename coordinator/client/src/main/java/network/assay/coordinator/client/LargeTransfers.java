@@ -12,7 +12,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import network.assay.contracts.client.sign.EcdsaSigner;
@@ -22,6 +21,7 @@ import network.assay.contracts.protocol.FirstBytes;
 import network.assay.contracts.protocol.SealedFile;
 import network.assay.contracts.protocol.StoredFile;
 import network.assay.contracts.protocol.content.UploadGrant;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -171,7 +171,7 @@ final class LargeTransfers {
         }
         if (Files.size(part) == file.sealedBytes()) {
           check(part, file);
-          Path _ = Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE);
+          AtomicWriter.UNFLUSHED.publish(part, whole);
         }
       } catch (IOException e) {
         pause(tries, e);

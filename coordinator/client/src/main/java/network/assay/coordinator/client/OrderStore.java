@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.JobIds;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 
 /** Orders of one consumer as files, readable by him alone, durable before they are used. */
@@ -148,7 +148,7 @@ public final class OrderStore {
 
   private void write(Path file, byte[] bytes) {
     try {
-      NewFiles.replace(file, bytes);
+      AtomicWriter.PRIVATE.write(file, bytes);
     } catch (IOException e) {
       throw new ConsumerException(
           "CANNOT_STORE",

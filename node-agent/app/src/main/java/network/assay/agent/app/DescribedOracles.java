@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import network.assay.agent.app.link.Endpoint;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.ConfigProblem;
-import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.support.AtomicWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -54,7 +54,7 @@ final class DescribedOracles {
       NetworkDescription latest = network.get().load();
       if (!latest.oracles().equals(described)) {
         described = latest.oracles();
-        NewFiles.replace(copy, latest.toJson());
+        AtomicWriter.PRIVATE.write(copy, latest.toJson());
       }
       failure = "";
     } catch (ConfigProblem | IOException e) {

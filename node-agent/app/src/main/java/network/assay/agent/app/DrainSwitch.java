@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Optional;
 import network.assay.agent.execute.Drain;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Whether this agent takes no more jobs. A file in its folder, so that a restart does not take some
@@ -41,7 +42,7 @@ final class DrainSwitch {
   void endRentalsAt(Instant end) {
     set(true);
     try {
-      StateFiles.write(file, Long.toString(end.getEpochSecond()));
+      AtomicWriter.STATE.write(file, Long.toString(end.getEpochSecond()));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot change " + file + ".", e);
     }

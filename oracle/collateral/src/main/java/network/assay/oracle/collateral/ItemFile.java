@@ -1,25 +1,22 @@
 package network.assay.oracle.collateral;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
+import static network.assay.contracts.support.AtomicWriter.Option.FLUSH_FILE;
+import static network.assay.contracts.support.AtomicWriter.Option.FLUSH_FOLDER;
 
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * One item on disk or in a bundle: {@code "ASCI1\n"}, {@code u16 header length}, header, the raw
@@ -58,14 +55,11 @@ final class ItemFile {
     return out.array();
   }
 
-  /** Writes a temporary file, renames it and syncs the folder, so that a crash leaves no part. */
+  /** Writes durably, through a draft that the cache recognizes and deletes after a crash. */
   static void writeAtomically(Path target, byte[] bytes) throws IOException {
     Path temporary = target.resolveSibling(target.getFileName() + UNFINISHED);
-    Files.write(temporary, bytes, CREATE, TRUNCATE_EXISTING, WRITE, SYNC);
-    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel folder = FileChannel.open(target.toAbsolutePath().getParent())) {
-      folder.force(true);
-    }
+    AtomicWriter.with(FLUSH_FILE, FLUSH_FOLDER)
+        .writeThrough(temporary, target, draft -> Files.write(draft, bytes));
   }
 
   /** What a header says, and how many bytes it is long. */

@@ -27,6 +27,7 @@ import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.Heartbeat;
 import network.assay.contracts.service.program.ProgramFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.models.hub.Hub;
 import tools.jackson.databind.json.JsonMapper;
@@ -103,7 +104,7 @@ public record DevnetPrograms(List<Path> manifests, UnitRunner runner, ProgramWor
         images().resolve("lora.lock"),
         () -> {
           if (!Files.exists(manifest)) {
-            CacheFiles.write(manifest, measure(image, model, progress).toBytes());
+            AtomicWriter.CACHE.write(manifest, measure(image, model, progress).toBytes());
           }
           return manifest;
         });

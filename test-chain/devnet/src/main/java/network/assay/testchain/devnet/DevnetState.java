@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
@@ -51,7 +51,7 @@ public record DevnetState(
   }
 
   void write(Path folder) throws IOException {
-    NewFiles.replaceReadable(file(folder), JSON.writeValueAsBytes(this));
+    AtomicWriter.DURABLE.write(file(folder), JSON.writeValueAsBytes(this));
   }
 
   static Optional<DevnetState> read(Path folder) {

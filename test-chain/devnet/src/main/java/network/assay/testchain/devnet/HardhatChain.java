@@ -12,7 +12,7 @@ import java.util.Map;
 import network.assay.contracts.client.deploy.DeploymentSteps;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.LoopbackPorts;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /** Hardhat's node under Amsterdam rules. It saves nothing. */
 public final class HardhatChain implements TestChain {
@@ -88,7 +88,7 @@ public final class HardhatChain implements TestChain {
   private static Path writeConfig(Path packages) {
     Path file = packages.resolve("amsterdam-%08x.config.js".formatted(CONFIG.hashCode()));
     try {
-      NewFiles.replace(file, CONFIG.getBytes(UTF_8));
+      AtomicWriter.PRIVATE.write(file, CONFIG.getBytes(UTF_8));
       return file;
     } catch (IOException e) {
       throw new DevnetException("Cannot write " + file + ".", e);

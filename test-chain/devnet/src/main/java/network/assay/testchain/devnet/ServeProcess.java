@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /** Names a network's process from its launch. {@link DevnetState} exists only once it is ready. */
 final class ServeProcess {
@@ -14,7 +14,7 @@ final class ServeProcess {
   private ServeProcess() {}
 
   static void write(Path folder, ProcessHandle process) throws IOException {
-    NewFiles.replaceReadable(
+    AtomicWriter.DURABLE.write(
         folder.resolve(FILE), identity(process).getBytes(StandardCharsets.UTF_8));
   }
 

@@ -3,7 +3,7 @@ package network.assay.contracts.cli.config;
 import java.io.IOException;
 import java.nio.file.Path;
 import network.assay.contracts.service.ConfigProblem;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /** Files that are there whole or not at all, whenever the power goes. */
 public final class DurableFile {
@@ -12,7 +12,7 @@ public final class DurableFile {
   /** Effects: the file has these bytes. */
   public static void write(Path file, byte[] bytes) {
     try {
-      NewFiles.replaceReadable(file, bytes);
+      AtomicWriter.DURABLE.write(file, bytes);
     } catch (IOException e) {
       throw new ConfigProblem("Cannot write " + file + ": " + e.getMessage(), e);
     }

@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.LongSummaryStatistics;
 import java.util.stream.Stream;
@@ -15,7 +14,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.ContentHasher;
 import network.assay.contracts.protocol.program.FileRef;
 import network.assay.contracts.protocol.program.UnitTask;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * One job's large files, by content root. A file gets its name only once it is verified and
@@ -57,15 +56,14 @@ public record JobFiles(Path folder) implements UnitTask.Source {
   }
 
   <E extends Exception> void write(FileRef file, Content<E> content) throws IOException, E {
-    Path part = Files.createTempFile(Files.createDirectories(folder), "", ".part");
-    try {
-      try (OutputStream out = Files.newOutputStream(part)) {
-        content.writeTo(out);
-      }
-      publish(file, part);
-    } finally {
-      Files.deleteIfExists(part);
-    }
+    AtomicWriter.PRIVATE.<E>write(
+        path(file),
+        part -> {
+          try (OutputStream out = Files.newOutputStream(part)) {
+            content.writeTo(out);
+          }
+          check(file, part);
+        });
   }
 
   /**
@@ -82,20 +80,18 @@ public record JobFiles(Path folder) implements UnitTask.Source {
     }
     long stored = part.toFile().length();
     if (stored >= file.bytes() && Files.exists(part)) {
-      publish(file, part);
+      check(file, part);
+      AtomicWriter.DURABLE.publish(part, path(file));
     }
     return stored;
   }
 
-  private void publish(FileRef file, Path part) throws IOException {
+  private static void check(FileRef file, Path part) throws IOException {
     FileRef got = describe(part);
     if (!got.equals(file)) {
       Files.delete(part);
       throw new ProtocolException("WRONG_FILE", file, got);
     }
-    NewFiles.sync(part);
-    Files.move(part, path(file), StandardCopyOption.ATOMIC_MOVE);
-    NewFiles.sync(folder);
   }
 
   public static FileRef describe(Path file) throws IOException {

@@ -7,11 +7,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Objects;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.FirstBytes;
+import network.assay.contracts.support.AtomicWriter;
 
 /** A folder of files. Coordinators that share a database share it, too. */
 public final class DiskStore implements ObjectStore {
@@ -29,24 +28,12 @@ public final class DiskStore implements ObjectStore {
   @Override
   public void put(Bytes32 root, Path file) throws IOException {
     Path to = file(root);
-    Path shelf = Files.createDirectories(Objects.requireNonNull(to.getParent()));
-    Path from = file;
-    force(from);
     try {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      AtomicWriter.DURABLE.publish(file, to);
     } catch (AtomicMoveNotSupportedException otherDisk) {
-      from = shelf.resolve(to.getFileName() + ".new");
-      Files.copy(file, from, StandardCopyOption.REPLACE_EXISTING);
-      force(from);
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Path copy = to.resolveSibling(to.getFileName() + ".new");
+      AtomicWriter.DURABLE.writeThrough(copy, to, draft -> Files.copy(file, draft));
       Files.delete(file);
-    }
-    force(shelf);
-  }
-
-  private static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.content.ContentHasher;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Files that are still coming, a part behind the other. Beside each lies how much of it counts,
@@ -94,7 +94,7 @@ final class Staging {
       try (channel) {
         channel.force(true);
       }
-      NewFiles.replace(state(name), hasher.state());
+      AtomicWriter.PRIVATE.write(state(name), hasher.state());
     }
   }
 

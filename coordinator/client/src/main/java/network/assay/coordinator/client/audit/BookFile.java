@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.ConsumerException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -127,7 +127,7 @@ final class BookFile {
   }
 
   private void write(String name, byte[] bytes) throws IOException {
-    NewFiles.replace(folder.resolve(name), bytes);
+    AtomicWriter.PRIVATE.write(folder.resolve(name), bytes);
   }
 
   private ConsumerException cannotStore(IOException e) {

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
-import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.safetensors.SafeTensors;
@@ -58,7 +58,7 @@ final class Adapter {
           .map(name -> name.replaceFirst(".*\\.(\\w+)\\.lora_.*", "$1"))
           .distinct()
           .forEach(config.putArray("target_modules")::add);
-      CacheFiles.write(
+      AtomicWriter.CACHE.write(
           folder.resolve("adapter_config.json"), config.toPrettyString().getBytes(UTF_8));
     }
   }
@@ -151,19 +151,22 @@ final class Adapter {
     }
     String json = CoordinatorApi.JSON.writeValueAsString(header);
     byte[] head = (json + " ".repeat(-json.getBytes(UTF_8).length & 7)).getBytes(UTF_8);
-    Path part = Path.of(file + ".part");
-    try (WritableByteChannel out =
-        Channels.newChannel(new BufferedOutputStream(Files.newOutputStream(part)))) {
-      out.write(
-          ByteBuffer.allocate(8 + head.length)
-              .order(ByteOrder.LITTLE_ENDIAN)
-              .putLong(head.length)
-              .put(head)
-              .flip());
-      for (String name : names) {
-        out.write(content.apply(name));
-      }
-    }
-    CacheFiles.publish(part, file);
+    AtomicWriter.CACHE.writeThrough(
+        Path.of(file + ".part"),
+        file,
+        part -> {
+          try (WritableByteChannel out =
+              Channels.newChannel(new BufferedOutputStream(Files.newOutputStream(part)))) {
+            out.write(
+                ByteBuffer.allocate(8 + head.length)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putLong(head.length)
+                    .put(head)
+                    .flip());
+            for (String name : names) {
+              out.write(content.apply(name));
+            }
+          }
+        });
   }
 }

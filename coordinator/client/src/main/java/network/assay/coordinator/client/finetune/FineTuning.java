@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.program.ProgramManifest;
-import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.program.ProgramMarket;
@@ -178,7 +178,7 @@ public record FineTuning(
                 List.of(CoordinatorApi.JSON.writeValueAsString(chosen)))
             .entrySet()) {
       Path path = folder.resolve("orders").resolve(file.getKey());
-      CacheFiles.write(path, String.join("\n", file.getValue()).getBytes(UTF_8));
+      AtomicWriter.CACHE.write(path, String.join("\n", file.getValue()).getBytes(UTF_8));
       data.put(file.getKey(), path);
     }
     Path checkpoint =

@@ -1,5 +1,8 @@
 package network.assay.coordinator.client.inference;
 
+import static network.assay.contracts.support.AtomicWriter.Option.FLUSH_FILE;
+import static network.assay.contracts.support.AtomicWriter.Option.OWNER_ONLY;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -15,7 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.service.GroupCommit;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 
 /** The client's private files. One process uses a folder at a time. */
@@ -53,7 +56,7 @@ final class DataFolder implements AutoCloseable {
             Integer.MAX_VALUE,
             waiting -> {
               try {
-                NewFiles.sync(folder);
+                AtomicWriter.flush(folder);
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
@@ -78,7 +81,7 @@ final class DataFolder implements AutoCloseable {
 
     /** The same, but a power cut before the next {@link #sync} may bring the old file back. */
     void stage(Bytes32 id, byte[] content) throws IOException {
-      NewFiles.stage(file(id), content);
+      AtomicWriter.with(OWNER_ONLY, FLUSH_FILE).write(file(id), content);
     }
 
     /** Creates an empty file, whose time may be a few seconds early. */

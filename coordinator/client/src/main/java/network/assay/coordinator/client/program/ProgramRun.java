@@ -28,8 +28,8 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.CacheFiles;
-import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.program.JobFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.ConsumerClient;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
@@ -158,7 +158,7 @@ public final class ProgramRun {
           "OTHER_WORK",
           folder + " holds work with other files or settings. Choose another folder.");
     }
-    NewFiles.replace(kept, identity.toString().getBytes(UTF_8));
+    AtomicWriter.PRIVATE.write(kept, identity.toString().getBytes(UTF_8));
   }
 
   private List<Path> complete(ProgramJob job) {
@@ -168,9 +168,9 @@ public final class ProgramRun {
       if (!Files.exists(receipt(job))) {
         JobStatus paid = buy(job);
         for (Path unit : results) {
-          NewFiles.sync(unit);
+          AtomicWriter.flush(unit);
         }
-        CacheFiles.write(
+        AtomicWriter.CACHE.write(
             receipt(job), market.client().receipt(paid.orderHash()).orElseThrow().toJson());
         owner.say("The oracles have verified " + name(job) + ".");
       }
@@ -255,7 +255,7 @@ public final class ProgramRun {
                 market.wallet().address());
         owner.spend(quote.order().amount());
         ConsumerClient.Purchase purchase = market.client().sign(quote);
-        NewFiles.replace(
+        AtomicWriter.PRIVATE.write(
             signed,
             CoordinatorApi.JSON.writeValueAsBytes(
                 Map.of("order", purchase.orderHash().hex(), "body", purchase.body())));

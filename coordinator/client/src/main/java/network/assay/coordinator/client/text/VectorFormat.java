@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.NpyWriter;
@@ -47,7 +47,21 @@ public enum VectorFormat {
   public Path write(Path file, Path passagesFile, List<String> passages, Iterator<float[]> vectors)
       throws IOException {
     Path partial = file.resolveSibling("." + file.getFileName() + ".part");
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial))) {
+    AtomicWriter.UNFLUSHED.writeThrough(
+        partial,
+        file,
+        draft -> {
+          writeAll(draft, passages, vectors);
+          if (this == NPY) {
+            Files.writeString(passagesFile, String.join("\n", passages) + "\n");
+          }
+        });
+    return file;
+  }
+
+  private void writeAll(Path file, List<String> passages, Iterator<float[]> vectors)
+      throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
       int index = 0;
       for (; index < passages.size() && vectors.hasNext(); index++) {
         writeOne(out, passages, index, vectors.next());
@@ -59,10 +73,6 @@ public enum VectorFormat {
                 .formatted(passages.size()));
       }
     }
-    if (this == NPY) {
-      Files.writeString(passagesFile, String.join("\n", passages) + "\n");
-    }
-    return Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   private void writeOne(OutputStream out, List<String> passages, int index, float[] vector)

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,7 +95,7 @@ class BatchesTest {
       }
       // The folder as a kill would leave it, with a torn line.
       for (String name : CacheFiles.list(folder.resolve("batches"))) {
-        CacheFiles.write(
+        AtomicWriter.CACHE.write(
             killed.resolve("batches/" + name),
             Files.readAllBytes(folder.resolve("batches/" + name)));
       }

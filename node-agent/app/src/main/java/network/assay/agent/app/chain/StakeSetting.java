@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import network.assay.agent.execute.PortException;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /** The value of the setting {@code stake} at the agent's last start, kept in its data folder. */
 final class StakeSetting {
@@ -29,7 +29,7 @@ final class StakeSetting {
 
   void save(BigInteger value) throws PortException {
     try {
-      NewFiles.replaceReadable(file, (value + "\n").getBytes(UTF_8));
+      AtomicWriter.DURABLE.write(file, (value + "\n").getBytes(UTF_8));
     } catch (IOException e) {
       throw new PortException("Cannot write " + file + ": " + e.getMessage(), e);
     }

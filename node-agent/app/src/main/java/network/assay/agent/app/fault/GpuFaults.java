@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.JsonProblem;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +95,7 @@ public final class GpuFaults {
     }
     state = next; // first, so that a full disk does not keep a faulty GPU on offer
     try {
-      NewFiles.replaceReadable(file, Json.writePretty(next).getBytes(UTF_8));
+      AtomicWriter.DURABLE.write(file, Json.writePretty(next).getBytes(UTF_8));
     } catch (IOException e) {
       throw new UncheckedIOException("Cannot write " + file + ".", e);
     }

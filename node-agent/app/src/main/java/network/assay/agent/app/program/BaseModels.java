@@ -3,7 +3,6 @@ package network.assay.agent.app.program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
@@ -12,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import network.assay.agent.execute.container.ModelMount;
 import network.assay.contracts.protocol.program.ProgramManifest;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.inference.manifest.ModelFile;
@@ -86,16 +86,18 @@ public final class BaseModels implements ModelMount.Store {
       throws IOException {
     if (!FileHashes.matches(stored, file)) {
       Path partial = Files.createDirectories(folder).resolve("partial");
-      Files.copy(download(program, file), partial, StandardCopyOption.REPLACE_EXISTING);
-      if (!FileHashes.matches(partial, file)) {
-        Files.delete(partial);
-        throw new IOException(
-            "The hub's %s has another hash than the manifest of %s states."
-                .formatted(file.path(), program.name()));
-      }
-      Files.move(partial, stored, StandardCopyOption.ATOMIC_MOVE);
+      AtomicWriter.UNFLUSHED.writeThrough(partial, stored, draft -> fetch(program, file, draft));
     }
     verified.add(file.sha256());
+  }
+
+  private void fetch(ProgramManifest program, ModelFile file, Path target) throws IOException {
+    Files.copy(download(program, file), target);
+    if (!FileHashes.matches(target, file)) {
+      throw new IOException(
+          "The hub's %s has another hash than the manifest of %s states."
+              .formatted(file.path(), program.name()));
+    }
   }
 
   private Path download(ProgramManifest program, ModelFile file) throws IOException {

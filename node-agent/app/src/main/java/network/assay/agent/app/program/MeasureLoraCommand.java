@@ -12,12 +12,12 @@ import network.assay.contracts.client.rpc.RpcConfig;
 import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.admission.Resource;
 import network.assay.contracts.protocol.program.ProgramManifest;
-import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Heartbeat;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.program.ProgramFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.catalog.ModelCatalog;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -81,7 +81,7 @@ public final class MeasureLoraCommand implements Callable<Integer> {
               : manifests.source(listed(network), progress);
       progress.accept("Training " + source.repository() + " for a few units");
       ProgramManifest program = manifests.measure(template, source);
-      CacheFiles.write(out, program.toBytes());
+      AtomicWriter.CACHE.write(out, program.toBytes());
       spec.commandLine()
           .getOut()
           .println(json ? new String(program.toBytes(), UTF_8) : text(program));

@@ -11,6 +11,7 @@ import java.util.Optional;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.SandboxException;
 import network.assay.agent.runtime.files.StateFiles;
+import network.assay.contracts.support.AtomicWriter;
 
 /**
  * Which images we loaded into an engine, how large and when last used: a file of one line each.
@@ -54,7 +55,7 @@ public final class ImageCache {
       out.append(entry.digest()).append(' ').append(entry.handle()).append(' ');
       out.append(entry.bytes()).append(' ').append(entry.usedMs()).append('\n');
     }
-    StateFiles.write(ledger, out.toString());
+    AtomicWriter.STATE.write(ledger, out.toString());
   }
 
   /** Marks an image as used now; empty where it is not ours. */

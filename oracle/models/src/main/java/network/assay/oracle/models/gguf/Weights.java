@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -86,8 +87,7 @@ public record Weights(Path file, long bytes, Path derived) {
           () -> {
             if (!Files.exists(result)) {
               Path partial = derived.resolve(name + ".incomplete");
-              writer.write(partial);
-              CacheFiles.publish(partial, result);
+              AtomicWriter.CACHE.writeThrough(partial, result, writer::write);
             }
             return result;
           });

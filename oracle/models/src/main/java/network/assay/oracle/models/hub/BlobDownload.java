@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -59,7 +60,7 @@ final class BlobDownload {
       throw new ModelException(
           "The download of " + subject + " does not match the hub's hash. Try again.");
     }
-    CacheFiles.publish(partial, blob);
+    AtomicWriter.CACHE.publish(partial, blob);
   }
 
   /** Only attempts that get no further count towards the limit. */

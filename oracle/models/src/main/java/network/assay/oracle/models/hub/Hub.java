@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.ManifestRules;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -86,7 +87,7 @@ public final class Hub {
       throw new IOException("the response does not name the commit");
     }
     if (!commit.equals(revision) && !commit.equals(read(reference))) {
-      CacheFiles.write(reference, commit.getBytes(StandardCharsets.US_ASCII));
+      AtomicWriter.CACHE.write(reference, commit.getBytes(StandardCharsets.US_ASCII));
     }
     return new Snapshot(
         commit,

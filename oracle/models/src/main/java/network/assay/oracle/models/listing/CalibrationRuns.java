@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.chat.Sampling;
 import network.assay.oracle.inference.chat.TopLogits;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -336,7 +337,7 @@ final class CalibrationRuns {
     Path kept = folder.resolve(Hashes.sha256Hex(key.getBytes(UTF_8)) + ".json");
     try {
       if (!Files.exists(kept)) {
-        CacheFiles.write(kept, JsonMapper.shared().writeValueAsBytes(measure.get()));
+        AtomicWriter.CACHE.write(kept, JsonMapper.shared().writeValueAsBytes(measure.get()));
         CacheFiles.deleteTree(folder.resolve("model"));
       }
       return JsonMapper.shared().readValue(kept, Run.class);

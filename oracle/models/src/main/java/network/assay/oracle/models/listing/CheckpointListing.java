@@ -17,6 +17,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
@@ -119,7 +120,7 @@ public record CheckpointListing(Hub hub, Path folder) {
             // Refuses a format without a control, before anyone rents a server for it.
             var _ = EngineSetup.fewerBits(files.config());
             requireEngine(source, options);
-            CacheFiles.write(
+            AtomicWriter.CACHE.write(
                 kept,
                 JSON.writeValueAsBytes(
                     measure(new CheckpointDraft(files, parsers, date(own)), options, own, progress)
@@ -275,7 +276,7 @@ public record CheckpointListing(Hub hub, Path folder) {
   private static LocalDate date(Path own) throws IOException {
     Path file = own.resolve("date");
     if (!Files.exists(file)) {
-      CacheFiles.write(file, LocalDate.now(ZoneOffset.UTC).toString().getBytes(UTF_8));
+      AtomicWriter.CACHE.write(file, LocalDate.now(ZoneOffset.UTC).toString().getBytes(UTF_8));
     }
     return LocalDate.parse(Files.readString(file));
   }

@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.LoopbackPorts;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.models.checkpoint.ServeCommand;
@@ -140,7 +141,7 @@ public final class ReferenceServer implements AutoCloseable {
               .resolve("assay/reference-servers")
               .resolve(Hashes.sha256Hex(hashes.toString().getBytes(UTF_8)));
       for (Map.Entry<String, byte[]> file : contents.entrySet()) {
-        CacheFiles.write(folder.resolve(file.getKey()), file.getValue());
+        AtomicWriter.CACHE.write(folder.resolve(file.getKey()), file.getValue());
       }
       return folder;
     } catch (IOException e) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.files.DiskSpace;
 import network.assay.oracle.inference.files.FileHashes;
 import network.assay.oracle.inference.manifest.LocalModel;
@@ -51,13 +52,13 @@ record StoreFolder(Path root) {
    */
   void confirmOrigin(Manifest manifest) throws IOException {
     if (!Files.exists(originMarker(manifest))) {
-      CacheFiles.write(originMarker(manifest), new byte[1]);
+      AtomicWriter.CACHE.write(originMarker(manifest), new byte[1]);
     }
   }
 
   /** Records that the source may carry its hub name. */
   void confirmPublished(Manifest manifest) throws IOException {
-    CacheFiles.write(publishedMarker(manifest), new byte[0]);
+    AtomicWriter.CACHE.write(publishedMarker(manifest), new byte[0]);
   }
 
   /** Release 0.2.0 wrote empty origin markers. Its stored models open without the hub. */
@@ -92,7 +93,7 @@ record StoreFolder(Path root) {
           Files.copy(file, out);
         }
       }
-      CacheFiles.publish(finished, stored);
+      AtomicWriter.CACHE.publish(finished, stored);
     }
     return stored;
   }
@@ -122,7 +123,7 @@ record StoreFolder(Path root) {
   }
 
   void saveImport(String key, Manifest manifest) throws IOException {
-    CacheFiles.write(importFile(key), ManifestJson.write(manifest));
+    AtomicWriter.CACHE.write(importFile(key), ManifestJson.write(manifest));
   }
 
   private Path importFile(String key) {

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.manifest.ModelException;
 import network.assay.oracle.verify.attest.Hashes;
 import tools.jackson.core.JacksonException;
@@ -163,7 +164,7 @@ public record RendererSetup(
               .resolve("assay/renderers")
               .resolve(Hashes.sha256Hex(hashes.getBytes(UTF_8)));
       for (Map.Entry<String, byte[]> file : contents.entrySet()) {
-        CacheFiles.write(folder.resolve(file.getKey()), file.getValue());
+        AtomicWriter.CACHE.write(folder.resolve(file.getKey()), file.getValue());
       }
       return folder;
     } catch (IOException | JacksonException e) {

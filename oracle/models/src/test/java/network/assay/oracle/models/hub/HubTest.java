@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.verify.attest.Hashes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +47,7 @@ class HubTest {
   }
 
   private void leavePartialDownload() throws IOException {
-    CacheFiles.write(home.resolve(BLOB + ".incomplete"), Arrays.copyOf(CONTENT, 7));
+    AtomicWriter.CACHE.write(home.resolve(BLOB + ".incomplete"), Arrays.copyOf(CONTENT, 7));
   }
 
   @Test

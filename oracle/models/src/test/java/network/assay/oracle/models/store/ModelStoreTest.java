@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.manifest.LocalModel;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
@@ -97,7 +97,7 @@ class ModelStoreTest {
   void repairsDamagedFilesAndTheRemainsOfACrash() throws IOException {
     Manifest manifest = add("acme/tiny");
     Files.writeString(store("node").load(manifest, _ -> {}).path(Manifest.WEIGHTS), "WEIGHTZ");
-    CacheFiles.write(
+    AtomicWriter.CACHE.write(
         folder.resolve(
             "node/models/tmp/" + manifest.file(Manifest.WEIGHTS).sha256() + "/target/weights"),
         new byte[1]);

@@ -1,7 +1,9 @@
 package network.assay.oracle.node.cli;
 
+import static network.assay.contracts.support.AtomicWriter.Option.NEVER_REPLACE;
+import static network.assay.contracts.support.AtomicWriter.Option.OWNER_ONLY;
+
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -10,6 +12,7 @@ import java.util.Map;
 import network.assay.contracts.client.assay.PanelCalls.Appeal;
 import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.node.bond.BondService;
 import network.assay.oracle.node.config.OracleConfig;
 import network.assay.oracle.node.dispute.ManualVotes;
@@ -86,24 +89,13 @@ public final class PanelCommand implements Runnable {
     }
     try (NodeClient node = NodeClient.of(OracleConfig.read(config, System.getenv()))) {
       byte[] bytes = node.bytes("/operator/evidence/" + job, AppealEvidence.BYTES_MAX);
-      write(file, bytes);
+      AtomicWriter.with(OWNER_ONLY, NEVER_REPLACE).write(file, bytes);
       print(
           json
               ? Json.writePretty(Map.of("job", job, "bytes", bytes.length))
               : "%d bytes of evidence in %s%n".formatted(bytes.length, file));
     } catch (IOException e) {
       throw new OracleProblem("cannot write " + file + ": " + e, e);
-    }
-  }
-
-  /** For its owner alone, and over no other file. */
-  private static void write(Path file, byte[] bytes) throws IOException {
-    Path fresh = Files.createTempFile(file.toAbsolutePath().getParent(), "evidence", ".new");
-    try {
-      Path _ = Files.write(fresh, bytes);
-      Path _ = Files.move(fresh, file);
-    } finally {
-      boolean _ = Files.deleteIfExists(fresh);
     }
   }
 

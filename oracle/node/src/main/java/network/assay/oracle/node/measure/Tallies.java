@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import network.assay.contracts.protocol.telemetry.Measurement;
 import network.assay.contracts.service.Json;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.report.measure.HourTally;
 import network.assay.oracle.report.telemetry.Agreement;
 import tools.jackson.databind.json.JsonMapper;
@@ -54,7 +54,7 @@ public final class Tallies {
     try {
       // An oracle without devices writes nothing.
       if (!tally.echoes().isEmpty() || tally.transferRounds() > 0) {
-        NewFiles.replace(file(hour), Json.write(tally).getBytes(UTF_8));
+        AtomicWriter.PRIVATE.write(file(hour), Json.write(tally).getBytes(UTF_8));
       }
       while (hours.firstKey() < hour - HOURS_KEPT) {
         Files.deleteIfExists(file(hours.pollFirstEntry().getKey()));

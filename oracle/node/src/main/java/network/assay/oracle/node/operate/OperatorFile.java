@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import network.assay.contracts.protocol.Hex;
 import network.assay.contracts.service.Json;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
@@ -31,7 +31,7 @@ public record OperatorFile(URI url, String token) {
   /** Effects: the file, replacing one of an earlier start. */
   public void write(Path dataFolder) {
     try {
-      NewFiles.replace(dataFolder.resolve(NAME), Json.writePretty(this).getBytes(UTF_8));
+      AtomicWriter.PRIVATE.write(dataFolder.resolve(NAME), Json.writePretty(this).getBytes(UTF_8));
     } catch (IOException e) {
       throw new OracleProblem(
           "cannot write " + dataFolder.resolve(NAME) + ": " + e.getMessage(), e);

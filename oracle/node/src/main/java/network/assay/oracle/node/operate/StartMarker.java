@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.node.error.OracleProblem;
 
 /**
@@ -32,7 +32,7 @@ public final class StartMarker implements AutoCloseable {
     }
     try {
       Path file = Files.createDirectories(dataFolder).resolve(NAME);
-      NewFiles.replace(file, identity(ProcessHandle.current()).getBytes(UTF_8));
+      AtomicWriter.PRIVATE.write(file, identity(ProcessHandle.current()).getBytes(UTF_8));
       return new StartMarker(Optional.of(file));
     } catch (IOException _) {
       return new StartMarker(Optional.empty());

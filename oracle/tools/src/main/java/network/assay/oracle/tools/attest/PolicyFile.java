@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.verify.attest.Family;
 import network.assay.oracle.verify.attest.policy.FamilyRules;
 import network.assay.oracle.verify.attest.policy.PolicyDocument;
@@ -91,6 +91,6 @@ final class PolicyFile {
     byte[] bytes = text().getBytes(UTF_8);
     var _ = PolicyParser.parse(bytes);
     Path target = Files.exists(file) ? file.toRealPath() : file;
-    NewFiles.replaceReadable(target, bytes);
+    AtomicWriter.DURABLE.write(target, bytes);
   }
 }

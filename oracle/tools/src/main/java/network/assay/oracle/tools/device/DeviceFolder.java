@@ -21,8 +21,8 @@ import network.assay.contracts.protocol.telemetry.Schedule;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.KeyFiles;
-import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.support.AtomicWriter;
 import picocli.CommandLine.Option;
 
 /** The folder that {@code assay device init} writes and the other commands read. */
@@ -104,7 +104,7 @@ final class DeviceFolder {
   }
 
   private void replace(String name, byte[] content) throws IOException {
-    NewFiles.replace(path.resolve(name), content);
+    AtomicWriter.PRIVATE.write(path.resolve(name), content);
   }
 
   static ReportCalls reports(AssayContracts contracts) {

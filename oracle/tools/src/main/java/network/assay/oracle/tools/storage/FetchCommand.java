@@ -1,5 +1,8 @@
 package network.assay.oracle.tools.storage;
 
+import static network.assay.contracts.support.AtomicWriter.Option.FLUSH_FILE;
+import static network.assay.contracts.support.AtomicWriter.Option.NEVER_REPLACE;
+
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -11,11 +14,11 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.program.FileRef;
 import network.assay.contracts.service.ConfigProblem;
-import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.measure.SponsoredFile;
 import network.assay.contracts.service.network.NetworkDescription;
 import network.assay.contracts.service.wallet.Chain;
 import network.assay.contracts.service.wallet.WalletOptions;
+import network.assay.contracts.support.AtomicWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -63,18 +66,19 @@ final class FetchCommand implements Runnable {
     try (RelayClient relay = new RelayClient(network, chain, wallet.signer())) {
       Files.createDirectories(Objects.requireNonNull(copy.path().getParent()));
       download(relay, file, copy);
-      Path part = beside(".part");
-      try (OutputStream out = Files.newOutputStream(part)) {
-        copy.extract(
-            out,
-            new PercentProgress("Writing " + target, file.chunks(), wallet::progress)::reached);
-      }
-      NewFiles.sync(part);
-      Files.move(part, target);
+      AtomicWriter.with(FLUSH_FILE, NEVER_REPLACE)
+          .writeThrough(beside(".part"), target, draft -> extract(file, copy, draft));
       Files.delete(copy.path());
       return file.content();
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  private void extract(SponsoredFile file, FileCopy copy, Path draft) throws IOException {
+    try (OutputStream out = Files.newOutputStream(draft)) {
+      copy.extract(
+          out, new PercentProgress("Writing " + target, file.chunks(), wallet::progress)::reached);
     }
   }
 

@@ -14,8 +14,8 @@ import network.assay.contracts.protocol.Address;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
-import network.assay.contracts.service.NewFiles;
 import network.assay.contracts.service.measure.SponsoredFile;
+import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -64,7 +64,7 @@ public final class KeeperOptions {
       return Json.read(Files.readAllBytes(file), Terms.class, file.toString());
     }
     Terms terms = terms();
-    NewFiles.replace(file, Json.writePretty(terms).getBytes(UTF_8));
+    AtomicWriter.PRIVATE.write(file, Json.writePretty(terms).getBytes(UTF_8));
     return terms;
   }
 

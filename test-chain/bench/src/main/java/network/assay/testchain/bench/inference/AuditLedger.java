@@ -10,7 +10,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.testchain.devnet.DevnetException;
 
 /** The outcomes of audit trials, appended to a file so that an interrupted run can resume. */
@@ -49,7 +49,7 @@ final class AuditLedger {
     }
     // A killed run may have left half a line.
     String whole = text.substring(0, text.lastIndexOf('\n') + 1);
-    CacheFiles.write(file.toAbsolutePath(), whole.getBytes(StandardCharsets.UTF_8));
+    AtomicWriter.CACHE.write(file.toAbsolutePath(), whole.getBytes(StandardCharsets.UTF_8));
     whole.lines().skip(1).map(AuditLedger::parse).forEach(this::remember);
   }
 

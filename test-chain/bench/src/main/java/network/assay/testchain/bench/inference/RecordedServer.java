@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.workload.ChatServing;
 import network.assay.oracle.verify.attest.Hashes;
 
@@ -90,7 +91,7 @@ final class RecordedServer implements AutoCloseable {
       exchange.sendResponseHeaders(response.statusCode(), 0);
       byte[] whole = relay(response.body(), exchange.getResponseBody());
       if (response.statusCode() == HttpURLConnection.HTTP_OK) {
-        CacheFiles.write(kept, whole);
+        AtomicWriter.CACHE.write(kept, whole);
       }
     }
   }

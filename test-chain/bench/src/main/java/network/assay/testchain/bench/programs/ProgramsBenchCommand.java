@@ -26,9 +26,9 @@ import network.assay.contracts.protocol.program.ProgramJob;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.protocol.program.UnitIndex;
 import network.assay.contracts.protocol.program.UnitTask;
-import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.service.program.JobFiles;
 import network.assay.contracts.service.program.ProgramFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.UnitBands;
 import network.assay.testchain.bench.report.BenchReport;
@@ -183,7 +183,7 @@ public final class ProgramsBenchCommand extends BenchmarkCommand {
                           new ByteArrayInputStream(
                               file.equals(FileRef.of(script)) ? script : bands))
                   .firstEntry())) {
-        CacheFiles.write(kept, in.readAllBytes());
+        AtomicWriter.CACHE.write(kept, in.readAllBytes());
       }
     }
     return JsonMapper.shared().readTree(kept);

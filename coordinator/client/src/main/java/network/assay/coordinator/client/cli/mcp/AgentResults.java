@@ -18,7 +18,7 @@ import network.assay.contracts.protocol.JobIds;
 import network.assay.contracts.protocol.PackedVerdict;
 import network.assay.contracts.protocol.Receipt;
 import network.assay.contracts.service.CacheFiles;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.DecryptedResult;
@@ -94,7 +94,7 @@ record AgentResults(ClientOptions options, AgentFolder folder, AgentJobs jobs) {
     ReceiptVerdict found =
         ReceiptVerifier.verify(receipt, committee(receipt.authenticated().committee().epoch()));
     String name = "receipt-" + orderHash + ".json";
-    NewFiles.replace(folder.root().resolve(name), receipt.toJson());
+    AtomicWriter.PRIVATE.write(folder.root().resolve(name), receipt.toJson());
     PackedVerdict verdict = found.verdict();
     return CoordinatorApi.JSON
         .createObjectNode()

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import network.assay.contracts.protocol.Bytes32;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.ConsumerException;
 
 /**
@@ -16,7 +16,7 @@ import network.assay.coordinator.client.ConsumerException;
  */
 record OwnOrders(Path orders, Path agentFolder) {
   void add(Bytes32 order) throws IOException {
-    NewFiles.replace(marker(order), agentFolder.toString().getBytes(StandardCharsets.UTF_8));
+    AtomicWriter.PRIVATE.write(marker(order), agentFolder.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the hash if an AI agent made this order, and throws otherwise. */

@@ -1,11 +1,14 @@
 package network.assay.coordinator.client.keys.internal;
 
+import static network.assay.contracts.support.AtomicWriter.Option.FLUSH_FILE;
+import static network.assay.contracts.support.AtomicWriter.Option.OWNER_ONLY;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -48,7 +51,7 @@ public record Allowance(String key, String per, BigInteger limit, BigInteger use
   }
 
   public void saveAsBudget(Path proxyFolder) throws IOException {
-    NewFiles.stage(proxyFolder.resolve(BUDGET_FILE), JsonMapper.shared().writeValueAsBytes(this));
+    AtomicWriter.with(OWNER_ONLY, FLUSH_FILE).write(proxyFolder.resolve(BUDGET_FILE), JsonMapper.shared().writeValueAsBytes(this));
   }
 
   public BigInteger left() {

@@ -13,7 +13,7 @@ import java.time.YearMonth;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -55,7 +55,7 @@ public final class LedgerLog {
       out.getFD().sync();
     }
     if (isNew) {
-      NewFiles.sync(folder);
+      AtomicWriter.flush(folder);
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Keccak;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -52,7 +52,7 @@ public final class NamedKeys {
   }
 
   public void save(NamedKey key) throws IOException {
-    NewFiles.replace(file(key.name()), JSON.writeValueAsBytes(key));
+    AtomicWriter.PRIVATE.write(file(key.name()), JSON.writeValueAsBytes(key));
   }
 
   /** The key with this secret, unless it is revoked. */

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.core.JacksonException;
@@ -86,7 +86,7 @@ final class Records {
   void write(String id, String suffix, byte[] content) {
     try {
       Files.createDirectories(folder);
-      NewFiles.replace(path(id, suffix), content);
+      AtomicWriter.PRIVATE.write(path(id, suffix), content);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -54,7 +54,7 @@ record Uploads(Records records) {
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(records.path(id, "")))) {
       content.writeTo(out);
     }
-    NewFiles.sync(records.path(id, ""));
+    AtomicWriter.flush(records.path(id, ""));
     return records.put(file.put("bytes", Files.size(records.path(id, ""))));
   }
 

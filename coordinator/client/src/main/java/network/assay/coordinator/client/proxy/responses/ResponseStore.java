@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.inference.Payload;
-import network.assay.contracts.service.NewFiles;
+import network.assay.contracts.support.AtomicWriter;
 import network.assay.oracle.inference.workload.RequestRefused;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -79,7 +79,7 @@ public final class ResponseStore {
   /** False if it cannot be written. A full disk does not lose the paid answer. */
   boolean save(JsonNode input, JsonNode response) {
     try {
-      NewFiles.replace(
+      AtomicWriter.PRIVATE.write(
           folder.resolve(response.path("id").asString() + ".json"),
           JSON.writeValueAsBytes(Map.of("input", input, "response", response)));
       return true;
