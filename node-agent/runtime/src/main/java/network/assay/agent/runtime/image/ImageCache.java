@@ -1,6 +1,9 @@
 package network.assay.agent.runtime.image;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
@@ -8,16 +11,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import network.assay.agent.execute.container.ImageDigest;
 import network.assay.agent.execute.container.SandboxException;
-import network.assay.agent.runtime.files.StateFiles;
 import network.assay.contracts.support.AtomicWriter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Which images we loaded into an engine, how large and when last used: a file of one line each.
  * What is not in it is not ours and is never removed.
  */
 public final class ImageCache {
+  private static final Logger LOG = LoggerFactory.getLogger(ImageCache.class);
+  private static final Pattern LINE =
+      Pattern.compile("(sha256:[0-9a-f]{64}) (\\S+) ([0-9]{1,18}) ([0-9]{1,18})");
+
   private final Path ledger;
   private final long bytesMax;
 
@@ -38,15 +48,32 @@ public final class ImageCache {
     this.bytesMax = bytesMax;
   }
 
+  /** Rebuilds a damaged index. An image whose line is lost is loaded again when a job needs it. */
   private Map<ImageDigest, Entry> read() throws IOException {
+    String text = Files.notExists(ledger) ? "" : new String(Files.readAllBytes(ledger), UTF_8);
+    List<String> lines = text.lines().toList();
     Map<ImageDigest, Entry> entries = new LinkedHashMap<>();
-    for (String line : StateFiles.read(ledger).orElse("").lines().toList()) {
-      String[] parts = line.split(" ", -1);
-      ImageDigest digest = new ImageDigest(parts[0]);
-      entries.put(
-          digest, new Entry(digest, parts[1], Long.parseLong(parts[2]), Long.parseLong(parts[3])));
+    for (String line : lines) {
+      parse(line).ifPresent(entry -> entries.put(entry.digest(), entry));
+    }
+    if (entries.size() < lines.size()) {
+      LOG.warn("The image index {} is damaged. Rebuilding it from its readable lines.", ledger);
+      write(entries.values());
     }
     return entries;
+  }
+
+  private static Optional<Entry> parse(String line) {
+    Matcher fields = LINE.matcher(line);
+    if (!fields.matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Entry(
+            new ImageDigest(fields.group(1)),
+            fields.group(2),
+            Long.parseLong(fields.group(3)),
+            Long.parseLong(fields.group(4))));
   }
 
   private void write(Collection<Entry> entries) throws IOException {
