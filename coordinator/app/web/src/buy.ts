@@ -3,7 +3,7 @@ import htmx from "htmx.org";
 import { depositOf, transfer } from "./deposit";
 import { all, forget, keep, type Kept } from "./kept";
 import { make, one, say } from "./dom";
-import { baseUnits, money } from "./money";
+import { amountProblem, baseUnits, money } from "./money";
 import { readNetwork } from "./network";
 import { LANE, authorisation, compose, permit, requireAsAsked, submission, validBefore, type Quote, type ToSign, type Wish } from "./order";
 import { contentRoot, utf8, type Hex } from "./protocol/bytes";
@@ -88,13 +88,17 @@ function ordered(): Command {
   return { image: typed("#image"), command: typed("#command"), output: typed("#output"), onDelivery: one<HTMLInputElement>("#on-delivery").checked, ...limits };
 }
 
-function wish(): Wish {
+function chosenWork(): Pick<Wish, "input" | "spec"> {
   const input = isContainer() ? packFiles(new Map([["text", utf8(text.value)], ...files])) : utf8(text.value);
   const [root, bytes] = [contentRoot(input), input.length];
   const spec = isContainer()
     ? containerText(ordered(), root, bytes)
     : specText(typed("#model") as Hex, root, bytes, EMBEDDINGS_BYTES_MAX);
-  return { input, spec, deviceClass: field("deviceClass"), owner: field("owner"), grade: field("grade"), priceMax: baseUnits(field("price")) };
+  return { input, spec };
+}
+
+function wish(): Wish {
+  return { ...chosenWork(), deviceClass: field("deviceClass"), owner: field("owner"), grade: field("grade"), priceMax: baseUnits(field("price")) };
 }
 
 /** Shows what belongs to the chosen work, and chooses a grade that it can have. */
@@ -128,11 +132,11 @@ function lacking(bytes: number, max: number): string {
 
 /** Asks the server for a price; of text and files only root and length go there. */
 function askPrice(): void {
-  const { input, spec } = wish();
+  const { input, spec } = chosenWork();
   const max = Number(data["inputBytesMax"]);
   one("#size").textContent = `${input.length.toLocaleString("en")} of ${max.toLocaleString("en")} bytes.`;
   keepDraft(max);
-  const why = lacking(input.length, max);
+  const why = lacking(input.length, max) || amountProblem(field("price"));
   if (why) one("#price-bar").hidden = true;
   if (why) return box.replaceChildren(make("p", { class: "quiet" }, why));
   form.querySelector<HTMLInputElement>("[name=spec]")!.value = spec;

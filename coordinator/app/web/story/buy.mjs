@@ -150,7 +150,10 @@ async function troubles(browser) {
   await page.goto(url);
   await page.waitForSelector("#pay");
   await page.fill("#text", "Only this one passage.");
-  await page.fill("#price", "0.10");
+  await page.fill("#price", "1,000");
+  await page.getByText("The amount 1,000 is ambiguous. Write 1000,").waitFor();
+  assert.equal(await page.locator("#pay").count(), 0);
+  await page.fill("#price", "0,10");
   await said(page, "The cheapest device charges $0.80, and your limit is $0.10.");
   await look(page, "6-too-cheap");
   await page.fill("#price", "0.90");

@@ -3,10 +3,11 @@ package network.assay.contracts.service;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import network.assay.contracts.client.governance.Units;
+import network.assay.contracts.support.DollarText;
 
 /** Converts between base units and the amounts that people type and read. */
 public final class Amounts {
-  private static final int DOLLAR_DECIMALS = 6;
+  private static final int DOLLAR_DIGITS_MAX = 15;
   private static final int ETH_DECIMALS = 18;
 
   private Amounts() {}
@@ -23,20 +24,20 @@ public final class Amounts {
 
   /** Parses dollars, with or without the sign, into token base units. */
   public static BigInteger parseDollars(String text) {
-    return parse(text.replaceFirst("^\\$", ""), DOLLAR_DECIMALS, "dollars");
+    try {
+      return DollarText.parse(text, DollarText.Bare.DOLLARS, DOLLAR_DIGITS_MAX);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigProblem(String.valueOf(e.getMessage()), e);
+    }
   }
 
   /** Parses ETH into wei. */
   public static BigInteger parseEth(String text) {
-    return parse(text, ETH_DECIMALS, "ETH");
-  }
-
-  private static BigInteger parse(String text, int decimals, String unit) {
-    if (!text.matches("[0-9]{1,15}|[0-9]{0,15}\\.[0-9]{1," + decimals + "}")) {
+    if (!text.matches("[0-9]{1,15}|[0-9]{0,15}\\.[0-9]{1," + ETH_DECIMALS + "}")) {
       throw new ConfigProblem(
-          "Expected an amount in %s with at most %d decimals, such as 12.5, but got \"%.40s\"."
-              .formatted(unit, decimals, text));
+          "Expected an amount in ETH with at most %d decimals, such as 12.5, but got \"%.40s\"."
+              .formatted(ETH_DECIMALS, text));
     }
-    return new BigDecimal(text).movePointRight(decimals).toBigIntegerExact();
+    return new BigDecimal(text).movePointRight(ETH_DECIMALS).toBigIntegerExact();
   }
 }

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.BoundedHttp;
 import network.assay.contracts.service.ConfigProblem;
+import network.assay.contracts.support.DurationText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -188,11 +190,12 @@ final class ControlCommands {
     }
 
     private String query(String time) {
-      if (undo || !time.matches("[0-9]{1,5}[smh]")) {
+      OptionalLong seconds = DurationText.seconds(time, DurationText.Bare.REFUSED);
+      if (undo || seconds.isEmpty() || seconds.getAsLong() > Integer.MAX_VALUE) {
         throw new ConfigProblem(
             "--end-rentals-in takes a time such as 90s, 30m or 2h, and no --undo.");
       }
-      return "?endRentalsInS=" + Duration.parse("PT" + time).toSeconds();
+      return "?endRentalsInS=" + seconds.getAsLong();
     }
 
     private boolean offersAreWithdrawn() throws IOException, InterruptedException {

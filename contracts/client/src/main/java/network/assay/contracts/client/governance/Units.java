@@ -7,38 +7,31 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.support.DollarText;
+import network.assay.contracts.support.DurationText;
 import org.web3j.crypto.Keys;
 
 /** Parses and formats the values of proposals. Bad input is an IllegalArgumentException. */
 public final class Units {
   private static final String NONE = "none";
   private static final int DOLLAR_DECIMALS = 6;
+  private static final int DOLLAR_DIGITS_MAX = 20;
   private static final int ETH_DECIMALS = 18;
   private static final int BPS_MAX = 10_000;
   private static final long DURATION_MAX_S = 0xffff_ffffL;
   private static final int SHOWN_CHARACTERS_MAX = 100;
   private static final String DURATION_LETTERS = "dhms";
   private static final List<Long> DURATION_UNITS_S = List.of(86_400L, 3_600L, 60L, 1L);
-  private static final Pattern DURATION =
-      Pattern.compile("(?:(\\d{1,10})d)?(?:(\\d{1,10})h)?(?:(\\d{1,10})m)?(?:(\\d{1,10})s)?");
 
   private Units() {}
 
   /** Seconds from text such as 7d, 1d12h, 90m or 3600. */
   public static long seconds(String text) {
-    Matcher parts = DURATION.matcher(text.matches("\\d+") ? text + "s" : text);
-    if (text.isEmpty() || !parts.matches()) {
-      throw expected("a duration such as 7d, 1d12h, 90m or 3600s", text);
-    }
-    long totalS = 0;
-    for (int i = 0; i < DURATION_UNITS_S.size(); i++) {
-      String count = parts.group(i + 1);
-      totalS += count == null ? 0 : Long.parseLong(count) * DURATION_UNITS_S.get(i);
-    }
+    long totalS =
+        DurationText.seconds(text, DurationText.Bare.SECONDS)
+            .orElseThrow(() -> expected("a duration such as 7d, 1d12h, 90m or 3600s", text));
     if (totalS > DURATION_MAX_S) {
       throw expected("a duration of at most " + duration(DURATION_MAX_S), text);
     }
@@ -79,12 +72,7 @@ public final class Units {
 
   /** Token base units from text such as 250 or $12.50. */
   public static BigInteger baseUnits(String dollars) {
-    if (!dollars.matches("\\$?\\d{1,20}(\\.\\d{1,6})?")) {
-      throw expected("an amount in dollars with at most 6 decimals, such as 12.50", dollars);
-    }
-    return new BigDecimal(dollars.replace("$", ""))
-        .movePointRight(DOLLAR_DECIMALS)
-        .toBigIntegerExact();
+    return DollarText.parse(dollars, DollarText.Bare.DOLLARS, DOLLAR_DIGITS_MAX);
   }
 
   /** Such as {@code $0.80} or {@code -$0.80}. */

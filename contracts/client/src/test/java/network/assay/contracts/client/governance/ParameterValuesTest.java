@@ -14,6 +14,8 @@ class ParameterValuesTest {
     "oracleBps=7000, 70%",
     "funds.oracleBps=12.50%, 12.5%",
     "timelockDelayS=36h, 1d12h",
+    "timelockDelayS=1.5h, 1h30m",
+    "timelockDelayS=10min, 10m",
     "unbondingDelayS=3661, 1h1m1s",
     "keeper=none, none",
     "keeper=0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed, 0x5aaeb6053f3e94c9b9a09f33669435e7ef1beaed"

@@ -3,10 +3,10 @@ package network.assay.coordinator.client.spec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import network.assay.contracts.protocol.internal.ServiceOptions;
 import network.assay.contracts.protocol.internal.ServiceOptions.Condition;
 import network.assay.contracts.protocol.internal.ServiceOptions.Dependency;
@@ -14,6 +14,7 @@ import network.assay.contracts.protocol.internal.ServiceOptions.Health;
 import network.assay.contracts.protocol.internal.ServiceOptions.Restart;
 import network.assay.contracts.protocol.internal.ServiceOptions.Tmpfs;
 import network.assay.contracts.protocol.internal.ServiceOptions.Ulimit;
+import network.assay.contracts.support.DurationText;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -21,11 +22,6 @@ import tools.jackson.databind.JsonNode;
  * options need a newer agent.
  */
 record ComposeStart(ComposeProject project, String name, JsonNode service, ForeignService job) {
-  private static final Pattern TIME_PART =
-      Pattern.compile("([0-9]{1,9}(?:\\.[0-9]{1,9})?)(ms|s|m|h)");
-  private static final Map<String, Integer> UNIT_MS =
-      Map.of("ms", 1, "s", 1_000, "m", 60_000, "h", 3_600_000);
-
   /** Moves a resolved service's command and variables out of its public specification. */
   ServiceOptions options() {
     List<String> argv = project.resolved() ? job.hideCommand() : List.of();
@@ -229,16 +225,13 @@ record ComposeStart(ComposeProject project, String name, JsonNode service, Forei
   }
 
   private long millis(JsonNode time) {
-    String text = time.asString("");
-    if (!TIME_PART.matcher(text).replaceAll("").matches("0?")) {
+    // A zero needs no unit.
+    String text = time.asString("").replaceFirst("(?<![0-9.])0$", "");
+    OptionalLong millis = DurationText.millis(text, DurationText.Bare.REFUSED);
+    if (millis.isEmpty() && !text.isEmpty()) {
       job.refuse("a time that is not written like 500ms or 1m30s");
     }
-    return TIME_PART
-        .matcher(text)
-        .results()
-        .mapToLong(part ->
-            Math.round(Double.parseDouble(part.group(1)) * UNIT_MS.getOrDefault(part.group(2), 1)))
-        .sum();
+    return millis.orElse(0);
   }
 
   private long number(String text) {

@@ -5,9 +5,10 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.Locale;
 import java.util.OptionalLong;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import network.assay.contracts.support.DollarText;
+import network.assay.contracts.support.DurationText;
 
 /** Parses sizes, durations and prices as people write them. */
 final class Quantities {
@@ -15,11 +16,8 @@ final class Quantities {
 
   private static final long SECONDS_MAX = 999_999L * 3_600;
   private static final int TEXT_MAX = 40;
-  private static final int DOLLAR_DECIMALS = 6;
   private static final String NUMBER = "([0-9]+(?:\\.[0-9]+)?) ?";
   private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:([kmgt])(i?))?(b?)");
-  private static final Pattern TIME_PART = Pattern.compile(NUMBER + "(d|h|min|m|s) ?");
-  private static final Pattern TIME = Pattern.compile("(?:" + TIME_PART.pattern() + ")+");
 
   private Quantities() {}
 
@@ -41,34 +39,14 @@ final class Quantities {
 
   /** Such as {@code 90s}, {@code 1h30m} or {@code 1.5h}, rounded up to whole seconds. */
   static OptionalLong seconds(String text) {
-    if (text.length() > TEXT_MAX || !TIME.matcher(text).matches()) {
-      return OptionalLong.empty();
-    }
-    return within(
-        TIME_PART
-            .matcher(text)
-            .results()
-            .map(Quantities::seconds)
-            .reduce(BigDecimal.ZERO, BigDecimal::add),
-        SECONDS_MAX);
-  }
-
-  private static BigDecimal seconds(MatchResult part) {
-    long unit =
-        switch (part.group(2)) {
-          case "d" -> 86_400;
-          case "h" -> 3_600;
-          case "s" -> 1;
-          default -> 60;
-        };
-    return new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit));
+    return DurationText.seconds(text, DurationText.Bare.REFUSED).stream()
+        .filter(seconds -> seconds > 0 && seconds <= SECONDS_MAX)
+        .findFirst();
   }
 
   /** Base units of a validated price: dollars if it has a point or a sign, else base units. */
   static BigInteger price(String text) {
-    return text.startsWith("$") || text.contains(".")
-        ? new BigDecimal(text.replace("$", "")).movePointRight(DOLLAR_DECIMALS).toBigIntegerExact()
-        : new BigInteger(text);
+    return DollarText.parse(text, DollarText.Bare.BASE_UNITS);
   }
 
   private static OptionalLong within(BigDecimal value, long max) {

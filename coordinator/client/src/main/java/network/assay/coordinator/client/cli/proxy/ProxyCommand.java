@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -30,6 +29,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.DollarText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.AttestationOptions;
@@ -58,6 +58,9 @@ import picocli.CommandLine.Spec;
         "Serve a local OpenAI and Anthropic endpoint that pays per token from your wallet, checks every response"
             + " and keeps the receipts.")
 public final class ProxyCommand implements Callable<Integer> {
+  /** Keeps an amount's base units within a long. */
+  private static final int DOLLAR_DIGITS_MAX = 12;
+
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private ClientOptions options = new ClientOptions();
   @Mixin private AttestationOptions attestation = new AttestationOptions();
@@ -281,11 +284,12 @@ public final class ProxyCommand implements Callable<Integer> {
   }
 
   private long baseUnits(String option, String dollars) {
-    if (!dollars.matches("[0-9]{1,12}(\\.[0-9]{1,6})?")) {
+    try {
+      return DollarText.parse(dollars, DollarText.Bare.DOLLARS, DOLLAR_DIGITS_MAX).longValueExact();
+    } catch (IllegalArgumentException e) {
       throw new CommandLine.ParameterException(
-          spec.commandLine(), option + " needs dollars with at most six decimals, such as 2.50.");
+          spec.commandLine(), option + ": " + e.getMessage(), e);
     }
-    return new BigDecimal(dollars).movePointRight(6).longValueExact();
   }
 
   private @Nullable RpcEndpoints connect(Deployment book, InferenceClient.Builder settings) {
