@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ResultSealing;
+import network.assay.contracts.support.PrintableText;
 import tools.jackson.databind.JsonNode;
 
 /** What happens to a job, line by line as it happens. */
@@ -99,7 +100,7 @@ final class LiveLines {
           default -> data.path("state").asString("");
         };
     String kind = name.equals("log") ? data.path("kind").asString("") : name;
-    return new ConsumerClient.LiveLine(kind, id, printable(text));
+    return new ConsumerClient.LiveLine(kind, id, PrintableText.of(text, "?", "\t"));
   }
 
   /** What the kernel counted for a container so far, as far as it is known. */
@@ -120,13 +121,5 @@ final class LiveLines {
 
   private static String mebibytes(JsonNode bytes) {
     return String.format(Locale.ROOT, "%.1f MiB", bytes.asLong(0) / 1_048_576.0);
-  }
-
-  /** No terminal should take what a stranger's job says as commands. */
-  private static String printable(String text) {
-    return text.codePoints()
-        .map(c -> Character.isISOControl(c) && c != '\t' ? '?' : c)
-        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-        .toString();
   }
 }

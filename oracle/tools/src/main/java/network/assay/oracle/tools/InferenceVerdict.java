@@ -27,6 +27,7 @@ import network.assay.contracts.protocol.inference.InferenceReceipt.AuditState;
 import network.assay.contracts.protocol.inference.InferenceReceiptCheck;
 import network.assay.contracts.protocol.inference.InferenceResponse;
 import network.assay.contracts.protocol.inference.SignedMessage;
+import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.inference.manifest.Manifest;
 import network.assay.oracle.inference.manifest.ManifestJson;
 import network.assay.oracle.inference.manifest.ModelException;
@@ -334,13 +335,13 @@ final class InferenceVerdict {
     for (Check check : checks) {
       out.printf(
           "  %s %-14s %s%n",
-          check.passed() ? "ok  " : "FAIL", check.name(), TerminalText.oneLine(check.detail()));
+          check.passed() ? "ok  " : "FAIL", check.name(), PrintableText.of(check.detail(), "?"));
     }
     InferenceResponse response = receipt.response().message();
     out.printf("request %s%n", receipt.id());
     out.printf(
         "made at %s%s%n",
-        requestedAt(), modelName().map(name -> ", for " + TerminalText.oneLine(name)).orElse(""));
+        requestedAt(), modelName().map(name -> ", for " + PrintableText.of(name, "?")).orElse(""));
     out.printf("model %s on device %s%n", receipt.session().model(), receipt.session().device());
     out.printf(
         "%d input and %d output tokens for %s%n",
@@ -360,7 +361,7 @@ final class InferenceVerdict {
         failedCheck()
             .map(name -> "REJECTED: " + name)
             .or(() -> doubt.map(why -> (unaudited ? "SIGNED, NOT AUDITED: " : "UNDECIDED: ") + why))
-            .map(TerminalText::oneLine)
+            .map(text -> PrintableText.of(text, "?"))
             .orElse("ACCEPTED: the device signed this response."));
   }
 }

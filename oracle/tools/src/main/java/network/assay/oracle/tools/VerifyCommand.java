@@ -1,7 +1,5 @@
 package network.assay.oracle.tools;
 
-import static network.assay.oracle.tools.TerminalText.oneLine;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -38,6 +36,7 @@ import network.assay.contracts.service.AssayVersion;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.network.NetworkAddress;
 import network.assay.contracts.service.network.NetworkDescription;
+import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.verify.receipt.ReceiptVerdict;
 import network.assay.oracle.verify.receipt.ReceiptVerifier;
 import org.jspecify.annotations.Nullable;
@@ -148,7 +147,7 @@ final class VerifyCommand implements Callable<Integer> {
     List<Integer> codes = new ArrayList<>();
     for (Path file : files) {
       if (!json) {
-        out().printf("%s:%n", oneLine(file.toString()));
+        out().printf("%s:%n", PrintableText.of(file.toString(), "?"));
       }
       Result result = verify(file, trust);
       Map<String, Object> entry = new LinkedHashMap<>(result.json());
@@ -290,7 +289,7 @@ final class VerifyCommand implements Callable<Integer> {
     if (!json) {
       // Among several receipts, the reason belongs under its file's heading.
       PrintWriter to = files.size() > 1 ? out() : spec.commandLine().getErr();
-      to.println("unusable: " + oneLine(String.valueOf(message)));
+      to.println("unusable: " + PrintableText.of(String.valueOf(message), "?"));
     }
     return new Result(3, Map.of("accepted", false, "error", String.valueOf(message)));
   }
@@ -390,7 +389,7 @@ final class VerifyCommand implements Callable<Integer> {
       out()
           .printf(
               "  %s %-14s %s%n",
-              check.passed() ? "ok  " : "FAIL", check.name(), oneLine(check.detail()));
+              check.passed() ? "ok  " : "FAIL", check.name(), PrintableText.of(check.detail(), "?"));
     }
     @Nullable PackedVerdict verdict = offline.verdict();
     if (verdict != null) {
@@ -447,7 +446,7 @@ final class VerifyCommand implements Callable<Integer> {
    * A hint is anybody's words: no control characters reach the terminal, and no more than a line.
    */
   private static String printable(String text) {
-    String clean = oneLine(text);
+    String clean = PrintableText.of(text, "?");
     return clean.length() <= 200 ? clean : clean.substring(0, 200) + "…";
   }
 }

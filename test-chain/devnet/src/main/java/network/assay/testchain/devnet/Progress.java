@@ -2,6 +2,7 @@ package network.assay.testchain.devnet;
 
 import java.io.PrintWriter;
 import java.util.Locale;
+import network.assay.contracts.support.PrintableText;
 
 /**
  * Tells a person what happens, with the seconds since the start; never on standard output, which
@@ -38,7 +39,7 @@ public final class Progress {
   public synchronized void stream(String piece) {
     out.print(
         (streaming ? "" : INDENT)
-            + piece.replaceAll("[\\p{Cc}&&[^\\n]]", "").replace("\n", "\n" + INDENT));
+            + PrintableText.of(piece, "", "\n").replace("\n", "\n" + INDENT));
     out.flush();
     streaming = true;
   }

@@ -12,6 +12,7 @@ import network.assay.contracts.cli.explorer.Explorer.Reply;
 import network.assay.contracts.cli.explorer.Explorer.Status;
 import network.assay.contracts.client.assay.CheckResult;
 import network.assay.contracts.service.BoundedHttp;
+import network.assay.contracts.support.PrintableText;
 
 /** Submits all contracts to one explorer, and polls them in turn until each has a result. */
 public final class Submissions {
@@ -86,7 +87,7 @@ public final class Submissions {
   }
 
   private void handle(Task task, Reply reply) {
-    String text = reply.text().replaceAll("\\p{C}", " ");
+    String text = PrintableText.of(reply.text(), " ");
     lastReply = text.substring(0, Math.min(text.length(), TEXT_CHARACTERS_MAX));
     switch (reply.status()) {
       case QUEUED -> {

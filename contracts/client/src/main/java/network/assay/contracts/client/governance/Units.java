@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.support.DollarText;
 import network.assay.contracts.support.DurationText;
+import network.assay.contracts.support.PrintableText;
 import org.web3j.crypto.Keys;
 
 /** Parses and formats the values of proposals. Bad input is an IllegalArgumentException. */
@@ -139,7 +140,7 @@ public final class Units {
   /** Untrusted text, shortened and without characters that could control a terminal. */
   static String printable(String text) {
     String shown = text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS_MAX));
-    return shown.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+    return PrintableText.of(shown, "?");
   }
 
   static IllegalArgumentException expected(String what, String got) {

@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import network.assay.contracts.protocol.ProtocolException;
+import network.assay.contracts.support.PrintableText;
 
 /**
  * The payload of a batch: a SenML pack in JSON (RFC 8428). A record's name ends in a field of the
@@ -82,6 +83,6 @@ public final class Senml {
   static String excerpt(Object value) {
     String text = value.toString();
     String start = text.length() > EXCERPT_MAX ? text.substring(0, EXCERPT_MAX) + "..." : text;
-    return start.replaceAll("\\p{Cc}", " ");
+    return PrintableText.of(start, " ");
   }
 }

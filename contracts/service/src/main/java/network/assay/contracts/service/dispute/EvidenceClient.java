@@ -22,6 +22,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.Tls;
 import network.assay.contracts.service.program.ProgramTransfer;
+import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.EvidenceList;
 import network.assay.contracts.wire.EvidencePart;
 import network.assay.contracts.wire.EvidencePartQuery;
@@ -181,7 +182,7 @@ public final class EvidenceClient implements AutoCloseable {
    * Describes a failure in one line. The text may come from the oracle, so it is cut and cleaned.
    */
   public static String describe(StatusException failure) {
-    String text = String.valueOf(failure.getMessage()).replaceAll("\\p{Cntrl}", "?");
+    String text = PrintableText.of(String.valueOf(failure.getMessage()), "?");
     return text.substring(0, Math.min(text.length(), 200));
   }
 

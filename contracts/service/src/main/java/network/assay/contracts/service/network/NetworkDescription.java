@@ -16,6 +16,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.Json;
 import network.assay.contracts.service.JsonProblem;
+import network.assay.contracts.support.PrintableText;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationFeature;
 
@@ -204,6 +205,6 @@ public record NetworkDescription(
 
   /** Shortens untrusted text and removes what could control a terminal. */
   public static String printable(String text) {
-    return text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX)).replaceAll("\\p{C}", "?");
+    return PrintableText.of(text.substring(0, Math.min(text.length(), TEXT_CHARS_MAX)), "?");
   }
 }

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.TypedStruct;
 import network.assay.contracts.protocol.content.InputKey;
+import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.AcceptMessage;
 import network.assay.contracts.wire.Accepted;
 import network.assay.contracts.wire.Assignment;
@@ -402,9 +403,6 @@ public final class AgentService extends CoordinatorAgentsGrpc.CoordinatorAgentsI
 
   /** PostgreSQL takes no NUL, and no terminal should take what an agent sends as commands. */
   public static String printable(String text) {
-    return text.codePoints()
-        .map(c -> Character.isISOControl(c) ? ' ' : c)
-        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-        .toString();
+    return PrintableText.of(text, " ");
   }
 }

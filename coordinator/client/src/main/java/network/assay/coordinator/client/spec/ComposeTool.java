@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import network.assay.contracts.service.CacheFiles;
+import network.assay.contracts.support.PrintableText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -137,10 +138,9 @@ record ComposeTool(List<String> program) {
             .replaceFirst(
                 "(?s)(failed to (?:read|load) [^:]*(?:: line [0-9]+)?).*", "$1 (check its syntax)")
             .replaceFirst(
-                "(?is)(invalid template|unterminated quoted value|unexpected character).*", "$1")
-            .replaceAll("\\p{Cntrl}", " ")
-            .strip();
-    return text.substring(0, Math.min(500, text.length()));
+                "(?is)(invalid template|unterminated quoted value|unexpected character).*", "$1");
+    String line = PrintableText.of(text, " ").strip();
+    return line.substring(0, Math.min(500, line.length()));
   }
 
   private static Answer run(ProcessBuilder command, Duration limit) throws IOException {

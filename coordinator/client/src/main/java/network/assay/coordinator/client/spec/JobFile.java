@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.spec.internal.ServiceGroup;
 import tools.jackson.databind.JsonNode;
@@ -169,7 +170,7 @@ public record JobFile(
     String sentence =
         "Assay cannot carry over from this %s: %s.".formatted(format, String.join("; ", settings));
     return invalid(
-        new SpecProblem(Math.max(1, line), 1, "", sentence.replaceAll("\\p{Cntrl}", "?")));
+        new SpecProblem(Math.max(1, line), 1, "", PrintableText.of(sentence, "?")));
   }
 
   private static JobFile invalid(SpecProblem problem) {

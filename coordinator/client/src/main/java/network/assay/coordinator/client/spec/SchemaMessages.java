@@ -4,6 +4,7 @@ import com.networknt.schema.Error;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import network.assay.contracts.support.PrintableText;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -79,7 +80,7 @@ final class SchemaMessages {
     if (node == null || node.isContainer() || maySecret) {
       return "";
     }
-    String shown = node.asString().replaceAll("\\p{Cntrl}", "?");
+    String shown = PrintableText.of(node.asString(), "?");
     if (shown.isEmpty()) {
       return ", got nothing";
     }

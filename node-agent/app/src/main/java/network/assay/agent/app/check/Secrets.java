@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import network.assay.contracts.service.preflight.Finding;
+import network.assay.contracts.support.PrintableText;
 
 /** Removes credentials from findings, which may quote any server's or program's error. */
 public final class Secrets {
@@ -89,6 +90,6 @@ public final class Secrets {
       clean = clean.replace(value, REMOVED);
     }
     clean = ANY_URL.matcher(clean).replaceAll("${scheme}${host}");
-    return KEY.matcher(clean).replaceAll(REMOVED).replaceAll("\\p{Cntrl}+", " ");
+    return PrintableText.of(KEY.matcher(clean).replaceAll(REMOVED), " ");
   }
 }

@@ -2,6 +2,7 @@ package network.assay.agent.app.host;
 
 import java.util.regex.Pattern;
 import network.assay.agent.execute.container.GpuPool;
+import network.assay.contracts.support.PrintableText;
 
 /** A failed self-test, in one line. */
 public record Failure(String subject, String cause, String remedy) {
@@ -12,7 +13,7 @@ public record Failure(String subject, String cause, String remedy) {
 
   public Failure {
     cause = CLEANUP_WARNING.matcher(cause).replaceAll("");
-    cause = cause.strip().replaceAll("[ \\p{Cntrl}]+", " ").replaceFirst("\\.$", "");
+    cause = PrintableText.of(cause.strip(), " ").replaceAll(" +", " ").replaceFirst("\\.$", "");
   }
 
   static Failure ofGpu(GpuPool.Card card, String cause) {

@@ -20,6 +20,7 @@ import network.assay.agent.execute.Tee;
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.Committee;
+import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.EvidenceProbeRequest;
 import network.assay.contracts.wire.EvidenceProbeResponse;
 import network.assay.contracts.wire.OracleAttestationGrpc;
@@ -205,8 +206,7 @@ public final class ApprovedTee implements Tee, AutoCloseable {
   }
 
   private static String printable(String text) {
-    return text.substring(0, Math.min(text.length(), REASON_CHARS_MAX))
-        .replaceAll("\\p{Cntrl}", " ");
+    return PrintableText.of(text.substring(0, Math.min(text.length(), REASON_CHARS_MAX)), " ");
   }
 
   @Override

@@ -11,6 +11,7 @@ import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.Signature;
 import network.assay.contracts.protocol.StructType;
 import network.assay.contracts.protocol.TypedStruct;
+import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.SignedStruct;
 
 /** Between the protocol's types and protobuf; bounds every field before it is parsed. */
@@ -67,7 +68,7 @@ public final class Wire {
     String description = String.valueOf(status.getDescription());
     int length = Math.min(description.length(), DESCRIPTION_CHARS_MAX);
     // A peer's words end in our log: one line, no commands to a terminal.
-    String printable = description.substring(0, length).replaceAll("\\p{Cntrl}", " ");
+    String printable = PrintableText.of(description.substring(0, length), " ");
     return new PortException(peer + ": " + status.getCode() + " " + printable, cause);
   }
 }

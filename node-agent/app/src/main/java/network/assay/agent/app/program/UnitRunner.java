@@ -31,6 +31,7 @@ import network.assay.contracts.protocol.program.UnitIndex;
 import network.assay.contracts.protocol.program.UnitTask;
 import network.assay.contracts.service.ConfigProblem;
 import network.assay.contracts.service.program.JobFiles;
+import network.assay.contracts.support.PrintableText;
 import network.assay.oracle.verify.Finding;
 import network.assay.oracle.verify.work.UnitBands;
 import tools.jackson.core.JacksonException;
@@ -120,8 +121,7 @@ public final class UnitRunner {
   private String logTail(ContainerOutcome outcome) throws IOException {
     try (InputStream log = sandbox.log(RUN)) {
       log.skipNBytes(outcome.log().bytes() - LOG_TAIL_BYTES);
-      return new String(log.readNBytes(LOG_TAIL_BYTES), UTF_8)
-          .replaceAll("\\p{Cntrl}", " ")
+      return PrintableText.of(new String(log.readNBytes(LOG_TAIL_BYTES), UTF_8), " ")
           .strip();
     }
   }

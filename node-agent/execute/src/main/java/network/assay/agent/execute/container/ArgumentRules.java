@@ -2,6 +2,7 @@ package network.assay.agent.execute.container;
 
 import java.util.Optional;
 import network.assay.contracts.protocol.FileNames;
+import network.assay.contracts.support.PrintableText;
 
 /** What a stranger's words must look like before they become part of a command or a path. */
 final class ArgumentRules {
@@ -12,7 +13,7 @@ final class ArgumentRules {
   /** A stranger's text, short enough for a message, control characters made visible. */
   static String cut(String text) {
     String shown = text.length() > SHOWN_MAX ? text.substring(0, SHOWN_MAX) + "…" : text;
-    return shown.replaceAll("\\p{Cntrl}", "�");
+    return PrintableText.of(shown, "�");
   }
 
   /** Refuses a path that no job may use. */

@@ -13,6 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import network.assay.contracts.client.store.Transactions;
 import network.assay.contracts.protocol.JobIds;
+import network.assay.contracts.support.PrintableText;
 import network.assay.contracts.wire.OpeningMessage;
 import network.assay.contracts.wire.PeerMessage;
 import network.assay.contracts.wire.TelemetryConflict;
@@ -322,7 +323,7 @@ public final class Verifications implements AutoCloseable {
 
   /** For people: one line, of bounded length, whatever a provider put into it. */
   private static String line(String text) {
-    String flat = text.replaceAll("\\p{Cntrl}", " ");
+    String flat = PrintableText.of(text, " ");
     return flat.length() <= LINE_CHARS_MAX ? flat : flat.substring(0, LINE_CHARS_MAX) + "…";
   }
 

@@ -1,20 +1,19 @@
 package network.assay.coordinator.client.cli.ask;
 
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import network.assay.contracts.protocol.answers.ModelQuestion;
+import network.assay.contracts.support.PrintableText;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Text from a model or from another asker, which must not control the terminal. */
 final class Shown {
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\u202A-\\u202E\\u2066-\\u2069]");
   private static final int LABEL_WIDTH = 13;
 
   private Shown() {}
 
   static String line(Object text) {
-    return CONTROL.matcher(text.toString()).replaceAll(" ");
+    return PrintableText.of(text.toString(), " ");
   }
 
   /** A labelled value. Its further lines are indented, so that none can pass for a label. */

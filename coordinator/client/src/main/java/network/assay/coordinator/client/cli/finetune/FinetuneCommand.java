@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.cli.options.Output;
 import network.assay.coordinator.client.cli.programs.ProgramBuyer;
 import network.assay.coordinator.client.finetune.FineTuning;
@@ -124,7 +125,7 @@ public final class FinetuneCommand extends ProgramBuyer {
           notes.add(sentence);
           PrintWriter out =
               options.json() ? spec.commandLine().getErr() : spec.commandLine().getOut();
-          out.println(sentence.replaceAll("\\p{Cntrl}", "?"));
+          out.println(PrintableText.of(sentence, "?"));
         };
     TokenPreview preview = TuningPlans.check(hubModel, train, settings(), say);
     if (validation.isPresent()) {

@@ -25,6 +25,7 @@ import network.assay.contracts.protocol.Keccak;
 import network.assay.contracts.protocol.ModelNames;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.Json;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.KnownModels;
 import network.assay.coordinator.client.OwnTransaction;
@@ -162,7 +163,7 @@ public final class ModelCommands implements Runnable {
         cells.add(column.replaceAll("([A-Z])", " $1").toUpperCase(Locale.ROOT));
         // Any account can register a model, so its text must not control the terminal.
         models.forEach(model ->
-            cells.add(model.getOrDefault(column, "-").toString().replaceAll("\\p{C}", "?")));
+            cells.add(PrintableText.of(model.getOrDefault(column, "-").toString(), "?")));
         int width = cells.stream().mapToInt(String::length).max().orElseThrow();
         for (int i = 0; i < cells.size(); i++) {
           lines.get(i).append(cells.get(i)).repeat(' ', width + 2 - cells.get(i).length());

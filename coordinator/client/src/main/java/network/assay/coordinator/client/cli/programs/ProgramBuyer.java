@@ -19,6 +19,7 @@ import network.assay.contracts.client.rpc.RpcEndpoints;
 import network.assay.contracts.protocol.program.ProgramManifest;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.Heartbeat;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.cli.options.ClientOptions;
 import network.assay.coordinator.client.cli.options.Output;
@@ -178,7 +179,7 @@ public abstract class ProgramBuyer implements Callable<Integer>, ProgramRun.Owne
 
   @Override
   public void say(String sentence) {
-    lines().accept(sentence.replaceAll("\\p{Cntrl}", "?"));
+    lines().accept(PrintableText.of(sentence, "?"));
   }
 
   @Override

@@ -30,6 +30,7 @@ import network.assay.contracts.protocol.inference.InferenceTier;
 import network.assay.contracts.service.Amounts;
 import network.assay.contracts.service.CacheFiles;
 import network.assay.contracts.support.DollarText;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.cli.options.AttestationOptions;
@@ -336,7 +337,7 @@ public final class ProxyCommand implements Callable<Integer> {
                 needsKey ? "YOUR_KEY" : "unused",
                 models.isEmpty()
                     ? "no acceptable offer yet"
-                    : String.join(", ", models).replaceAll("\\p{Cntrl}", "?"),
+                    : PrintableText.of(String.join(", ", models), "?"),
                 started.get("usageUrl"),
                 client.receiptFolder(),
                 hasChain ? "" : "\nWithout --rpc, model names are not checked against the chain.");

@@ -1,6 +1,7 @@
 package network.assay.coordinator.client.cluster.internal;
 
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
@@ -17,7 +18,7 @@ public record RelayOffer(String publicKey, long bytesPerS, String lackOfRoom, lo
       return new RelayOffer(
           view.path("publicKey").asString(""),
           view.path("bytesPerS").asLong(0),
-          view.path("lackOfRoom").asString("").replaceAll("\\p{Cc}", " "),
+          PrintableText.of(view.path("lackOfRoom").asString(""), " "),
           view.path("chainTimeS").asLong(0));
     } catch (ConsumerException e) {
       // An earlier coordinator does not know the route.

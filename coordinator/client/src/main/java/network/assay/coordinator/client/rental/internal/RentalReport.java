@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import network.assay.contracts.protocol.internal.RentalTerms;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.JobStatus;
 import tools.jackson.databind.JsonNode;
 
@@ -106,6 +107,6 @@ record RentalReport(RentalFile rental, JobStatus job, JsonNode view, Optional<St
   }
 
   private String text(String field) {
-    return view.path(field).asString("").replaceAll("\\p{Cc}", " ");
+    return PrintableText.of(view.path(field).asString(""), " ");
   }
 }

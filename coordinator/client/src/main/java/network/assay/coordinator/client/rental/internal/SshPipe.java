@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import network.assay.contracts.support.PrintableText;
 
 /** ssh's ProxyCommand: joins standard input and output to a rental, through the coordinator. */
 public final class SshPipe {
@@ -38,7 +39,7 @@ public final class SshPipe {
             ? new SshPipe(SshTarget.read(file)).run()
             : "There is no such rental. See assay rent list.";
     if (!problem.isEmpty()) {
-      System.err.println("assay: " + problem.replaceAll("\\p{Cntrl}", " "));
+      System.err.println("assay: " + PrintableText.of(problem, " "));
     }
     // A thread may still be reading standard input.
     Runtime.getRuntime().halt(problem.isEmpty() ? 0 : 1);

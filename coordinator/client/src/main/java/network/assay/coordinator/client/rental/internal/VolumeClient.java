@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import network.assay.contracts.protocol.Address;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
@@ -69,7 +70,7 @@ public record VolumeClient(
     try (BufferedReader lines = restic.inputReader(UTF_8)) {
       lines
           .lines()
-          .map(line -> line.replace(keys.token(), "***").replaceAll("\\p{Cc}", " "))
+          .map(line -> PrintableText.of(line.replace(keys.token(), "***"), " "))
           .forEach(progress);
     }
     if (restic.waitFor() != 0) {

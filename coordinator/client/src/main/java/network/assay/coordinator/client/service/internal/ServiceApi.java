@@ -2,6 +2,7 @@ package network.assay.coordinator.client.service.internal;
 
 import network.assay.contracts.protocol.Address;
 import network.assay.contracts.protocol.service.internal.ServiceTerms;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import tools.jackson.databind.JsonNode;
@@ -97,6 +98,6 @@ public record ServiceApi(CoordinatorApi api, Address wallet, String name) {
   }
 
   public static String printable(JsonNode text) {
-    return text.asString("").replaceAll("\\p{Cc}", " ");
+    return PrintableText.of(text.asString(""), " ");
   }
 }

@@ -23,6 +23,7 @@ import network.assay.contracts.protocol.Bytes32;
 import network.assay.contracts.protocol.ProtocolException;
 import network.assay.contracts.protocol.inference.InferenceReceipt;
 import network.assay.contracts.service.Amounts;
+import network.assay.contracts.support.PrintableText;
 import network.assay.coordinator.client.ConsumerException;
 import network.assay.coordinator.client.CoordinatorApi;
 import network.assay.coordinator.client.KnownModels;
@@ -206,7 +207,7 @@ public final class UsageReader {
 
   /** A name goes to a terminal, so it has no control characters. */
   private String name(String model) {
-    String name = names.getOrDefault(model, model).replaceAll("\\p{C}", "?");
+    String name = PrintableText.of(names.getOrDefault(model, model), "?");
     return name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
   }
 }

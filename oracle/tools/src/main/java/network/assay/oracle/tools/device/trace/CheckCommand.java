@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import network.assay.contracts.protocol.telemetry.DeviceClass;
+import network.assay.contracts.support.PrintableText;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -80,7 +81,7 @@ public final class CheckCommand implements Callable<Integer> {
           JsonMapper.builder().enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN).build();
       out.println(mapper.writeValueAsString(report));
     } else {
-      report.text().forEach(line -> out.println(line.replaceAll("\\p{Cc}", " ")));
+      report.text().forEach(line -> out.println(PrintableText.of(line, " ")));
     }
     out.flush();
     return 0;
